@@ -72,13 +72,15 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     public async ValueTask<StatusError?> EnsureAsync(
         string ns, string name, Action<T> correct, CancellationToken cancellation)
     {
-        ApiResult<Found<T>> found = await FindAsync(ns, name, cancellation);
+        ApiResult<KeyResult> found = await storage.ReadAsync(KeyOf(ns, name), cancellation);
         if (!found.IsOK)
         {
             return found.Error;
         }
 
-        T? before = found.Value.Value;
+        // The server can make these objects from nothing, so it replaces one that cannot be decoded.
+        StoredValue? stored = found.Value.Stored;
+        T? before = stored is null ? null : Decode(stored).Value;
         T value = (T?)before?.Clone() ?? Stamp(new T { Metadata = new() { Namespace = ns, Name = name } });
         correct(value);
         ObjectDefaults.Apply(value);
@@ -88,7 +90,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         }
 
         value.Metadata.Generation += before is not null && Kind.Strategy.HasGeneration ? 1 : 0;
-        var write = new ObjectWrite(KeyOf(ns, name), RevisionOf(before), StoredForm.Encode(value));
+        var write = new ObjectWrite(KeyOf(ns, name), stored?.ModRevision ?? default, StoredForm.Encode(value));
         return (await storage.WriteAsync(write, cancellation)).Error;
     }
 

@@ -34,8 +34,8 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
 
         // They are sorted by name, which breaks ties between classes of the same age.
         using RangeReply found = read.Value;
-        ingress.Spec.IngressClassName = found.Values
-            .Select(static stored => Form.Decode(stored.Value.Span, stored.ModRevision).Metadata)
+        ingress.Spec.IngressClassName = Form.DecodeReadable<IngressClass>(found.Values)
+            .Select(static one => one.Metadata)
             .Where(static one => one.Annotations?.GetValueOrDefault(DefaultAnnotation) == "true")
             .MaxBy(static one => one.CreationTimestamp)?.Name;
         return null;

@@ -31,9 +31,8 @@ internal sealed class DefaultStorageClass(ObjectStorage storage) : IAdmissionPlu
         }
 
         using RangeReply found = read.Value;
-        claim.Spec.StorageClassName = VolumeMatching.DefaultOf(
-            found.Values.Select(stored => (StorageClass)Form.Decode(stored.Value.Span, stored.ModRevision)))
-            ?.Metadata.Name;
+        claim.Spec.StorageClassName =
+            VolumeMatching.DefaultOf(Form.DecodeReadable<StorageClass>(found.Values))?.Metadata.Name;
         return null;
     }
 }

@@ -138,7 +138,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time) : Po
         }
 
         using RangeReply found = read.Value;
-        return found.Values.Select(stored => (PriorityClass)Form.Decode(stored.Value.Span, stored.ModRevision))
+        return Form.DecodeReadable<PriorityClass>(found.Values)
             .Where(static one => one.GlobalDefault).MinBy(static one => one.Value) ?? None;
     }
 }

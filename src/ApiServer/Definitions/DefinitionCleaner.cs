@@ -7,6 +7,7 @@ using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Custom;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Definitions;
@@ -36,6 +37,19 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
         return isDone;
     }
 
+    /// <summary>Empty for a value that cannot be decoded, which can be deleted in any version.</summary>
+    private static string VersionOf(StoredValue stored)
+    {
+        try
+        {
+            return TypeMeta.Read(stored.Value.Span).ApiVersion;
+        }
+        catch (ObjectFormatException)
+        {
+            return "";
+        }
+    }
+
     private ObjectWriter CreateWriter(params IAdmissionPlugin[] plugins) =>
         new(services.Storage, _lifecycle, new AdmissionChain(plugins));
 
@@ -62,8 +76,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
             {
                 bool[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
                     writer,
-                    kinds.GetValueOrDefault(TypeMeta.Read(stored.Value.Span).ApiVersion)
-                        ?? kinds[versions.Storage.ApiVersion],
+                    kinds.GetValueOrDefault(VersionOf(stored)) ?? kinds[versions.Storage.ApiVersion],
                     Encoding.UTF8.GetString(stored.Key.Span)[prefix.Length..].Split('/'),
                     stop)));
                 isEmpty &= !gone.Contains(false);

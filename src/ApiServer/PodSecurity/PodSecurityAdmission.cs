@@ -153,8 +153,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         {
             using RangeReply page = read.Value;
             all.AddRange(
-                from stored in page.Values
-                let pod = (Pod)Pods.Decode(stored.Value.Span, stored.ModRevision)
+                from pod in Pods.DecodeReadable<Pod>(page.Values)
                 let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
                 select (string.Join(", ", found.Select(static one => one.Control)), pod.Metadata.Name));
         }

@@ -202,6 +202,11 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
             return await _commit.RunAsync(attempt);
         }
+        catch (ObjectFormatException exception)
+        {
+            // An object on which the admission depends, such as the namespace.
+            return StatusErrors.Unreadable(exception);
+        }
         finally
         {
             if (!attempt.IsStored)

@@ -16,6 +16,11 @@ internal sealed class WriteAttempt(WriteIntent intent, AdmissionRequest admitted
     /// </summary>
     public StoredValue? Current { get; set; }
 
+    /// <summary>
+    /// The stored value cannot be decoded. A deletion removes it at once, since no one could remove its finalizers.
+    /// </summary>
+    public bool IsUnreadable { get; init; }
+
     public bool IsNameGenerated { get; set; }
 
     /// <summary>The object is to be removed from the store.</summary>

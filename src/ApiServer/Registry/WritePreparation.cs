@@ -3,6 +3,7 @@ using Keelson.ApiServer.Managers;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Etcd;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Rules;
 
@@ -20,10 +21,21 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         WriteIntent intent, WriteRequest request, StoredValue? current, bool isRetry, DateTimeOffset now)
     {
         KubernetesObject? before = null;
+        bool isUnreadable = false;
         if (current is not null)
         {
-            ApiResult<KubernetesObject> stored =
-                await request.Kind.Form.DecodeAsync(current.Value, current.ModRevision, request.Cancellation);
+            ApiResult<KubernetesObject> stored;
+            try
+            {
+                stored = await request.Kind.Form.DecodeAsync(current.Value, current.ModRevision, request.Cancellation);
+            }
+            catch (ObjectFormatException exception)
+            {
+                isUnreadable = true;
+                stored =
+                    intent.Delete is null ? StatusErrors.Unreadable(exception) : request.Kind.Form.Salvage(current);
+            }
+
             if (!stored.IsOK)
             {
                 return stored.Error;
@@ -49,7 +61,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
 
         WriteRequest write = request.View is { } view ? request.Without(view) : request;
         var admitted = new AdmissionRequest(write, asked.Value, before) { Deletion = intent.Delete, IsRetry = isRetry };
-        return new WriteAttempt(intent, admitted) { Current = current };
+        return new WriteAttempt(intent, admitted) { Current = current, IsUnreadable = isUnreadable };
     }
 
     /// <summary>Null if the attempt's object may be stored.</summary>
@@ -138,7 +150,8 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             await admission.MutateAsync(admitted) ?? Deletion.Check(admitted.Value, options.Preconditions);
         admitted.Deletion = Deletion.WithGracePeriod(options, admitted.Value, strategy);
         error ??= await admission.ValidateAsync(admitted);
-        attempt.Removes = error is null && lifecycle.PrepareDelete(admitted.Value, options, strategy);
+        attempt.Removes =
+            error is null && (attempt.IsUnreadable || lifecycle.PrepareDelete(admitted.Value, options, strategy));
         return error;
     }
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Verbs;
 
 /// <summary>Deletes an object.</summary>
-internal sealed class DeleteVerb(ObjectWriter writer) : IResourceVerb
+internal sealed class DeleteVerb(ObjectWriter writer, UnsafeDeletion unsafeDeletion) : IResourceVerb
 {
     public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
     {
@@ -22,6 +22,12 @@ internal sealed class DeleteVerb(ObjectWriter writer) : IResourceVerb
         if (!options.IsOK)
         {
             return options.Error;
+        }
+
+        if (options.Value.IgnoreStoreReadErrorWithClusterBreakingPotential == true
+            && await unsafeDeletion.TryAsync(call, request.Value) is { } removed)
+        {
+            return removed;
         }
 
         Warnings.Add(call.Http, kind.Strategy.WarnOnDelete(options.Value));

@@ -25,7 +25,7 @@ internal sealed class ResourceVerbs
             ["create"] = new WriteVerb(writer.CreateAsync),
             ["update"] = new WriteVerb(writer.ReplaceAsync),
             ["patch"] = new PatchVerb(writer),
-            ["delete"] = new DeleteVerb(writer),
+            ["delete"] = new DeleteVerb(writer, new UnsafeDeletion(storage)),
             ["deletecollection"] = new DeleteCollectionVerb(list, writer),
         };
         _subresources = new SubresourceVerbs(kinds, services, _verbs);
