@@ -37,7 +37,8 @@ public sealed record ApiServerOptions
     public required string DataDirectory { get; init; }
 
     /// <summary>Memory for the latest events; watches read older ones from the store.</summary>
-    public long EventWindowBytes { get; init; } = 32 << 20;
+    public long EventWindowBytes { get; init; } =
+        Math.Min(32 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
 
     /// <summary>The TTL of events after their last change, in whole seconds. The default is kube-apiserver's.</summary>
     public TimeSpan EventLife { get; init; } = TimeSpan.FromHours(1);

@@ -88,10 +88,16 @@ public static class ObjectProtobuf
             return;
         }
 
+        Convert(output, kind.Table, json);
+    }
+
+    /// <summary>The same for a part of an object.</summary>
+    internal static void Convert(ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json)
+    {
         try
         {
             var reader = new JsonObjectReader(json) { IsOwn = true };
-            new MessageConversion(output).WriteFields(ref reader, kind.Table.Message);
+            new MessageConversion(output).WriteFields(ref reader, type.Message);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Representations;
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
@@ -28,10 +30,9 @@ public sealed class LongListTests
         Assert.That(list["items"]!.AsArray(), Has.Count.EqualTo(58));
     }
 
-    /// <summary>These formats are sent as a whole, and one list must not take the memory of all others.</summary>
     [TestCase("application/yaml")]
     [TestCase("application/vnd.kubernetes.protobuf")]
-    public async Task List_ForWhichNoMemoryIsLeft_IsRefused(string type)
+    public async Task List_ForWhichNoMemoryIsLeft_IsStreamed(string type)
     {
         var memory = new AdmissionGate(8_000_000, 1);
         await using TestApiServer server =
@@ -41,7 +42,26 @@ public sealed class LongListTests
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps);
         request.Headers.Accept.ParseAdd(type);
         using HttpResponseMessage response = await server.Admin.SendAsync(request);
-        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.TooManyRequests));
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.OK));
+        Assert.That(await response.Content.ReadAsByteArrayAsync(), Has.Length.GreaterThan(1_000_000));
+    }
+
+    [TestCase(0)]
+    [TestCase(70)]
+    public async Task List_ConvertedItemByItem_EqualsTheWholeListConverted(int count)
+    {
+        await using TestApiServer server = await TestApiServer.StartAsync();
+        await CreateAsync(server, "a", count, bytes: 5000);
+        (_, JsonNode list) = await server.SendAsync(HttpMethod.Get, ConfigMaps);
+        string path = $"{ConfigMaps}?resourceVersionMatch=Exact&resourceVersion={list["metadata"]!["resourceVersion"]}";
+        byte[] json = await server.Admin.GetByteArrayAsync(new Uri(path, UriKind.Relative));
+        var (indented, yaml) = (new PooledBuffer(), new PooledBuffer());
+        JsonIndenting.Write(indented, json.AsSpan(..^1));
+        YamlWriter.Write(yaml, json);
+        var pretty = new Uri($"{path}&pretty=true", UriKind.Relative);
+        Assert.That(await server.Admin.GetByteArrayAsync(pretty), Is.EqualTo(indented.Written.ToArray()));
+        server.Admin.DefaultRequestHeaders.Accept.ParseAdd("application/yaml");
+        Assert.That(await server.Admin.GetByteArrayAsync(pretty), Is.EqualTo(yaml.Written.ToArray()));
     }
 
     [Test]

@@ -70,8 +70,8 @@ public sealed class ProtobufRepresentationTests
             isMetadata ? new MetadataMessages("meta.k8s.io/v1") : new ObjectMessages())
         {
             Fallback = json,
-            ListBytesMax = 10,
         };
+        representation.StopBuffering();
         var output = new PooledBuffer();
         WriteList(representation, output);
         var expected = new PooledBuffer();
@@ -86,8 +86,14 @@ public sealed class ProtobufRepresentationTests
     public void List_TooLongForAClientWithoutJson_IsStillProtobuf()
     {
         var output = new PooledBuffer();
-        WriteList(new ProtobufRepresentation(new ObjectMessages()) { ListBytesMax = 10 }, output);
-        Assert.That(ObjectProtobuf.IsProtobuf(output.Written), Is.True);
+        ProtobufRepresentation twice = Objects();
+        twice.StopBuffering();
+        WriteList(twice, output);
+        Assert.That(output.Length, Is.Zero, "the first pass only measures");
+        WriteList(twice, output);
+        var expected = new PooledBuffer();
+        WriteList(Objects(), expected);
+        Assert.That(output.Written.ToArray(), Is.EqualTo(expected.Written.ToArray()));
     }
 
     [Test]

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Audit;
 
@@ -24,6 +25,10 @@ internal sealed class AuditedRepresentation : Representation
 
     public override long BufferedBytes => _client.BufferedBytes;
 
+    public override ReadOnlySpan<byte> Terminator => _client.Terminator;
+
+    public override void StopBuffering() => _client.StopBuffering();
+
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
         _client.WriteObject(output, value);
@@ -34,15 +39,25 @@ internal sealed class AuditedRepresentation : Representation
     public override void BeginList(PooledBuffer output, ServedKind kind)
     {
         _client.BeginList(output, kind);
+        _copy.Clear();
         _json.BeginList(_copy, kind);
     }
 
     public override void WriteItem(PooledBuffer output, in StoredObject value)
     {
         _client.WriteItem(output, value);
-        if (_copy.Length <= AuditEvent.BodyBytesMax)
+        int length = _copy.Length;
+        try
         {
-            _json.WriteItem(_copy, value);
+            if (length <= AuditEvent.BodyBytesMax)
+            {
+                _json.WriteItem(_copy, value);
+            }
+        }
+        catch (ObjectFormatException)
+        {
+            // The client asked only for the metadata, which can be decoded.
+            _copy.Truncate(length);
         }
     }
 

@@ -9,6 +9,7 @@ using Keelson.ApiServer.Metrics;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Verbs;
+using Keelson.Objects.Json;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -267,6 +268,7 @@ internal sealed class ApiApplication(
             Unsent = server.UnsentAnswers,
             Authorize = access.CheckAsync,
             Turns = arrival.Turns,
+            Logger = logger,
         };
         if (info.Verb == "watch")
         {
@@ -278,6 +280,11 @@ internal sealed class ApiApplication(
         try
         {
             return await dispatcher.AnswerAsync(call);
+        }
+        catch (ObjectFormatException exception)
+        {
+            // Errors in the request's body are handled where it is read, so this is a stored object.
+            return StatusErrors.Unreadable(exception);
         }
         finally
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
@@ -69,7 +68,7 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
     }
 
     /// <summary>
-    /// Null if an object cannot be decoded. Then the index is dropped: requests with selectors read the objects and
+    /// Null if an object cannot be decrypted. Then the index is dropped: requests with selectors read the objects and
     /// report the error, and other requests are not affected.
     /// </summary>
     private HeaderRoot? Advance(HeaderRoot root, IEnumerable<StoreEvent> events)
@@ -78,14 +77,11 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
         {
             return ApplyAll(root, events);
         }
-        catch (Exception exception) when (IsDecodeError(exception))
+        catch (ObjectFormatException)
         {
             return null;
         }
     }
-
-    private static bool IsDecodeError(Exception exception) =>
-        exception is ObjectFormatException or JsonException or InvalidOperationException;
 
     private HeaderRoot ApplyAll(HeaderRoot root, IEnumerable<StoreEvent> events)
     {
@@ -109,10 +105,6 @@ internal sealed class HeaderIndex(ServedKind kind, EventLog log, ObjectStorage s
         try
         {
             await ReadAllAsync(cancellation);
-        }
-        catch (Exception exception) when (IsDecodeError(exception))
-        {
-            // Selectors go on reading the objects themselves.
         }
         finally
         {

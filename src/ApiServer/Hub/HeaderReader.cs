@@ -21,6 +21,22 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
 
     public ObjectHeader Read(string key, in StoredObject value)
     {
+        try
+        {
+            return Parse(key, value);
+        }
+        catch (Exception exception) when (
+            exception is ObjectFormatException or JsonException or InvalidOperationException)
+        {
+            return new ObjectHeader(key, value.Revision, LabelSet.Empty, Complete(new string?[_fields.Length]))
+            {
+                IsUnreadable = true,
+            };
+        }
+    }
+
+    private ObjectHeader Parse(string key, in StoredObject value)
+    {
         ReadOnlySpan<byte> json = value.Value.Span;
         if (ObjectProtobuf.IsProtobuf(json) || (selection is { HasCustomFields: true } && !value.Kind.Form.IsOwn(json)))
         {
@@ -32,7 +48,11 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         LabelSet labels = LabelSet.Empty;
         var found = new string?[_fields.Length];
         var reader = new Utf8JsonReader(json, JsonObjectReader.Options);
-        reader.Read();
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+        {
+            throw new ObjectFormatException("it is no object");
+        }
+
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             if (reader.ValueTextEquals("metadata"u8))
@@ -46,7 +66,7 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
             }
         }
 
-        return new ObjectHeader(key, value.Revision, labels, Complete(found));
+        return new ObjectHeader(key, value.Revision, labels, Complete(found)) { Bytes = json.Length };
     }
 
     private string[] Complete(string?[] found)
@@ -71,16 +91,21 @@ internal sealed class HeaderReader(KindDescription kind, Selection? selection = 
         {
             bool areLabels = reader.ValueTextEquals("labels"u8);
             reader.Read();
-            if (!areLabels)
+            if (!areLabels || reader.TokenType == JsonTokenType.Null)
             {
                 JsonExtent.Skip(ref reader, ref json);
                 continue;
             }
 
+            if (reader.TokenType != JsonTokenType.StartObject)
+            {
+                throw new ObjectFormatException("the labels are no object");
+            }
+
             _pairs.Clear();
             while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
             {
-                _pairs.Add(_texts.Intern(reader.GetString()!));
+                _pairs.Add(_texts.Intern(reader.GetString() ?? ""));
             }
 
             labels = _texts.Intern(new LabelSet([.. _pairs]));

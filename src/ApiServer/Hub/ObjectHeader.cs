@@ -7,6 +7,12 @@ namespace Keelson.ApiServer.Hub;
 /// <param name="Fields">Values of the kind's selectable fields, in their order.</param>
 internal sealed record ObjectHeader(string Key, Revision Revision, LabelSet Labels, string[] Fields)
 {
+    /// <summary>The size of the stored object.</summary>
+    public int Bytes { get; init; }
+
+    /// <summary>The object cannot be decoded, so its labels and fields are unknown.</summary>
+    public bool IsUnreadable { get; init; }
+
     public string Name => Key[(Key.LastIndexOf('/') + 1)..];
 
     /// <summary>Empty for a cluster-scoped object.</summary>

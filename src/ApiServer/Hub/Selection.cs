@@ -58,8 +58,17 @@ internal sealed class Selection
             HasCustomFields = HasCustomFields,
         };
 
+    /// <summary>An unreadable object may have matched while it was readable, unless its name rules that out.</summary>
+    public bool MayHaveMatched(ObjectHeader header) =>
+        header.IsUnreadable ? (Name ?? header.Name) == header.Name : Matches(header);
+
     public bool Matches(ObjectHeader header)
     {
+        if (header.IsUnreadable)
+        {
+            return false;
+        }
+
         foreach (LabelRequirement label in _labels)
         {
             if (!label.Matches(header.Labels.Find(label.Key)))

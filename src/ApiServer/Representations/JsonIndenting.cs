@@ -1,3 +1,5 @@
+using Keelson.Objects.Json;
+
 namespace Keelson.ApiServer.Representations;
 
 /// <summary>Indents JSON as Go does.</summary>
@@ -6,41 +8,28 @@ internal static class JsonIndenting
     private const int Width = 2;
 
     /// <param name="output">The destination.</param>
-    /// <param name="json">Valid JSON without white space.</param>
-    public static void Write(PooledBuffer output, ReadOnlySpan<byte> json)
+    /// <param name="json">JSON without white space, or a part of it.</param>
+    /// <param name="depth">The depth at which the part begins.</param>
+    /// <param name="previous">The character before the part.</param>
+    public static void Write(PooledBuffer output, ReadOnlySpan<byte> json, int depth = 0, char previous = default)
     {
-        int depth = 0;
-        int index = 0;
-        while (index < json.Length)
+        for (int start = output.Length; !json.IsEmpty;)
         {
-            byte character = json[index];
-            int length = character == '"' ? LengthOfText(json[index..]) : 1;
-            bool isEnd = character is (byte)'}' or (byte)']';
-            bool isEmpty = isEnd && json[index - 1] is ((byte)'{' or (byte)'[');
+            char character = (char)json[0];
+            bool isEnd = character is '}' or ']';
+            bool isFirst = previous is '{' or '[';
             depth -= isEnd ? 1 : 0;
-            if (isEnd && !isEmpty)
+            if (isEnd != isFirst || previous == ',')
             {
+                ConvertedRepresentation.CheckSize(output.Length - start);
                 BreakLine(output, depth);
             }
 
-            Copy(output, json.Slice(index, length));
-            index += length;
-            if (character is (byte)'{' or (byte)'[')
-            {
-                depth++;
-                if (json[index] is not ((byte)'}' or (byte)']'))
-                {
-                    BreakLine(output, depth);
-                }
-            }
-            else if (character == ',')
-            {
-                BreakLine(output, depth);
-            }
-            else if (character == ':')
-            {
-                Copy(output, " "u8);
-            }
+            int length = character == '"' ? LengthOfText(json) : 1;
+            Copy(output, character == ':' ? ": "u8 : json[..length]);
+            json = json[length..];
+            depth += character is '{' or '[' ? 1 : 0;
+            previous = character;
         }
     }
 
@@ -48,12 +37,12 @@ internal static class JsonIndenting
     private static int LengthOfText(ReadOnlySpan<byte> json)
     {
         int index = 1;
-        while (json[index] != '"')
+        while (index < json.Length && json[index] != '"')
         {
             index += json[index] == '\\' ? 2 : 1;
         }
 
-        return index + 1;
+        return index < json.Length ? index + 1 : throw new ObjectFormatException("a string has no end");
     }
 
     private static void BreakLine(PooledBuffer output, int depth)

@@ -11,8 +11,6 @@ internal sealed class JsonRepresentation : Representation
 
     public override string ContentType => MediaRange.Json;
 
-    public override bool IsStreamed => true;
-
     public override void WriteObject(PooledBuffer output, in StoredObject value) =>
         value.Kind.Form.Serve(new JsonWriter(output), value.Value.Span, value.Revision);
 
@@ -25,16 +23,7 @@ internal sealed class JsonRepresentation : Representation
     public override void WriteItem(PooledBuffer output, in StoredObject value)
     {
         var json = new JsonWriter(output);
-        if (output.Length == 0)
-        {
-            // Items may already be sent, so the comma begins the next one.
-            json.Raw(","u8);
-        }
-        else
-        {
-            json.Separate();
-        }
-
+        json.Separate();
         value.Kind.Form.Serve(json, value.Value.Span, value.Revision, isItem: true);
     }
 

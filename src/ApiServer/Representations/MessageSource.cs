@@ -1,5 +1,4 @@
 using Keelson.ApiServer.Resources;
-using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Representations;
 
@@ -11,7 +10,4 @@ internal abstract class MessageSource
 
     /// <summary>Writes the fields of an object's message.</summary>
     public abstract void Write(ProtoBuffer message, in StoredObject value);
-
-    /// <summary>Converts a message to JSON, for a list that became too long for protobuf.</summary>
-    public abstract void CopyTo(JsonWriter json, KindDescription kind, ReadOnlySpan<byte> message);
 }

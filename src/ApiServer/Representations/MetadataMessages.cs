@@ -1,8 +1,6 @@
 using Keelson.ApiServer.Resources;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Protobuf;
-using Keelson.Objects.Tables;
 
 namespace Keelson.ApiServer.Representations;
 
@@ -20,20 +18,8 @@ internal sealed class MetadataMessages(string apiVersion) : MessageSource
     {
         _json.Clear();
         value.Kind.Form.ServeMetadata(new JsonWriter(_json), value.Value.Span, value.Revision);
-        var reader = new JsonObjectReader(_json.Written);
         int mark = message.BeginMessage(MetadataField);
-        new MessageConversion(message).WriteFields(ref reader, ObjectMeta.Table.Message);
+        ObjectProtobuf.Convert(message, ObjectMeta.Table, _json.Written);
         message.EndMessage(mark);
-    }
-
-    public override void CopyTo(JsonWriter json, KindDescription kind, ReadOnlySpan<byte> message)
-    {
-        var reader = new ProtoObjectReader(message);
-        Invariant.Require(reader.Next());
-        json.Raw("{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":"u8);
-        json.Text(apiVersion);
-        json.Raw(",\"metadata\":"u8);
-        ObjectMeta.WriteJson(json, ObjectMeta.ReadProto(ref reader));
-        json.EndObject();
     }
 }

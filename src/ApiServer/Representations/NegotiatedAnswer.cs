@@ -1,3 +1,4 @@
+using System.Buffers;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
 using Microsoft.AspNetCore.Http;
@@ -36,6 +37,7 @@ internal sealed class NegotiatedAnswer(ApiDocument document) : Answer
         if (type == MediaRange.Json && !isIndented)
         {
             ObjectJson.Write(new JsonWriter(content), document);
+            content.Write("\n"u8);
             return content;
         }
 

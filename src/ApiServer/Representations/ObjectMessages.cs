@@ -16,11 +16,4 @@ internal sealed class ObjectMessages : MessageSource
         value.Kind.Form.Serve(new JsonWriter(_json), value.Value.Span, value.Revision);
         ObjectProtobuf.Convert(message, value.Kind.Description, _json.Written);
     }
-
-    public override void CopyTo(JsonWriter json, KindDescription kind, ReadOnlySpan<byte> message)
-    {
-        json.BeginObject();
-        ObjectProtobuf.Read(kind, message).WriteFields(json);
-        json.EndObject();
-    }
 }

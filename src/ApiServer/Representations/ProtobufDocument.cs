@@ -1,3 +1,4 @@
+using System.Buffers;
 using Keelson.Objects.Protobuf;
 
 namespace Keelson.ApiServer.Representations;
@@ -19,20 +20,34 @@ internal static class ProtobufDocument
 
     public static void Write(PooledBuffer output, TypeMeta type, ReadOnlySpan<byte> message)
     {
+        Begin(output, type, message.Length);
+        output.Write(message);
+        End(output);
+    }
+
+    /// <summary>Writes what precedes a message of the given length.</summary>
+    public static void Begin(PooledBuffer output, TypeMeta type, long length)
+    {
         var head = new ProtoBuffer();
         int mark = head.BeginMessage(TypeMetaField);
         head.Text(ApiVersionField, type.ApiVersion);
         head.Text(KindField, type.Kind);
         head.EndMessage(mark);
-        var writer = new ProtoWriter(
-            output.GetSpan(Magic.Length + head.Length + (6 * ProtoSize.VarintBytesMax) + message.Length));
+        var writer = new ProtoWriter(output.GetSpan(Magic.Length + head.Length + (2 * ProtoSize.VarintBytesMax)));
         writer.Raw(Magic);
         writer.Raw(head.Written);
-        writer.BeginMessage(RawField, message.Length);
-        writer.Raw(message);
+        writer.Tag(RawField, WireType.Length);
+        writer.Varint((ulong)length);
+        output.Advance(writer.Position);
+        head.Release();
+    }
+
+    /// <summary>Writes what follows the message.</summary>
+    public static void End(PooledBuffer output)
+    {
+        var writer = new ProtoWriter(output.GetSpan(4 * ProtoSize.VarintBytesMax));
         writer.BeginMessage(ContentEncodingField, 0);
         writer.BeginMessage(ContentTypeField, 0);
         output.Advance(writer.Position);
-        head.Release();
     }
 }

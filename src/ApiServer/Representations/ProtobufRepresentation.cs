@@ -8,8 +8,8 @@ namespace Keelson.ApiServer.Representations;
 
 /// <summary>
 /// Objects in protobuf, which Kubernetes' own components prefer (apimachinery, runtime/serializer/protobuf). A document
-/// begins with its length, so a list is buffered until it is complete. A very long one is sent as JSON if the client
-/// accepts that.
+/// begins with its length, so a short list is buffered. A long one is sent as JSON if the client accepts that, and is
+/// otherwise encoded twice: to measure it, and to send it.
 /// </summary>
 internal sealed class ProtobufRepresentation(MessageSource source) : Representation
 {
@@ -21,20 +21,38 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
 
     private readonly ProtoBuffer _items = new();
     private readonly ProtoBuffer _document = new();
-    private ServedKind? _kind;
+    private TypeMeta _listType;
+    private ListMode _mode;
     private Representation? _activeFallback;
+
+    /// <summary>Bytes of the list that were measured and not yet written.</summary>
+    private long _measured;
+
+    private enum ListMode
+    {
+        Buffering,
+        Measuring,
+        Streaming,
+    }
 
     /// <summary>Used for lists that are too long; null if the client accepts protobuf only.</summary>
     public Representation? Fallback { get; init; }
-
-    /// <summary>The limit of the buffer.</summary>
-    public int ListBytesMax { get; init; } = 16 * 1024 * 1024;
 
     public override string ContentType => _activeFallback?.ContentType ?? MediaRange.Protobuf;
 
     public override string StreamContentType => $"{MediaRange.Protobuf};stream=watch";
 
-    public override long BufferedBytes => _activeFallback is null ? _items.Length : 0;
+    public override long BufferedBytes => _items.Length;
+
+    public override bool IsStreamed => _mode == ListMode.Streaming;
+
+    public override void StopBuffering()
+    {
+        _activeFallback = Fallback;
+        _mode = Fallback is null ? ListMode.Measuring : ListMode.Streaming;
+        _measured = _items.Length;
+        _items.Release();
+    }
 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
@@ -44,8 +62,17 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
 
     public override void BeginList(PooledBuffer output, ServedKind kind)
     {
-        _kind = kind;
+        TypeMeta type = source.TypeOf(kind.Description);
+        _listType = type with { Kind = $"{type.Kind}List" };
         _items.Clear();
+        if (_activeFallback is not null)
+        {
+            _activeFallback.BeginList(output, kind);
+        }
+        else if (_mode == ListMode.Streaming)
+        {
+            ProtobufDocument.Begin(output, _listType, _measured);
+        }
     }
 
     public override void WriteItem(PooledBuffer output, in StoredObject value)
@@ -56,13 +83,11 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
             return;
         }
 
-        int mark = _items.BeginMessage(ListItemField);
-        source.Write(_items, value);
-        _items.EndMessage(mark);
-        if (_items.Length > ListBytesMax && Fallback is not null)
-        {
-            FallBackTo(output, value.Kind, Fallback);
-        }
+        // Encoded apart, so that an object that fails leaves nothing in the list.
+        _document.Clear();
+        source.Write(_document, value);
+        _items.Message(ListItemField, _document.Written);
+        Drain(output);
     }
 
     public override void EndList(PooledBuffer output, ListMetadata facts)
@@ -73,11 +98,25 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
             return;
         }
 
-        Invariant.Require(_kind is not null);
         ListMeta.WriteProto(_items, ListMetadataField, facts.ToMetadata());
-        TypeMeta type = source.TypeOf(_kind.Description);
-        ProtobufDocument.Write(output, type with { Kind = $"{type.Kind}List" }, _items.Written);
+        Drain(output);
+        switch (_mode)
+        {
+            case ListMode.Buffering:
+                ProtobufDocument.Write(output, _listType, _items.Written);
+                break;
+            case ListMode.Measuring:
+                _mode = ListMode.Streaming;
+                break;
+            case ListMode.Streaming when _measured == 0:
+                ProtobufDocument.End(output);
+                break;
+            default:
+                throw new InvalidOperationException($"the list differs by {_measured} bytes from its measured length");
+        }
+
         _items.Release();
+        _document.Release();
     }
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
@@ -129,19 +168,18 @@ internal sealed class ProtobufRepresentation(MessageSource source) : Representat
         Copy(_items.Written, output);
     }
 
-    /// <summary>Converts the buffered items to JSON and continues the list in that format.</summary>
-    private void FallBackTo(PooledBuffer output, ServedKind kind, Representation fallback)
+    private void Drain(PooledBuffer output)
     {
-        _activeFallback = fallback;
-        fallback.BeginList(output, kind);
-        var json = new Objects.Json.JsonWriter(output);
-        var items = new ProtoObjectReader(_items.Written);
-        while (items.Next())
+        if (_mode == ListMode.Measuring)
         {
-            json.Separate();
-            source.CopyTo(json, kind.Description, items.Span());
+            _measured += _items.Length;
+            _items.Clear();
         }
-
-        _items.Release();
+        else if (_mode == ListMode.Streaming)
+        {
+            _measured -= _items.Length;
+            Copy(_items.Written, output);
+            _items.Clear();
+        }
     }
 }

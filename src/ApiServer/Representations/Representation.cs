@@ -15,7 +15,7 @@ internal abstract class Representation
     public virtual string StreamContentType => ContentType;
 
     /// <summary>Parts of a list can be sent before the list is complete.</summary>
-    public virtual bool IsStreamed => false;
+    public virtual bool IsStreamed => true;
 
     /// <summary>Nothing of an object but its metadata is shown.</summary>
     public bool IsMetadataOnly { get; set; }
@@ -23,11 +23,26 @@ internal abstract class Representation
     /// <summary>How many bytes of a list are buffered here until its end.</summary>
     public virtual long BufferedBytes => 0;
 
+    /// <summary>What follows an object or a list that is a whole response. Go's JSON encoder ends the line.</summary>
+    public virtual ReadOnlySpan<byte> Terminator => ContentType == MediaRange.Json ? "\n"u8 : [];
+
+    /// <summary>
+    /// Drops the buffered items; the caller writes the list again, and it is streamed then. Unless
+    /// <see cref="IsStreamed"/> is true at once, the caller must first finish this list, which is only measured.
+    /// </summary>
+    public virtual void StopBuffering()
+    {
+    }
+
     public abstract void WriteObject(PooledBuffer output, in StoredObject value);
 
     /// <summary>Begins a list; its metadata follows at the end.</summary>
     public abstract void BeginList(PooledBuffer output, ServedKind kind);
 
+    /// <summary>
+    /// Writes an item, after the last byte of the previous one. If the object cannot be decoded, the caller may remove
+    /// the partial output and go on.
+    /// </summary>
     public abstract void WriteItem(PooledBuffer output, in StoredObject value);
 
     public abstract void EndList(PooledBuffer output, ListMetadata facts);

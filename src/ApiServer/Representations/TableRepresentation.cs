@@ -25,15 +25,17 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
         var json = new JsonWriter(output);
+        // Decoded first: an event that fails must not use up the column definitions.
+        KubernetesObject decoded = value.DecodeForTable();
         Begin(json, value.Kind);
-        WriteRow(json, value);
+        WriteRow(json, value, decoded);
         End(json, new ListMetadata(value.Revision));
     }
 
     public override void BeginList(PooledBuffer output, ServedKind kind) => Begin(new JsonWriter(output), kind);
 
     public override void WriteItem(PooledBuffer output, in StoredObject value) =>
-        WriteRow(new JsonWriter(output), value);
+        WriteRow(new JsonWriter(output), value, value.DecodeForTable());
 
     public override void EndList(PooledBuffer output, ListMetadata facts) => End(new JsonWriter(output), facts);
 
@@ -110,9 +112,9 @@ internal sealed class TableRepresentation(TimeProvider time, string apiVersion, 
         json.BeginArray();
     }
 
-    private void WriteRow(JsonWriter json, in StoredObject value)
+    private void WriteRow(JsonWriter json, in StoredObject value, KubernetesObject decoded)
     {
-        BeginRow(json, value.DecodeForTable());
+        BeginRow(json, decoded);
         switch (includeObject)
         {
             case "None":

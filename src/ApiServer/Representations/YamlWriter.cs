@@ -23,14 +23,37 @@ internal sealed class YamlWriter
     {
     }
 
-    public static void Write(IBufferWriter<byte> output, ReadOnlyMemory<byte> json)
+    /// <summary>Writes a value and ends its last line. The indentation is that of all lines but the first.</summary>
+    /// <exception cref="ObjectFormatException">It is no JSON, or the result is too large.</exception>
+    public static void Write(IBufferWriter<byte> output, ReadOnlyMemory<byte> json, int indent = 0)
     {
-        using JsonDocument document = JsonDocument.Parse(json, Options);
-        var writer = new YamlWriter();
-        writer.Write(document.RootElement, indent: 0);
-        writer._text.Append('\n');
-        Encoding.UTF8.GetBytes(writer._text.ToString(), output);
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(json, Options);
+            Write(output, document.RootElement, indent);
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            throw new ObjectFormatException(exception.Message);
+        }
     }
+
+    public static void Write(IBufferWriter<byte> output, JsonElement value, int indent = 0)
+    {
+        var writer = new YamlWriter();
+        writer.Write(value, indent);
+        writer.Finish(output);
+    }
+
+    /// <summary>Writes some entries of the outermost mapping.</summary>
+    public static void WriteEntries(IBufferWriter<byte> output, IEnumerable<JsonProperty> entries)
+    {
+        var writer = new YamlWriter();
+        writer.WriteMapping([.. entries], indent: 0);
+        writer.Finish(output);
+    }
+
+    private void Finish(IBufferWriter<byte> output) => Encoding.UTF8.GetBytes(_text.Append('\n').ToString(), output);
 
     /// <summary>Writes a value at the current position; further lines are indented.</summary>
     private void Write(JsonElement value, int indent)
@@ -38,7 +61,7 @@ internal sealed class YamlWriter
         switch (value.ValueKind)
         {
             case JsonValueKind.Object when value.EnumerateObject().Any():
-                WriteMapping(value, indent);
+                WriteMapping([.. value.EnumerateObject()], indent);
                 break;
             case JsonValueKind.Array when value.GetArrayLength() > 0:
                 WriteSequence(value, indent);
@@ -52,9 +75,8 @@ internal sealed class YamlWriter
         }
     }
 
-    private void WriteMapping(JsonElement value, int indent)
+    private void WriteMapping(JsonProperty[] properties, int indent)
     {
-        JsonProperty[] properties = [.. value.EnumerateObject()];
         Array.Sort(properties, static (left, right) => string.CompareOrdinal(left.Name, right.Name));
         for (int index = 0; index < properties.Length; index++)
         {
@@ -119,5 +141,9 @@ internal sealed class YamlWriter
         }
     }
 
-    private void BeginLine(int indent) => _text.Append('\n').Append(' ', indent);
+    private void BeginLine(int indent)
+    {
+        ConvertedRepresentation.CheckSize(_text.Length);
+        _text.Append('\n').Append(' ', indent);
+    }
 }

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Storage;
 internal sealed class ObjectPages(ObjectStorage storage, string prefix)
 {
     /// <summary>The target size of a page. The number of keys is estimated from the previous page.</summary>
-    private const int PageBytes = 1 << 20;
+    public const int PageBytes = 1 << 20;
 
     /// <summary>
     /// Pages are smaller when one flow runs many lists: their memory adds up, and other requests wait for them.
@@ -22,7 +22,8 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     private const int GrowthMax = 8;
 
     private readonly byte[] _end = KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix)).RangeEnd.ToArray();
-    private byte[] _next = Encoding.UTF8.GetBytes(prefix);
+    private byte[] _first = Encoding.UTF8.GetBytes(prefix);
+    private byte[]? _next;
     private int _keys = FirstKeys;
 
     public required CancellationToken Cancellation { get; init; }
@@ -46,14 +47,24 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     public long Remaining { get; private set; }
 
     /// <summary>Continues after a key.</summary>
-    public void StartAfter(string key) => _next = [.. Encoding.UTF8.GetBytes(key), 0];
+    public void StartAfter(string key) => _first = [.. Encoding.UTF8.GetBytes(key), 0];
+
+    /// <summary>Another reader of the same keys, from the first one and at the same revision.</summary>
+    public ObjectPages Restart()
+    {
+        var again = (ObjectPages)MemberwiseClone();
+        (again._next, again._keys, again.HasMore) = (null, FirstKeys, true);
+        return again;
+    }
 
     /// <summary>Reads the next page; its memory is valid until it is disposed of.</summary>
     public async ValueTask<ApiResult<RangeReply>> ReadNextAsync()
     {
-        var query = new RangeCommand(new KeyBounds(_next, _end))
+        var query = new RangeCommand(new KeyBounds(_next ?? _first, _end))
         {
             Limit = Math.Min(Turns.IsContended ? (_keys / ContendedDivisor) + 1 : _keys, KeysNeeded),
+            // The estimate fails where large objects follow small ones.
+            BytesMax = PageBytes,
             Revision = Revision,
             Serializable = MayBeStale && Revision.Value == 0,
         };

@@ -5,6 +5,8 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.ApiServer.Verbs;
 
@@ -19,6 +21,8 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     /// <summary>Counts responses that are buffered before they are sent.</summary>
     public required AdmissionGate Unsent { get; init; }
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>Long work is done in steps, each in a turn.</summary>
     public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;

@@ -33,4 +33,6 @@ internal sealed class ComputedObjects(IReadOnlyList<KubernetesObject> all) : IOb
         _next += piece.Length;
         return new(new RangeReply(default, piece, HasMore, piece.Length));
     }
+
+    public IObjectSource Restart() => new ComputedObjects(all);
 }

@@ -2,6 +2,7 @@ using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Storage;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Verbs;
@@ -9,7 +10,7 @@ namespace Keelson.ApiServer.Verbs;
 /// <summary>
 /// Deletes the objects that a list with the same parameters returns, one by one; objects created meanwhile stay. The
 /// response is that list, so a client with a limit can continue (apiserver, pkg/registry/generic/registry/store.go:
-/// DeleteCollection).
+/// DeleteCollection). It is not kept meanwhile, but read from the store's history afterwards.
 /// </summary>
 internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) : IResourceVerb
 {
@@ -38,9 +39,23 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
         }
 
         WriteRequest write = request.Value.With(options.Value);
-        StatusError? error =
-            await listed.ReadRestAsync() ?? await DeleteAsync(listed.Names, options.Value, write);
-        return error is null ? answer : error;
+        ListCursor cursor = listed.Cursor.Restart(new JsonRepresentation { IsMetadataOnly = true });
+        while (!cursor.IsDone)
+        {
+            List<string> names = [];
+            StatusError? unread = await cursor.ReadPageAsync(stored =>
+            {
+                names.Add(ObjectKeys.NameIn(stored.Key.Span));
+                return true;
+            });
+            if ((unread ?? await DeleteAsync(names, options.Value, write)) is { } error)
+            {
+                return error.WithoutRetry;
+            }
+        }
+
+        listed.IsDeleted = true;
+        return listed;
     }
 
     private async Task<StatusError?> DeleteAsync(
@@ -52,7 +67,7 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
                 await Task.WhenAll(some.Select(name => DeleteAsync(options, request with { Name = name })));
             if (Array.Find(errors, static error => error is not null) is { } error)
             {
-                return error.WithoutRetry;
+                return error;
             }
         }
 

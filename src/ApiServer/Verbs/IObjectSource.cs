@@ -19,4 +19,7 @@ internal interface IObjectSource
 
     /// <summary>Reads the next piece; its memory is valid until it is disposed of.</summary>
     ValueTask<ApiResult<RangeReply>> ReadNextAsync();
+
+    /// <summary>Another source of the same objects, from the first one and at the same revision.</summary>
+    IObjectSource Restart();
 }

@@ -73,7 +73,8 @@ internal sealed class ListVerb(ObjectStorage storage, EventHub hub) : IResourceV
                 let value = new StoredObject(kind, one.Value, one.ModRevision)
                 where source.IsSelected || selection.IsEmpty
                     || selection.Matches(headers.Read(Encoding.UTF8.GetString(one.Key.Span), value))
-                select keep(value.Decode()));
+                from decoded in kind.Form.DecodeReadable<KubernetesObject>([one])
+                select keep(decoded));
         }
 
         return all;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
@@ -13,6 +14,7 @@ internal static class ObjectAnswers
     {
         var content = new PooledBuffer();
         call.Representation.WriteObject(content, value);
+        content.Write(call.Representation.Terminator);
         return new DocumentAnswer(content) { Code = code, ContentType = call.Representation.ContentType };
     }
 

@@ -16,4 +16,6 @@ internal sealed class ScannedObjects(ObjectPages pages) : IObjectSource
     public long? Remaining => pages.Remaining;
 
     public ValueTask<ApiResult<RangeReply>> ReadNextAsync() => pages.ReadNextAsync();
+
+    public IObjectSource Restart() => new ScannedObjects(pages.Restart());
 }

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -20,10 +21,17 @@ internal sealed class SelectedObjects(ObjectStorage storage, HeaderSelection cho
 
     public async ValueTask<ApiResult<RangeReply>> ReadNextAsync()
     {
-        IEnumerable<string> keys =
-            choice.Headers.Skip(_next).Take(ObjectStorage.KeysPerTxnMax).Select(header => header.Key);
-        _next += ObjectStorage.KeysPerTxnMax;
+        List<string> keys = [];
+        for (int bytes = 0; HasMore && keys.Count < ObjectStorage.KeysPerTxnMax && bytes < ObjectPages.PageBytes;)
+        {
+            ObjectHeader header = choice.Headers[_next++];
+            keys.Add(header.Key);
+            bytes += header.Bytes;
+        }
+
         ApiResult<IReadOnlyList<StoredValue>> read = await storage.ReadAsync(keys, choice.Revision, cancellation);
         return read.IsOK ? new RangeReply(default, read.Value, HasMore, read.Value.Count) : read.Error;
     }
+
+    public IObjectSource Restart() => new SelectedObjects(storage, choice, cancellation);
 }

@@ -6,7 +6,6 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
-using Keelson.Objects.Json;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Verbs;
@@ -35,6 +34,8 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
 
     private Representation Representation => call.Representation;
 
+    private ObjectEncoder Encoder => field ??= new(call, _frames);
+
     private Selection Selection => parameters.Selection;
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
@@ -54,13 +55,6 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
             // The server is stopping. The stream ends after a whole event, and the client resumes on another server.
-        }
-        catch (ObjectFormatException exception)
-        {
-            // The events of this piece were not sent; the client receives them when it resumes.
-            _frames.Clear();
-            Representation.WriteError(_frames, StatusErrors.Unreadable(exception));
-            await FlushAsync(http.Response.BodyWriter, cancellation);
         }
         finally
         {
@@ -146,7 +140,7 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
             var value = new StoredObject(source.Kind, stored.Value, stored.ModRevision);
             if (Selection.IsEmpty || Selection.Matches(headers.Read(Encoding.UTF8.GetString(stored.Key.Span), value)))
             {
-                Representation.WriteEvent(_frames, "ADDED", value);
+                Encoder.TryWrite(stored.Key, value, "ADDED");
             }
         }
 
@@ -201,17 +195,31 @@ internal sealed class WatchAnswer(WatchSource source, ApiCall call, ListParamete
         if (!Selection.IsEmpty)
         {
             source.ReadHeaders(storeEvent);
-            wasWanted = storeEvent.PreviousHeader is { } previous && Selection.Matches(previous);
+            wasWanted = storeEvent.PreviousHeader is { } previous && Selection.MayHaveMatched(previous);
             isWanted = storeEvent.Header is { } header && Selection.Matches(header);
         }
 
+        // An object that becomes unreadable is not reported as deleted: controllers would delete what belongs to it.
         if (isWanted)
         {
-            Representation.WriteEvent(_frames, wasWanted ? "MODIFIED" : "ADDED", storeEvent.ObjectOf(source.Kind));
+            Encoder.TryWrite(
+                storeEvent.Change.Current.Key, storeEvent.ObjectOf(source.Kind), wasWanted ? "MODIFIED" : "ADDED");
         }
-        else if (wasWanted)
+        else if (wasWanted && storeEvent.Header is not { IsUnreadable: true })
         {
-            Representation.WriteEvent(_frames, "DELETED", storeEvent.PreviousOf(source.Kind));
+            WriteDeleted(storeEvent);
+        }
+    }
+
+    /// <summary>The client may still have an unreadable object from before, so it gets at least the name.</summary>
+    private void WriteDeleted(StoreEvent storeEvent)
+    {
+        ReadOnlyMemory<byte> key = storeEvent.Change.Current.Key;
+        StoredObject last = storeEvent.PreviousOf(source.Kind);
+        if (storeEvent.PreviousHeader is { IsUnreadable: true } || !Encoder.TryWrite(key, last, "DELETED"))
+        {
+            KubernetesObject named = source.Kind.Form.Salvage(new StoredValue { Key = key });
+            Encoder.TryWrite(key, last with { Value = StoredForm.Encode(named) }, "DELETED");
         }
     }
 

@@ -55,6 +55,13 @@ public class PooledBuffer : IBufferWriter<byte>
         IsOverflown = false;
     }
 
+    /// <summary>Takes back what was written after the first bytes.</summary>
+    public void Truncate(int length)
+    {
+        Invariant.Require(length >= 0 && length <= Length);
+        Length = length;
+    }
+
     /// <summary>What was written from here on, to be changed or moved.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     protected Span<byte> WrittenFrom(int start) => _bytes.AsSpan(start, Length - start);
