@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.ApiServer.Representations;
 using Keelson.Objects.Protobuf;
 
 namespace Keelson.ApiServer.OpenApi;
@@ -202,15 +203,16 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
     {
         foreach (JsonElement value in values.EnumerateArray())
         {
-            Nest(field, () => output.Bytes(2, Encoding.UTF8.GetBytes(value.GetRawText())));
+            Nest(field, () => WriteYaml(value));
         }
     }
 
-    /// <summary>Extensions hold YAML; JSON is valid YAML.</summary>
+    private void WriteYaml(JsonElement value) => Nest(2, () => YamlWriter.Write(output, value));
+
     private void WriteExtension(int field, JsonProperty extension) => Nest(field, () =>
     {
         output.Bytes(1, Encoding.UTF8.GetBytes(extension.Name));
-        Nest(2, () => output.Bytes(2, Encoding.UTF8.GetBytes(extension.Value.GetRawText())));
+        Nest(2, () => WriteYaml(extension.Value));
     });
 
     private void WriteNamed(int field, JsonElement values, Action<JsonElement> writeValue)

@@ -32,7 +32,8 @@ internal sealed class YamlReader
     private YamlReader(string text, List<string>? duplicates = null)
     {
         _duplicates = duplicates;
-        _events = new EventReader(Parser.CreateParser(new StringReader(text)));
+        // The parser's default is 64 levels. This reader checks the depth itself.
+        _events = new EventReader(Parser.CreateParser(new StringReader(text), 2 * JsonObjectReader.DepthMax));
     }
 
     /// <exception cref="ObjectFormatException">The text is not valid YAML, or exceeds the limits.</exception>
