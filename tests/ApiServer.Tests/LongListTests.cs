@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Keelson.ApiServer.Representations;
 using Keelson.Base.Codec;
 using Keelson.Etcd;
+using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 
@@ -86,6 +87,19 @@ public sealed class LongListTests
         directory.Delete(recursive: true);
     }
 
+    [Test]
+    public async Task DeleteCollection_WhoseRevisionIsCompacted_GoesOn()
+    {
+        await using TestApiServer first = await TestApiServer.StartAsync();
+        IKeyValueStore store = DispatchProxy.Create<IKeyValueStore, PageCounter>();
+        // The response and the deletion read the first page, and the third read is that of the second page.
+        (((PageCounter)store).Store, ((PageCounter)store).CompactedPage) = (first.Store, 3);
+        await using TestApiServer server = await TestApiServer.StartAsync(store: store);
+        await CreateAsync(server, "a", 50, bytes: 1);
+        Assert.That((await server.SendAsync(HttpMethod.Delete, ConfigMaps)).Code, Is.EqualTo(200));
+        Assert.That((await server.SendAsync(HttpMethod.Get, ConfigMaps)).Body["items"], Is.Empty);
+    }
+
     private static async Task CreateAsync(TestApiServer server, string prefix, int count, int bytes)
     {
         string filling = new('x', bytes);
@@ -103,13 +117,17 @@ public sealed class LongListTests
 
         public IKeyValueStore? Store { get; set; }
 
+        /// <summary>The number of the read that fails; zero for none.</summary>
+        public int CompactedPage { get; set; }
+
         public int Count => _count;
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
-            if (args is [RangeCommand range, ..] && range.Keys.Key.Span.StartsWith("/registry/configmaps/default/"u8))
+            if (args is [RangeCommand range, ..] && range.Keys.Key.Span.StartsWith("/registry/configmaps/default/"u8)
+                && !range.Keys.RangeEnd.IsEmpty && Interlocked.Increment(ref _count) == CompactedPage)
             {
-                Interlocked.Increment(ref _count);
+                return new ValueTask<RpcResult<RangeReply>>(EtcdErrors.Compacted);
             }
 
             return targetMethod!.Invoke(Store, args);

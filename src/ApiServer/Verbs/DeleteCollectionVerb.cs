@@ -39,7 +39,23 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
         }
 
         WriteRequest write = request.Value.With(options.Value);
-        ListCursor cursor = listed.Cursor.Restart(new JsonRepresentation { IsMetadataOnly = true });
+        var metadata = new MetadataRepresentation("meta.k8s.io/v1") { IsMetadataOnly = true };
+        StatusError? error = await DeleteAllAsync(listed.Cursor.Restart(metadata), options.Value, write);
+        // A full store compacts within seconds, just when deletions matter most. The request's timeout ends this loop.
+        while (error is { Reason: "Expired" } && call.Query("limit").Length == 0
+            && await list.AnswerAsync(call with { Representation = metadata }, kind) is ListAnswer rest)
+        {
+            error = await DeleteAllAsync(rest.Cursor.Restart(metadata), options.Value, write);
+        }
+
+        // The deletion has succeeded even if the history no longer has its list.
+        return error is not null ? error.WithoutRetry
+            : listed.Cursor.IsDone || await listed.ReadPageAsync() is null ? listed
+            : new NegotiatedAnswer(new Status { StatusValue = "Success" });
+    }
+
+    private async Task<StatusError?> DeleteAllAsync(ListCursor cursor, DeleteOptions options, WriteRequest request)
+    {
         while (!cursor.IsDone)
         {
             List<string> names = [];
@@ -48,14 +64,13 @@ internal sealed class DeleteCollectionVerb(ListVerb list, ObjectWriter writer) :
                 names.Add(ObjectKeys.NameIn(stored.Key.Span));
                 return true;
             });
-            if ((unread ?? await DeleteAsync(names, options.Value, write)) is { } error)
+            if ((unread ?? await DeleteAsync(names, options, request)) is { } error)
             {
-                return error.WithoutRetry;
+                return error;
             }
         }
 
-        listed.IsDeleted = true;
-        return listed;
+        return null;
     }
 
     private async Task<StatusError?> DeleteAsync(

@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
-using Keelson.Objects.MetaV1;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 
@@ -38,9 +37,6 @@ internal sealed class ListAnswer : Answer
     }
 
     public ListCursor Cursor { get; private set; }
-
-    /// <summary>The listed objects have been deleted, so the request has succeeded even if the list fails.</summary>
-    public bool IsDeleted { get; set; }
 
     private Representation Representation => _call.Representation;
 
@@ -134,12 +130,11 @@ internal sealed class ListAnswer : Answer
             return;
         }
 
-        await (IsDeleted ? new NegotiatedAnswer(new Status { StatusValue = "Success" }) : OfError(error))
-            .SendAsync(http, cancellation);
+        await OfError(error).SendAsync(http, cancellation);
     }
 
     /// <summary>A deletion also removes the objects that are left out, so they count towards its limit.</summary>
-    private ValueTask<StatusError?> ReadPageAsync() => Cursor.ReadPageAsync(stored =>
+    public ValueTask<StatusError?> ReadPageAsync() => Cursor.ReadPageAsync(stored =>
         _encoder.TryWrite(stored.Key, new StoredObject(_kind, stored.Value, stored.ModRevision))
         || _call.Info.Verb == "deletecollection");
 }
