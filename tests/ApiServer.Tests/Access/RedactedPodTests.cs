@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text;
+using Keelson.ApiServer.Access.Nodes;
+using Keelson.ApiServer.Representations;
 
 namespace Keelson.ApiServer.Tests.Access;
 
@@ -77,6 +79,13 @@ public sealed class RedactedPodTests
 
         Assert.That(line, Does.Not.Contain("hidden"));
     }
+
+    /// <summary>With an inherited default, a long protobuf list would stay in memory, for example.</summary>
+    [Test]
+    public void Redaction_ForwardsEveryMemberOfTheFormat() => Assert.That(
+        typeof(RedactedRepresentation).GetMethods()
+            .Where(static one => one.IsVirtual && one.DeclaringType == typeof(Representation)),
+        Is.Empty);
 
     private async Task CreateAsync(string name, string node) => Assert.That(
         (await _server.SendAsync(HttpMethod.Post, $"{Pods}?fieldManager=hidden", $$"""

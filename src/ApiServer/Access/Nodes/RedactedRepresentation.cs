@@ -26,6 +26,8 @@ internal sealed class RedactedRepresentation : Representation
 
     public override long BufferedBytes => _inner.BufferedBytes;
 
+    public override ReadOnlySpan<byte> Terminator => _inner.Terminator;
+
     /// <summary>The format itself, unless the request could show a node the pods of others.</summary>
     public static ApiResult<Representation> Wrap(Representation form, RequestInfo info, UserInfo user, HttpRequest http)
     {
@@ -41,6 +43,8 @@ internal sealed class RedactedRepresentation : Representation
                 ? StatusErrors.Forbidden("", "pods", info.Name, $"User \"{user.Name}\" cannot select pods by {field}")
             : new RedactedRepresentation(form, isByName ? node : null);
     }
+
+    public override void StopBuffering() => _inner.StopBuffering();
 
     public override void WriteObject(PooledBuffer output, in StoredObject value) =>
         _inner.WriteObject(output, RedactedPods.Of(value, _reader));
