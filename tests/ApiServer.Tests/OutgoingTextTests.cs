@@ -31,4 +31,12 @@ public sealed class OutgoingTextTests
         Assert.That(
             string.Concat(ResolvedService.Of(new() { Port = 443 }, service, []).Authorities), Is.EqualTo(expected));
     }
+
+    [Test]
+    public void Url_OfAWebhook_HasADecimalAddress()
+    {
+        var config = new Objects.AdmissionregistrationV1.WebhookClientConfig { Url = "https://010.0.0.1:8443/a" };
+
+        Assert.That(WebhookAddress.Of(config).Url, Is.EqualTo("https://10.0.0.1:8443/a"));
+    }
 }

@@ -35,6 +35,9 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
             return url;
         }
 
+        // Uri would read leading zeros as octal.
+        string name = host.Split(':')[0];
+        host = IPText.TryParse(name, out var address) ? $"{address}{host[name.Length..]}" : host;
         List<string> kept = [];
         string path = string.Concat(rest).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         foreach (string segment in path.Split('/'))
