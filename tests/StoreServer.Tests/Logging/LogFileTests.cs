@@ -1,8 +1,10 @@
+using System.Runtime.Versioning;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.StoreServer.Tests.Logging;
 
 /// <summary>Goal: a log file works with logrotate and with log collectors.</summary>
+[UnsupportedOSPlatform("windows")]
 public sealed class LogFileTests
 {
     private static readonly LogRotation Rotation = new(1, 0, 0, HasLocalTime: false, IsCompressed: true);
