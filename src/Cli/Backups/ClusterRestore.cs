@@ -1,5 +1,4 @@
 using Keelson.Base.Codec;
-using Keelson.Cli.ControlPlane;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Migration;
 using Keelson.Store;
@@ -24,7 +23,7 @@ internal static class ClusterRestore
     /// </summary>
     private static readonly string[] Harmless =
     [
-        "node", "store.sock", "lost+found", MachineDirectory.LockFile, ClusterFlagsFile.Name, HintFile.Runtime.Name,
+        "node", "store.sock", "lost+found", MachineDirectory.LockFile, ClusterFlagsFile.Name,
         SnapshotRestore.PartialSuffix,
     ];
 

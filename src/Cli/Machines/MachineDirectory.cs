@@ -53,7 +53,8 @@ internal static class MachineDirectory
         string[] files =
         [
             .. Directory.GetFiles(directory, "*.kubeconfig*"), MastersFile.PathIn(directory),
-            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), SpareSpace.PathIn(directory),
+            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), HintFile.Runtime.PathIn(directory),
+            SpareSpace.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         // Last, so that an attempt that was cut short can be repeated.
