@@ -32,6 +32,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
             {
                 ConnectCallback = (_, cancellation) => ConnectAsync(socketPath, cancellation),
                 EnableMultipleHttp2Connections = true,
+                UseProxy = false,
             },
             DisposeHttpClient = true,
             MaxReceiveMessageSize = 16 << 20,

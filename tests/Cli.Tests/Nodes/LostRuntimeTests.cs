@@ -21,8 +21,9 @@ internal sealed class LostRuntimeTests
             KeelsonProcess server;
             await using (TestContainerd containerd = await TestContainerd.StartAsync())
             {
-                server = KeelsonProcess.Start(
-                [
+                // The machine's proxy must not come between a node and its runtime.
+                server = KeelsonProcess.StartWrapped("env", [
+                    "-u", "no_proxy", "-u", "NO_PROXY", "http_proxy=http://127.0.0.1:1", .. KeelsonProcess.Program,
                     "up", "--data-dir", directory, "--api-port", "0", "--container-runtime-endpoint",
                     containerd.Socket, .. KeelsonProcess.WithoutNetwork,
                 ]);
