@@ -39,7 +39,8 @@ internal static class UnitFile
             $"SyslogIdentifier={UnitPlan.NameOf(plan.Role)}",
             "# It may have to wait for other machines.",
             "TimeoutStartSec=infinity",
-            "TimeoutStopSec=60",
+            // Ordinary pods, critical pods and drivers each get up to five minutes to end.
+            EndsPods(plan) ? "TimeoutStopSec=960" : "TimeoutStopSec=60",
             plan.CanLeave ? "Restart=on-failure" : "Restart=always",
             "RestartSec=2",
             "# A wrong command line does not get better.",
