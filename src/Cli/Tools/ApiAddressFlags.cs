@@ -30,12 +30,19 @@ internal static class ApiAddressFlags
         TrustsUnknownNodes = flags.GetValue(InsecureNodes),
     };
 
-    public static IPAddress ReadBound(ParseResult flags) => IPText.Parse(flags.GetRequiredValue(Bound));
+    public static IPAddress ReadBound(ParseResult flags) => Parse(flags.GetRequiredValue(Bound));
 
     public static IPAddress? ReadAdvertised(ParseResult flags) =>
-        flags.GetValue(Advertised) is { } address ? IPText.Parse(address) : null;
+        flags.GetValue(Advertised) is { } address ? Parse(address) : null;
 
-    private static bool IsAddress(string text) => IPText.TryParse(text, out _);
+    public static bool IsAddress(string text) => IPText.TryParse(Expand(text), out _);
+
+    public static IPAddress Parse(string text) => IPText.Parse(Expand(text));
+
+    /// <summary>People type 0 for 0.0.0.0, and 127.1 for 127.0.0.1.</summary>
+    private static string Expand(string text) => !text.Contains(':') && text.Split('.') is { Length: < 4 } parts
+        ? string.Join('.', parts[..^1].Concat(Enumerable.Repeat("0", 4 - parts.Length)).Append(parts[^1]))
+        : text;
 
     private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
 

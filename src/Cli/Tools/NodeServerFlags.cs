@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Access;
-using Keelson.Base.Codec;
 using Keelson.Cli.ControlPlane;
 using Keelson.NodeAgent;
 
@@ -21,7 +20,7 @@ internal sealed class NodeServerFlags
     private readonly Option<string> _address = new Option<string>("--address")
     {
         Description = "The address of that port; otherwise the node's.",
-    }.Accepting(static text => IPText.TryParse(text, out _), "an IP address");
+    }.Accepting(ApiAddressFlags.IsAddress, "an IP address");
 
     private readonly Option<string> _callers = RoleOptions.Text(
         "--client-ca-file",
@@ -61,7 +60,7 @@ internal sealed class NodeServerFlags
         NodeCertificates certificates = certificate.Length > 0
             ? NodeCertificates.Load(certificate, flags.GetRequiredValue(_key), callers, TimeProvider.System)
             : NodeCertificates.Create(node, own, callers, TimeProvider.System);
-        IPAddress address = flags.GetValue(_address) is { } text ? IPText.Parse(text) : own;
+        IPAddress address = flags.GetValue(_address) is { } text ? ApiAddressFlags.Parse(text) : own;
         return NodePort.At(new IPEndPoint(address, flags.GetRequiredValue(_port)), certificates) with
         {
             CurrentFingerprint = () => certificates.Fingerprint,
