@@ -131,6 +131,20 @@ public sealed partial class CustomTypeTests
         Assert.That(crate.Status.Tags, Is.EqualTo(["new"]));
     }
 
+    [Test]
+    public void Scalars_ThatEarlierPackagesStoredAsObjects_KeepTheirValues()
+    {
+        var crate = (Crate)ObjectJson.Read(Crate.Definition, """
+            {"spec": {"port": {"number": 8080}, "frozen": [{"number": 0, "text": "http"}],
+             "size": {"format": 1, "value": 10737418240, "milliValue": 10737418240000, "isWhole": true},
+             "resources": {"limits": {"cpu": {"format": 0, "value": 1, "milliValue": 100, "isWhole": false}}}}}
+            """u8);
+        JsonNode spec = SpecOf(crate);
+        Assert.That(
+            $"{spec["size"]} {spec["port"]} {spec["frozen"]![0]} {spec["resources"]!["limits"]!["cpu"]}",
+            Is.EqualTo("10Gi 8080 http 100m"));
+    }
+
     private static string[] ExamplesOf(string field) =>
         [.. Examples.GetProperty(field).EnumerateArray().Select(static one => one.GetRawText())];
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Objects.Codecs;
@@ -18,7 +19,7 @@ internal sealed class CodecConverter<T>(JsonValueReader<T> read, JsonValueWriter
         using var value = JsonDocument.ParseValue(ref reader);
         try
         {
-            return JsonDocumentReader.Read(JsonMarshal.GetRawUtf8Value(value.RootElement), read, problems: null);
+            return Decode(value.RootElement);
         }
         catch (ObjectFormatException exception)
         {
@@ -33,5 +34,18 @@ internal sealed class CodecConverter<T>(JsonValueReader<T> read, JsonValueWriter
         write(new JsonWriter(output), value);
         writer.WriteRawValue(output.Written, skipInputValidation: true);
         output.Release();
+    }
+
+    private T Decode(JsonElement value)
+    {
+        try
+        {
+            return JsonDocumentReader.Read(JsonMarshal.GetRawUtf8Value(value), read, problems: null);
+        }
+        catch (ObjectFormatException) when (value.ValueKind == JsonValueKind.Object)
+        {
+            byte[] converted = Encoding.UTF8.GetBytes(LegacyScalars.Convert(value)!.ToJsonString());
+            return JsonDocumentReader.Read(converted, read, problems: null);
+        }
     }
 }
