@@ -120,7 +120,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         catch (Exception exception)
         {
             _services.Logger.PlanFailed(exception, _name, key.ToString());
-            Retry(key, isOutage: exception is ApiException { Code: >= 500 });
+            Retry(key, isOutage: ApiException.IsTransient(exception));
         }
     }
 
