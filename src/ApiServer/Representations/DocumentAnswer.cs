@@ -50,6 +50,11 @@ internal sealed class DocumentAnswer : Answer
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
+        if (Code >= StatusCodes.Status400BadRequest)
+        {
+            await UnreadBody.DiscardAsync(http.Request);
+        }
+
         HttpResponse response = http.Response;
         response.StatusCode = Code;
         response.ContentType = ContentType;
