@@ -15,6 +15,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     private const string Networking = "docs/operations/networking.md";
     private const string Security = "docs/operations/security.md";
     private const string Backups = "docs/operations/backups.md";
+    private const string Recovery = "docs/operations/recovery.md";
     private const string Ready = "Ctrl+C";
     private const string AsAdministrator = "export KUBECONFIG=/var/lib/keelson/admin.kubeconfig";
     private const string InClone = "export KUBECONFIG=data/admin.kubeconfig";
@@ -102,8 +103,8 @@ internal sealed partial class ClusterPageTests : PageFixture
         machine.Follow(ManualPage.Read(Running).Section("As a systemd service"));
         machine.Run(AsAdministrator, "kubectl create configmap kept", "systemctl is-enabled keelson");
         machine.Follow(ManualPage.Read(Backups).Section("A Kubernetes cluster"));
-        machine.Run("systemctl stop keelson", "! systemctl is-failed keelson");
-        machine.Start("keelson up --data-dir /var/lib/restored", Ready);
+        machine.Run("! systemctl is-failed keelson", "ls /var/lib/keelson/replaced-*/store");
+        machine.Start("keelson up --data-dir /var/lib/keelson", Ready);
         machine.Run(AsAdministrator, "kubectl get configmap kept");
 
         machine.Follow(ManualPage.Read(Running).Section("Shell completion"));
@@ -131,6 +132,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Machines)]
     [Follows(Monitoring)]
+    [Follows(Recovery)]
     public void Machines_Join_AndAreMonitored()
     {
         PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
@@ -151,6 +153,9 @@ internal sealed partial class ClusterPageTests : PageFixture
         CommandResult result = machines[1].Try(status.Commands.Single());
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(WithoutNumbers(result.Output.Split('\n')), Is.SupersetOf(WithoutNumbers(status.Output)));
+
+        machines[3].Follow(ManualPage.Read(Recovery));
+        machines[3].Await("keelson status | grep 'this one is ready'");
     }
 
     /// <param name="machine">Where the command runs.</param>
