@@ -32,7 +32,6 @@ internal sealed class ClusterMember : IAsyncDisposable
     private MemberChanges? _changes;
     private MembershipReconciler? _reconciler;
     private (StoreEngine Engine, TreeRoot Settings)? _seen;
-    private RequestFeatures _supported;
 
     public ClusterMember(StoreServerOptions options, MemberStart start, PeerTls tls, Meter meter, ILogger logger)
     {
@@ -59,16 +58,16 @@ internal sealed class ClusterMember : IAsyncDisposable
     public bool IsLearner { get; private set; }
 
     /// <summary>The lowest version among the members, in the published state.</summary>
-    public string ClusterVersion { get; private set; } = EtcdVersion.Cluster;
+    public string ClusterVersion => DowngradeTarget ?? Roster.ClusterVersion;
 
     /// <inheritdoc cref="MemberRoster.DowngradeTarget"/>
-    public string? DowngradeTarget { get; private set; }
+    public string? DowngradeTarget => Roster.DowngradeTarget;
 
     /// <summary>The version of etcd for which backups are written.</summary>
     public string StorageVersion => DowngradeTarget ?? EtcdVersion.Storage;
 
     /// <inheritdoc cref="MemberRoster.SupportedFeatures"/>
-    public bool Supports(RequestFeatures features) => _supported.HasFlag(features);
+    public bool Supports(RequestFeatures features) => Roster.SupportedFeatures.HasFlag(features);
 
     /// <summary>Null unless the v2 API is served.</summary>
     public AppendStatistics? Appends => _network.Appends;
@@ -229,9 +228,6 @@ internal sealed class ClusterMember : IAsyncDisposable
             _users.Follow(engine);
             MemberRoster roster = Roster = MemberRoster.Read(engine);
             IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
-            DowngradeTarget = roster.DowngradeTarget;
-            ClusterVersion = roster.DowngradeTarget ?? roster.ClusterVersion;
-            _supported = roster.SupportedFeatures;
             _network.Follow(roster);
             _reconciler?.Wake();
             if (roster.IsGone(Identity.Member))
