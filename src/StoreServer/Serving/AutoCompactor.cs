@@ -1,9 +1,6 @@
-using Keelson.Base.Codec;
 using Keelson.Base.Seams;
 using Keelson.Raft;
 using Keelson.Store;
-using Keelson.Store.Mvcc;
-using Keelson.Store.Requests;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
@@ -64,19 +61,11 @@ internal sealed class AutoCompactor
             return;
         }
 
-        StoreState state = _store.Engine.State;
         long target = _policy.Revisions > 0
-            ? state.Revision.Value - _policy.Revisions
+            ? _store.Engine.State.Revision.Value - _policy.Revisions
             : FindDueRevision();
-        if (target <= Math.Max(state.CompactRevision, 0))
-        {
-            return;
-        }
-
-        var request = new ProtoBuffer();
-        RequestEncoder.Compaction(request, target, physical: false);
         // A manual compaction may have gone further meanwhile; after a full queue the next check tries again.
-        if (await _store.ProposeOwnAsync(RequestKind.Compact, request))
+        if (await _store.TryCompactAsync(target))
         {
             _lastCompaction = _time.GetTimestamp();
             _logger.AutoCompacted(target);

@@ -1,8 +1,5 @@
-using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Raft;
-using Keelson.Store.Mvcc;
-using Keelson.Store.Requests;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -50,7 +47,7 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
         bool isResponsible = store.Replica.Status.Role == RaftRole.Leader || usage.Level != SpaceLevel.Available;
         if (isResponsible && usage.Retention is { } retention)
         {
-            await CompactAsync(store.Engine.FindRevision(retention).Value);
+            await store.TryCompactAsync(store.Engine.FindRevision(retention).Value);
         }
     }
 
@@ -92,7 +89,7 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
     {
         long revision = store.Engine.State.Revision.Value;
         await Task.Delay(WatchDelay, time);
-        await CompactAsync(revision);
+        await store.TryCompactAsync(revision);
         long started = time.GetTimestamp();
         while (store.Usage.Level != SpaceLevel.Available && time.GetElapsedTime(started) < ShrinkTimeout)
         {
@@ -103,17 +100,5 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
         {
             _smallestBytes = store.Engine.BytesInUse;
         }
-    }
-
-    private async Task CompactAsync(long revision)
-    {
-        if (revision <= Math.Max(store.Engine.State.CompactRevision, 0))
-        {
-            return;
-        }
-
-        var request = new ProtoBuffer();
-        RequestEncoder.Compaction(request, revision, physical: false);
-        await store.ProposeOwnAsync(RequestKind.Compact, request);
     }
 }

@@ -213,6 +213,19 @@ internal sealed class ServedStore
         (await ProposeAsync(kind, request.WrittenMemory, body: null, LocalCall.OfServer, Stopping)).Error
             == StoreError.None;
 
+    /// <summary>Compacts the history up to a revision; false if it already is, or the request failed.</summary>
+    public async Task<bool> TryCompactAsync(long revision)
+    {
+        if (revision <= Math.Max(Engine.State.CompactRevision, 0))
+        {
+            return false;
+        }
+
+        var request = new ProtoBuffer();
+        RequestEncoder.Compaction(request, revision, physical: false);
+        return await ProposeOwnAsync(RequestKind.Compact, request);
+    }
+
     /// <summary>Whether this many bytes may be stored outside the key space; NoSpace if they do not fit.</summary>
     /// <param name="bytes">0 for a deletion, which is always possible.</param>
     public async ValueTask<StoreError> AdmitAsync(long bytes)
