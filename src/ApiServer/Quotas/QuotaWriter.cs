@@ -24,7 +24,7 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
     /// <summary>
     /// Serializes this server's writes in a namespace: of concurrent changes of a quota, all but one would fail.
     /// </summary>
-    private readonly NamespaceLocks _locks = new();
+    private readonly Client.KeyedLock _locks = new();
 
     public ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
         admitted.Value is ResourceQuota || IsCharged(admitted)

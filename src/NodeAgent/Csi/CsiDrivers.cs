@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Client;
 
 namespace Keelson.NodeAgent.Csi;
 
@@ -8,7 +9,7 @@ internal sealed class CsiDrivers
     private readonly ConcurrentDictionary<string, DriverClient> _clients = new(StringComparer.Ordinal);
 
     /// <summary>Held per volume during driver calls, and while counting the pods that use it.</summary>
-    public NamedLocks Locks { get; } = new();
+    public KeyedLock Locks { get; } = new();
 
     /// <summary>The staging folders that a driver has confirmed as staged since this agent started.</summary>
     public ConcurrentDictionary<string, bool> Staged { get; } = new(StringComparer.Ordinal);
