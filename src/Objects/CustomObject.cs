@@ -34,7 +34,7 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
             }
             else if (json.Accept(field, ref seen) && field == 0)
             {
-                value.Metadata = json.DropsBadMetadata
+                value.Metadata = json.IsStored
                     ? SchemaReader.ReadMetadata(ref json) ?? new()
                     : ObjectMeta.ReadJson(ref json);
             }

@@ -132,17 +132,32 @@ public sealed partial class CustomTypeTests
     }
 
     [Test]
-    public void Scalars_ThatEarlierPackagesStoredAsObjects_KeepTheirValues()
+    public async Task Scalars_ThatEarlierPackagesStoredAsObjects_KeepTheirValuesUnderBothDefinitions()
     {
-        var crate = (Crate)ObjectJson.Read(Crate.Definition, """
-            {"spec": {"port": {"number": 8080}, "frozen": [{"number": 0, "text": "http"}],
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect();
+        var earlier = Crate.Describe();
+        earlier.Spec.Versions![0].Schema!.OpenAPIV3Schema!.Properties!["spec"] =
+            new() { Type = "object", XKubernetesPreserveUnknownFields = true };
+        await client.InstallAsync(earlier);
+        Crate crate = await client.CreateAsync(new Crate { Metadata = { Name = "old" }, Spec = new() });
+        Task<Crate> StoreAsync() => client.PatchAsync(crate, """
+            {"spec": {"port": {"number": 8080}, "frozen": [{"number": 0, "text": "http"}, {"Text": "dns"}],
              "size": {"format": 1, "value": 10737418240, "milliValue": 10737418240000, "isWhole": true},
+             "sizes": {"a": {"format": "BinarySI", "value": 1024, "is_whole": true}, "b": {"isZero": true}},
              "resources": {"limits": {"cpu": {"format": 0, "value": 1, "milliValue": 100, "isWhole": false}}}}}
-            """u8);
-        JsonNode spec = SpecOf(crate);
-        Assert.That(
-            $"{spec["size"]} {spec["port"]} {spec["frozen"]![0]} {spec["resources"]!["limits"]!["cpu"]}",
-            Is.EqualTo("10Gi 8080 http 100m"));
+            """u8.ToArray(), PatchType.Merge);
+        static void AssertWhole(JsonNode spec) => Assert.That(
+            $"{spec["size"]} {spec["port"]} {spec["frozen"]![0]} {spec["frozen"]![1]} {spec["sizes"]!["a"]} "
+            + $"{spec["sizes"]!["b"]} {spec["resources"]!["limits"]!["cpu"]}",
+            Is.EqualTo("10Gi 8080 http dns 1Ki 0 100m"));
+        AssertWhole(SpecOf(await StoreAsync()));
+
+        await client.InstallAsync(Crate.Describe());
+        await Assert.ThatAsync(StoreAsync, Throws.InstanceOf<ApiException>());
+        crate = await client.GetAsync<Crate>("", "old");
+        AssertWhole(SpecOf(crate));
+        AssertWhole(SpecOf(await client.UpdateAsync(crate)));
     }
 
     private static string[] ExamplesOf(string field) =>

@@ -43,7 +43,7 @@ internal static class JsonDocumentReader
             var reader = new JsonObjectReader(json, problems, options)
             {
                 IsOwn = source is Source.Own or Source.OwnForTable,
-                DropsBadMetadata = source == Source.Stored,
+                IsStored = source == Source.Stored,
                 SkipsDetails = source == Source.OwnForTable,
             };
             T value = readValue(ref reader);

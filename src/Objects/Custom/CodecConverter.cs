@@ -4,6 +4,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 using Keelson.Objects.Tables;
 
 namespace Keelson.Objects.Custom;
@@ -44,8 +46,8 @@ internal sealed class CodecConverter<T>(JsonValueReader<T> read, JsonValueWriter
         }
         catch (ObjectFormatException) when (value.ValueKind == JsonValueKind.Object)
         {
-            byte[] converted = Encoding.UTF8.GetBytes(LegacyScalars.Convert(value)!.ToJsonString());
-            return JsonDocumentReader.Read(converted, read, problems: null);
+            DocumentNode converted = LegacyScalars.ConvertAll(DocumentNode.Parse(JsonMarshal.GetRawUtf8Value(value)));
+            return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(converted)), read, problems: null);
         }
     }
 }

@@ -57,8 +57,8 @@ public ref struct JsonObjectReader
     /// <summary>A <see cref="JsonWriter"/> wrote the document, so what is skipped or copied is not checked.</summary>
     internal bool IsOwn { get; init; }
 
-    /// <summary>Malformed metadata in a custom object is dropped: an earlier schema may have admitted it.</summary>
-    internal bool DropsBadMetadata { get; init; }
+    /// <summary>A custom object may have what only an earlier schema admitted, such as malformed metadata.</summary>
+    internal bool IsStored { get; init; }
 
     public readonly bool IsNull => _json.TokenType == JsonTokenType.Null;
 

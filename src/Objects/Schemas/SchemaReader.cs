@@ -65,7 +65,7 @@ internal static class SchemaReader
         {
             json = start;
             DocumentNode value = Read(ref json, schema: null, keeps: true);
-            return json.DropsBadMetadata
+            return json.IsStored
                 ? EmbeddedMetadata.Coerce(value)
                 : throw Invalid(value, EmbeddedMetadata.DescribeMismatch(value) ?? exception.Message, start.Offset);
         }
@@ -77,6 +77,13 @@ internal static class SchemaReader
     private static DocumentNode Read(ref JsonObjectReader json, Schema? schema, bool keeps)
     {
         keeps |= schema is { PreservesUnknown: true };
+        if (json.IsObject && json.IsStored && schema?.Type == SchemaType.IntOrString)
+        {
+            // Pruning would destroy it. Requests are not converted, so the schema admits no more than it says.
+            var stored = (DocumentObject)Read(ref json, schema: null, keeps: true);
+            return (DocumentNode?)LegacyScalars.Convert(stored) ?? (keeps ? stored : new DocumentObject());
+        }
+
         if (json.IsObject)
         {
             var value = new DocumentObject();
@@ -132,7 +139,7 @@ internal static class SchemaReader
         long offset = json.Offset;
         DocumentNode value = Read(ref json, schema: null, keeps: true);
         return value is DocumentScalar { Kind: ScalarKind.Text } ? value
-            : json.DropsBadMetadata ? null
+            : json.IsStored ? null
             : throw Invalid(value, "must be a string", offset);
     }
 
