@@ -71,7 +71,7 @@ public sealed class RefusalTests
         foreach (PersistentVolumeClaim claim in claims)
         {
             claim.Metadata.DeletionTimestamp = Samples.Now;
-            claim.Metadata.Finalizers = [ProtectionPlan.ClaimFinalizer];
+            claim.Metadata.Finalizers = [WellKnown.ClaimFinalizer];
         }
 
         Plan plan = ProtectionPlan.Of(claims, static _ => []);

@@ -86,8 +86,8 @@ internal static class CloudNodePlan
     {
         (string Value, string[] Names)[] labels =
         [
-            (machine.Region, ["topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region"]),
-            (machine.Zone, ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"]),
+            (machine.Region, [WellKnown.RegionLabel, WellKnown.BetaRegionLabel]),
+            (machine.Zone, [WellKnown.ZoneLabel, WellKnown.BetaZoneLabel]),
             (machine.Type, ["node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"]),
         ];
         foreach ((string value, string[] names) in labels.Where(static one => one.Value.Length > 0))

@@ -21,7 +21,7 @@ internal static class DeploymentAnnotations
 
     private static readonly HashSet<string> NotCopied = new(StringComparer.Ordinal)
     {
-        "kubectl.kubernetes.io/last-applied-configuration",
+        WellKnown.LastAppliedAnnotation,
         Revision,
         RevisionHistory,
         DesiredReplicas,

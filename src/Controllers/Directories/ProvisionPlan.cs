@@ -13,8 +13,6 @@ namespace Keelson.Controllers.Directories;
 /// </summary>
 internal static class ProvisionPlan
 {
-    private const string HostLabel = "kubernetes.io/hostname";
-
     /// <summary>Manifests written for minikube have storage classes that name its equivalent provisioner.</summary>
     public static bool Serves(string? provisioner) =>
         provisioner is NodeDirectories.Provisioner or "k8s.io/minikube-hostpath";
@@ -133,8 +131,8 @@ internal static class ProvisionPlan
         List<NodeSelectorRequirement> Named(string key) =>
             [new() { Key = key, Operator = "In", Values = [node.Metadata.Name] }];
 
-        return node.Metadata.Labels?.GetValueOrDefault(HostLabel) == node.Metadata.Name
-            ? new NodeSelectorTerm { MatchExpressions = Named(HostLabel) }
+        return node.Metadata.Labels?.GetValueOrDefault(WellKnown.HostnameLabel) == node.Metadata.Name
+            ? new NodeSelectorTerm { MatchExpressions = Named(WellKnown.HostnameLabel) }
             : new NodeSelectorTerm { MatchFields = Named("metadata.name") };
     }
 

@@ -15,7 +15,6 @@ internal static class EndpointsPlan
     public const string ManagerLabel = "endpoints.kubernetes.io/managed-by";
     public const string Manager = "endpoint-controller";
 
-    private const string HeadlessLabel = "service.kubernetes.io/headless";
     private const string CapacityAnnotation = "endpoints.kubernetes.io/over-capacity";
 
     /// <summary>A larger object would be too much for every reader at each change of a pod.</summary>
@@ -43,7 +42,7 @@ internal static class EndpointsPlan
         };
         if (ServicePorts.IsHeadless(service))
         {
-            wanted.Metadata.Labels[HeadlessLabel] = "";
+            wanted.Metadata.Labels[WellKnown.HeadlessLabel] = "";
         }
 
         NoteCapacity(wanted.Metadata, all.Length > AddressesMax);

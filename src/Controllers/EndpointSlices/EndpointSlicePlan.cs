@@ -13,11 +13,8 @@ namespace Keelson.Controllers.EndpointSlices;
 /// </summary>
 internal static class EndpointSlicePlan
 {
-    public const string ServiceLabel = "kubernetes.io/service-name";
-
     public const string ManagerLabel = "endpointslice.kubernetes.io/managed-by";
     private const string Manager = "endpointslice-controller.k8s.io";
-    private const string HeadlessLabel = "service.kubernetes.io/headless";
 
     /// <param name="service">With a selector.</param>
     /// <param name="pods">Those that the selector matches and that have addresses.</param>
@@ -59,7 +56,7 @@ internal static class EndpointSlicePlan
 
     /// <summary>The service that a slice names, if the slice is this controller's.</summary>
     public static IEnumerable<ObjectKey> ServicesOf(EndpointSlice slice) =>
-        IsManaged(slice) && slice.Metadata.Labels!.TryGetValue(ServiceLabel, out string? name)
+        IsManaged(slice) && slice.Metadata.Labels!.TryGetValue(WellKnown.ServiceNameLabel, out string? name)
             ? [new ObjectKey(slice.Metadata.Namespace, name)]
             : [];
 
@@ -107,13 +104,13 @@ internal static class EndpointSlicePlan
     {
         Dictionary<string, string> labels = new(service.Metadata.Labels ?? [])
         {
-            [ServiceLabel] = service.Metadata.Name,
+            [WellKnown.ServiceNameLabel] = service.Metadata.Name,
             [ManagerLabel] = Manager,
         };
-        labels.Remove(HeadlessLabel);
+        labels.Remove(WellKnown.HeadlessLabel);
         if (ServicePorts.IsHeadless(service))
         {
-            labels[HeadlessLabel] = "";
+            labels[WellKnown.HeadlessLabel] = "";
         }
 
         return labels;

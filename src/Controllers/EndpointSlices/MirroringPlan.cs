@@ -26,12 +26,12 @@ internal static class MirroringPlan
     private const int AddressesMax = 1000;
 
     private static readonly string[] OwnAnnotations =
-        ["endpoints.kubernetes.io/last-change-trigger-time", "kubectl.kubernetes.io/last-applied-configuration"];
+        ["endpoints.kubernetes.io/last-change-trigger-time", WellKnown.LastAppliedAnnotation];
 
     /// <summary>The Endpoints that a slice mirrors, if it does.</summary>
     public static IEnumerable<ObjectKey> OriginsOf(EndpointSlice slice) =>
         slice.Metadata.Labels is { } labels && labels.GetValueOrDefault(EndpointSlicePlan.ManagerLabel) == Manager
-        && labels.TryGetValue(EndpointSlicePlan.ServiceLabel, out string? name)
+        && labels.TryGetValue(WellKnown.ServiceNameLabel, out string? name)
             ? [new ObjectKey(slice.Metadata.Namespace, name)]
             : [];
 
@@ -91,7 +91,7 @@ internal static class MirroringPlan
         metadata.OwnerReferences = [Owners.ReferenceTo(endpoints)];
         metadata.Labels = new Dictionary<string, string>(origin.Labels ?? [])
         {
-            [EndpointSlicePlan.ServiceLabel] = origin.Name,
+            [WellKnown.ServiceNameLabel] = origin.Name,
             [EndpointSlicePlan.ManagerLabel] = Manager,
         };
         metadata.Annotations = origin.Annotations?.ExceptBy(OwnAnnotations, static one => one.Key).ToDictionary();

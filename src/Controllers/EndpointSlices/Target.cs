@@ -11,8 +11,6 @@ namespace Keelson.Controllers.EndpointSlices;
 /// <param name="Ports">Pods of one service may have different ones.</param>
 internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
 {
-    private const string ZoneLabel = "topology.kubernetes.io/zone";
-
     /// <summary>Null if the pod has no address of the family, or if its node is gone.</summary>
     public static Target? Of(Service service, Pod pod, string family, Func<string, Node?> nodeOf)
     {
@@ -45,7 +43,7 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
         bool isTerminating = pod.Metadata.DeletionTimestamp is not null;
         bool isReady = service.Spec.PublishNotReadyAddresses || (isServing && !isTerminating);
         string hostname = ServicePorts.HostnameOf(pod, service);
-        string? zone = node?.Metadata.Labels?.GetValueOrDefault(ZoneLabel);
+        string? zone = node?.Metadata.Labels?.GetValueOrDefault(WellKnown.ZoneLabel);
         string? name = pod.Spec.NodeName.Length > 0 ? pod.Spec.NodeName : null;
         return new Endpoint
         {

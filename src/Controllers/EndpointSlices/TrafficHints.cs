@@ -13,7 +13,7 @@ internal static class TrafficHints
 
     /// <summary>An older way to ask for hints, which turns off this one. The first that is there counts.</summary>
     private static readonly string[] ModeAnnotations =
-        ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
+        [WellKnown.TopologyHintsAnnotation, WellKnown.TopologyModeAnnotation];
 
     /// <summary>Null if requests may go anywhere.</summary>
     /// <param name="service">With its traffic distribution setting.</param>

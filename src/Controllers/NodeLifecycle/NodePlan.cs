@@ -20,7 +20,7 @@ internal static class NodePlan
 
     /// <summary>Old manifests still select nodes by the older names.</summary>
     private static readonly (string Name, string Older)[] OlderLabels =
-        [("kubernetes.io/os", "beta.kubernetes.io/os"), ("kubernetes.io/arch", "beta.kubernetes.io/arch")];
+        [(WellKnown.OSLabel, WellKnown.BetaOSLabel), (WellKnown.ArchLabel, WellKnown.BetaArchLabel)];
 
     /// <param name="node">The one to plan for.</param>
     /// <param name="pods">On the node.</param>

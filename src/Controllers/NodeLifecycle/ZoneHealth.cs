@@ -14,10 +14,10 @@ internal readonly record struct ZoneHealth(int Ready, int NotReady)
 
     /// <summary>The older names of the labels come first, as upstream's do.</summary>
     private static readonly string[] ZoneLabels =
-        ["failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"];
+        [WellKnown.BetaZoneLabel, WellKnown.ZoneLabel];
 
     private static readonly string[] RegionLabels =
-        ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"];
+        [WellKnown.BetaRegionLabel, WellKnown.RegionLabel];
 
     /// <summary>By zone. A label can exclude a node from the count.</summary>
     public static Dictionary<(string Region, string Zone), ZoneHealth> Of(IEnumerable<Node> nodes) => nodes

@@ -27,7 +27,7 @@ internal sealed class ClaimProtectionController : IController
     public Plan PlanFor(ObjectKey key, Moment now) => ProtectionPlan.Of(_claims.ByIndex(Index, key.Name), _podsOf);
 
     private static IEnumerable<string> SpacesOf(PersistentVolumeClaim claim) =>
-        ProtectionPlan.AppliesTo(claim, ProtectionPlan.ClaimFinalizer) ? [claim.Metadata.Namespace] : [];
+        ProtectionPlan.AppliesTo(claim, WellKnown.ClaimFinalizer) ? [claim.Metadata.Namespace] : [];
 
     private static IEnumerable<ObjectKey> KeysOf(PersistentVolumeClaim claim) =>
         SpacesOf(claim).Select(static ns => new ObjectKey("", ns));

@@ -12,7 +12,6 @@ namespace Keelson.Controllers.VolumeProtection;
 /// </summary>
 internal static class ProtectionPlan
 {
-    public const string ClaimFinalizer = "kubernetes.io/pvc-protection";
     public const string VolumeFinalizer = "kubernetes.io/pv-protection";
     public const string AttributesFinalizer = "kubernetes.io/vac-protection";
 
@@ -40,7 +39,7 @@ internal static class ProtectionPlan
         Write[] writes =
         [
             .. claims.SelectMany(
-                claim => WritesFor(claim, ClaimFinalizer, () => podsOf(claim).Any(pod => Uses(pod, claim))))
+                claim => WritesFor(claim, WellKnown.ClaimFinalizer, () => podsOf(claim).Any(pod => Uses(pod, claim))))
                 .Select(static write => write.Apart()),
         ];
         var going = writes.Select(static write => (PersistentVolumeClaim)write.Target)

@@ -1,3 +1,4 @@
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 
@@ -6,10 +7,8 @@ namespace Keelson.Network.Names;
 /// <summary>What an <see cref="IServiceSource"/> finds objects by.</summary>
 internal static class ServiceKeys
 {
-    private const string ServiceLabel = "kubernetes.io/service-name";
-    private const string HeadlessLabel = "service.kubernetes.io/headless";
-
-    public static string? ServiceOf(EndpointSlice slice) => slice.Metadata.Labels?.GetValueOrDefault(ServiceLabel);
+    public static string? ServiceOf(EndpointSlice slice) =>
+        slice.Metadata.Labels?.GetValueOrDefault(WellKnown.ServiceNameLabel);
 
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
         Addresses.ParseAll(service.Spec.ClusterIPs is { Count: > 0 } all ? all : [service.Spec.ClusterIP]);
@@ -23,5 +22,5 @@ internal static class ServiceKeys
         slice.AddressType == "FQDN" ? [] : Addresses.ParseAll(endpoint.Addresses);
 
     public static bool HasReverseName(EndpointSlice slice, Endpoint endpoint) =>
-        endpoint.Hostname is { Length: > 0 } || slice.Metadata.Labels?.ContainsKey(HeadlessLabel) == true;
+        endpoint.Hostname is { Length: > 0 } || slice.Metadata.Labels?.ContainsKey(WellKnown.HeadlessLabel) == true;
 }

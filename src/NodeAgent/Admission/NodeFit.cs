@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Admission;
 internal static class NodeFit
 {
     private const string System = "linux";
-    private const string SystemLabel = "kubernetes.io/os";
 
     /// <summary>In this order shortages are reported (scheduler, plugins/noderesources/fit.go).</summary>
     private static readonly string[] CommonResources = ["cpu", "memory", "ephemeral-storage"];
@@ -49,7 +48,7 @@ internal static class NodeFit
     }
 
     private static Rejection? FindUnsupported(Pod pod, Node node) =>
-        pod.Metadata.Labels?.TryGetValue(SystemLabel, out string? system) == true && system != System
+        pod.Metadata.Labels?.TryGetValue(WellKnown.OSLabel, out string? system) == true && system != System
             ? new Rejection(
                 "PodOSSelectorNodeLabelDoesNotMatch",
                 "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label")

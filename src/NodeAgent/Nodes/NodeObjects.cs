@@ -52,11 +52,11 @@ internal static class NodeObjects
     private static Dictionary<string, string> LabelsOf(string name, NodeDescription description) =>
         new(description.Labels)
         {
-            ["kubernetes.io/hostname"] = name,
-            ["kubernetes.io/os"] = description.System.OperatingSystem,
-            ["kubernetes.io/arch"] = description.System.Architecture,
-            ["beta.kubernetes.io/os"] = description.System.OperatingSystem,
-            ["beta.kubernetes.io/arch"] = description.System.Architecture,
+            [WellKnown.HostnameLabel] = name,
+            [WellKnown.OSLabel] = description.System.OperatingSystem,
+            [WellKnown.ArchLabel] = description.System.Architecture,
+            [WellKnown.BetaOSLabel] = description.System.OperatingSystem,
+            [WellKnown.BetaArchLabel] = description.System.Architecture,
         };
 
     /// <param name="node">The object as the API server has it.</param>

@@ -71,7 +71,7 @@ internal sealed class ClaimReader(AgentContext agent)
     /// <summary>A claim that is being deleted serves its pods for as long as it is protected.</summary>
     private static string? FaultOf(PersistentVolumeClaim claim) =>
         claim.Metadata.DeletionTimestamp is not null
-            && claim.Metadata.Finalizers?.Contains("kubernetes.io/pvc-protection") != true ? "PVC is being deleted"
+            && claim.Metadata.Finalizers?.Contains(WellKnown.ClaimFinalizer) != true ? "PVC is being deleted"
         : claim.Status.Phase != "Bound" ? "PVC is not bound"
         : claim.Spec.VolumeName.Length == 0 ? "PVC has empty pvc.Spec.VolumeName"
         : null;

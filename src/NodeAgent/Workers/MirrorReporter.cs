@@ -101,7 +101,7 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
         Node owner = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
         Pod mirror = pod.Clone();
         mirror.Metadata.Uid = "";
-        mirror.Metadata.Annotations![StaticPodAnnotations.Mirror] = pod.Metadata.Uid;
+        mirror.Metadata.Annotations![WellKnown.MirrorAnnotation] = pod.Metadata.Uid;
         mirror.Metadata.OwnerReferences =
         [
             new OwnerReference

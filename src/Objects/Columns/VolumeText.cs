@@ -6,9 +6,6 @@ namespace Keelson.Objects.Columns;
 /// <summary>Cells that volumes and claims share.</summary>
 internal static class VolumeText
 {
-    /// <summary>Named the storage class before the field existed.</summary>
-    private const string ClassAnnotation = "volume.beta.kubernetes.io/storage-class";
-
     private static readonly (string Mode, string Short)[] Modes =
     [
         ("ReadWriteOnce", "RWO"),
@@ -28,7 +25,7 @@ internal static class VolumeText
         claim is null ? "" : CellText.Path(claim.Namespace, claim.Name);
 
     public static string StorageClass(ObjectMeta metadata, string? name) =>
-        metadata.Annotations?.GetValueOrDefault(ClassAnnotation) ?? name ?? "";
+        metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation) ?? name ?? "";
 
     public static string Phase(ObjectMeta metadata, string phase) =>
         metadata.DeletionTimestamp is null ? phase : "Terminating";

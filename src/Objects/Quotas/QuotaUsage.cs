@@ -95,7 +95,7 @@ internal static class QuotaUsage
         Quantity given = claim.Status.AllocatedResources?.GetValueOrDefault("storage") ?? default;
         Quantity size = given > asked ? given : asked;
         size = size.IsWhole ? size : Quantity.Of(size.Value, size.Format);
-        string? name = claim.Metadata.Annotations?.GetValueOrDefault("volume.beta.kubernetes.io/storage-class")
+        string? name = claim.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation)
             ?? claim.Spec.StorageClassName;
         return string.IsNullOrEmpty(name)
             ? [(Storage, size)]

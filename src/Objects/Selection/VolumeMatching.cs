@@ -25,14 +25,13 @@ public static class VolumeMatching
     public const string DefaultClassAnnotation = "storageclass.kubernetes.io/is-default-class";
 
     private const string OldDefaultClassAnnotation = "storageclass.beta.kubernetes.io/is-default-class";
-    private const string OldClassAnnotation = "volume.beta.kubernetes.io/storage-class";
 
     /// <summary>Empty if the claim wants a volume without a class; null if it leaves that to the default.</summary>
     public static string? ClassOf(PersistentVolumeClaim claim) =>
-        claim.Metadata.Annotations?.GetValueOrDefault(OldClassAnnotation) ?? claim.Spec.StorageClassName;
+        claim.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation) ?? claim.Spec.StorageClassName;
 
     public static string ClassOf(PersistentVolume volume) =>
-        volume.Metadata.Annotations?.GetValueOrDefault(OldClassAnnotation) ?? volume.Spec.StorageClassName;
+        volume.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation) ?? volume.Spec.StorageClassName;
 
     /// <summary>
     /// Of several the newest counts (kubernetes, pkg/volume/util/storageclass.go), but the built-in one only if there

@@ -10,10 +10,10 @@ internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : Node
 
     private static readonly (string Name, string Newer)[] Labels =
     [
-        ("topology.kubernetes.io/zone", "topology.kubernetes.io/zone"),
-        ("topology.kubernetes.io/region", "topology.kubernetes.io/region"),
-        ("failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"),
-        ("failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"),
+        (WellKnown.ZoneLabel, WellKnown.ZoneLabel),
+        (WellKnown.RegionLabel, WellKnown.RegionLabel),
+        (WellKnown.BetaZoneLabel, WellKnown.ZoneLabel),
+        (WellKnown.BetaRegionLabel, WellKnown.RegionLabel),
     ];
 
     private readonly (string Name, string Newer, string[] Values)[] _topologies =

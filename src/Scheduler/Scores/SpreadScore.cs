@@ -10,8 +10,6 @@ namespace Keelson.Scheduler.Scores;
 /// </summary>
 internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeScore
 {
-    private const string Hostname = "kubernetes.io/hostname";
-
     public override int Weight => 2;
 
     public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
@@ -68,7 +66,7 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
             }
         }
 
-        return topology.Key == Hostname ? count : domains.Count;
+        return topology.Key == WellKnown.HostnameLabel ? count : domains.Count;
     }
 
     /// <summary>

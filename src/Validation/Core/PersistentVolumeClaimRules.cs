@@ -8,7 +8,6 @@ namespace Keelson.Validation.Core;
 internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim>
 {
     private const string Storage = "storage";
-    private const string OldClass = "volume.beta.kubernetes.io/storage-class";
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
@@ -99,7 +98,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     }
 
     private static string? OldClassOf(PersistentVolumeClaim claim) =>
-        claim.Metadata.Annotations?.GetValueOrDefault(OldClass);
+        claim.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation);
 
     /// <summary>The storage class can move from the old annotation to the field, but not change.</summary>
     private static void CheckOldClass(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults faults)
@@ -109,7 +108,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
         bool isMoved = name is null && before.Spec.StorageClassName is null && value.Spec.StorageClassName == old;
         if (name != old && !isMoved)
         {
-            faults.Immutable(FieldPath.Of("metadata", "annotations").Child(OldClass), name ?? "");
+            faults.Immutable(FieldPath.Of("metadata", "annotations").Child(WellKnown.BetaClassAnnotation), name ?? "");
         }
     }
 

@@ -8,8 +8,6 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal static class ServiceAnnotationRules
 {
-    private const string TopologyMode = "service.kubernetes.io/topology-mode";
-    private const string TopologyHints = "service.kubernetes.io/topology-aware-hints";
     private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
     private static readonly FieldPath Annotations = FieldPath.Of("metadata", "annotations");
@@ -17,14 +15,14 @@ internal static class ServiceAnnotationRules
     public static void Check(Service value, FieldFaults faults)
     {
         Dictionary<string, string> annotations = value.Metadata.Annotations ?? [];
-        if (annotations.TryGetValue(TopologyMode, out string? mode)
-            && annotations.TryGetValue(TopologyHints, out string? hints)
+        if (annotations.TryGetValue(WellKnown.TopologyModeAnnotation, out string? mode)
+            && annotations.TryGetValue(WellKnown.TopologyHintsAnnotation, out string? hints)
             && mode != hints)
         {
             faults.Invalid(
-                Annotations.Key(TopologyMode),
+                Annotations.Key(WellKnown.TopologyModeAnnotation),
                 mode,
-                $"must match annotations[{TopologyHints}] when both are specified");
+                $"must match annotations[{WellKnown.TopologyHintsAnnotation}] when both are specified");
         }
 
         if (annotations.TryGetValue(SourceRanges, out string? ranges)

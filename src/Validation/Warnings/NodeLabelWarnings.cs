@@ -7,13 +7,13 @@ internal static class NodeLabelWarnings
 {
     private static readonly Dictionary<string, string> Old = new(StringComparer.Ordinal)
     {
-        ["beta.kubernetes.io/arch"] = "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
-        ["beta.kubernetes.io/os"] = "deprecated since v1.14; use \"kubernetes.io/os\" instead",
+        [WellKnown.BetaArchLabel] = "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
+        [WellKnown.BetaOSLabel] = "deprecated since v1.14; use \"kubernetes.io/os\" instead",
         ["beta.kubernetes.io/instance-type"] =
             "deprecated since v1.17; use \"node.kubernetes.io/instance-type\" instead",
-        ["failure-domain.beta.kubernetes.io/region"] =
+        [WellKnown.BetaRegionLabel] =
             "deprecated since v1.17; use \"topology.kubernetes.io/region\" instead",
-        ["failure-domain.beta.kubernetes.io/zone"] =
+        [WellKnown.BetaZoneLabel] =
             "deprecated since v1.17; use \"topology.kubernetes.io/zone\" instead",
         ["app.kubernetes.io/created-by"] = "deprecated since v1.9",
         ["scheduler.alpha.kubernetes.io/preferAvoidPods"] =

@@ -7,8 +7,6 @@ namespace Keelson.Validation.Warnings;
 /// </summary>
 internal static class ServiceWarnings
 {
-    private const string OldHints = "service.kubernetes.io/topology-aware-hints";
-
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
     public static IEnumerable<string> Of(Service service)
@@ -19,8 +17,9 @@ internal static class ServiceWarnings
         bool hasAddresses = spec.ExternalIPs is { Count: > 0 };
         (bool IsSo, string Text)[] ignored =
         [
-            (service.Metadata.Annotations?.ContainsKey(OldHints) == true,
-                $"annotation {OldHints} is deprecated, please use service.kubernetes.io/topology-mode instead"),
+            (service.Metadata.Annotations?.ContainsKey(WellKnown.TopologyHintsAnnotation) == true,
+                $"annotation {WellKnown.TopologyHintsAnnotation} is deprecated, "
+                + $"please use {WellKnown.TopologyModeAnnotation} instead"),
             (isHeadless && spec.LoadBalancerIP.Length > 0, "spec.loadBalancerIP is ignored for headless services"),
             (isHeadless && hasAddresses, "spec.externalIPs is ignored for headless services"),
             (isHeadless && spec.SessionAffinity != "None", "spec.SessionAffinity is ignored for headless services"),

@@ -8,7 +8,7 @@ namespace Keelson.Validation.Warnings;
 /// </summary>
 internal static class VolumeWarnings
 {
-    private const string OldClass = "volume.beta.kubernetes.io/storage-class";
+    private const string OldClass = WellKnown.BetaClassAnnotation;
     private const string OldOptions = "volume.beta.kubernetes.io/mount-options";
     private const string Photon = "deprecated in v1.11, non-functional in v1.16+";
     private const string ScaleIO = "deprecated in v1.16, non-functional in v1.22+";

@@ -60,7 +60,7 @@ internal static class FloorLaw
         new("Keelson.Objects",
             ["CsiNames.cs", "CustomFieldAttribute.cs", "CustomKindAttribute.cs", "GoStrings.cs", "IntOrString.cs",
                 "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs", "QuantityFormat.cs",
-                "QuantityText.cs", "Seconds.cs"],
+                "QuantityText.cs", "Seconds.cs", "WellKnown.cs"],
             ["Json"], ["Protobuf", "RawJson.cs"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"],
             ["Patches"], ["Columns", "Defaults", "Schemas"], ["Custom"], [Floors.Top],
             ["AppliedJson.cs", "Credentials", "Owners", "PodResources.cs", "QosClass.cs", "Rules/IKindRules.cs",

@@ -90,7 +90,7 @@ public sealed class BindingPropertyTests
         {
             value.Metadata.Uid = $"uid-{_version}";
             value.Metadata.Finalizers =
-                [value is PersistentVolume ? ProtectionPlan.VolumeFinalizer : ProtectionPlan.ClaimFinalizer];
+                [value is PersistentVolume ? ProtectionPlan.VolumeFinalizer : WellKnown.ClaimFinalizer];
             Store(value);
         }
         else if (value is PersistentVolumeClaim && random.Next(2) == 0)

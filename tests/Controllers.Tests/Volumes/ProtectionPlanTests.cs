@@ -10,7 +10,7 @@ namespace Keelson.Controllers.Tests.Volumes;
 /// <summary>Goal: what is in use stays, and pods get and keep the claims of their ephemeral volumes.</summary>
 public sealed class ProtectionPlanTests
 {
-    private const string OfClaim = "held=" + ProtectionPlan.ClaimFinalizer;
+    private const string OfClaim = "held=" + WellKnown.ClaimFinalizer;
     private const string OfVolume = "held=" + ProtectionPlan.VolumeFinalizer;
 
     [TestCase("data", null, "data " + OfClaim)]
@@ -59,7 +59,7 @@ public sealed class ProtectionPlanTests
         Assert.That(claim.Metadata.Name, Is.EqualTo("one-scratch"));
         Assert.That(VolumeSamples.Describe(EphemeralVolumeController.Of(pod, _ => claim)), Is.Empty);
 
-        (claim.Metadata.DeletionTimestamp, claim.Metadata.Finalizers) = (Samples.Now, [ProtectionPlan.ClaimFinalizer]);
+        (claim.Metadata.DeletionTimestamp, claim.Metadata.Finalizers) = (Samples.Now, [WellKnown.ClaimFinalizer]);
         (pod.Metadata.DeletionTimestamp, pod.Metadata.DeletionGracePeriodSeconds) = (Samples.Now, 30);
         Assert.That(ProtectionPlan.Of([claim], _ => [pod]).Writes, Is.Empty);
         pod.Metadata.DeletionGracePeriodSeconds = 0;

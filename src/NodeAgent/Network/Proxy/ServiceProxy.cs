@@ -15,8 +15,6 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// </summary>
 internal sealed class ServiceProxy : IAsyncDisposable
 {
-    private const string ZoneLabel = "topology.kubernetes.io/zone";
-
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FirewallPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BatchTimeMax = TimeSpan.FromSeconds(1);
@@ -204,7 +202,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         Node? node = _inputs.OwnNode;
         Health.Observe(node);
         (string Zone, bool HasPodNetwork) now =
-            (node?.Metadata.Labels?.GetValueOrDefault(ZoneLabel) ?? "", _hasPodNetwork());
+            (node?.Metadata.Labels?.GetValueOrDefault(WellKnown.ZoneLabel) ?? "", _hasPodNetwork());
         bool plansAll = _planned != now;
         foreach (KernelTable table in plansAll ? _tables : [])
         {

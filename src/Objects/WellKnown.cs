@@ -1,0 +1,25 @@
+namespace Keelson.Objects;
+
+/// <summary>Kubernetes' labels, annotations and other names that several components must spell alike.</summary>
+internal static class WellKnown
+{
+    public const string HostnameLabel = "kubernetes.io/hostname";
+    public const string OSLabel = "kubernetes.io/os";
+    public const string ArchLabel = "kubernetes.io/arch";
+    public const string ZoneLabel = "topology.kubernetes.io/zone";
+    public const string RegionLabel = "topology.kubernetes.io/region";
+    public const string BetaOSLabel = "beta.kubernetes.io/os";
+    public const string BetaArchLabel = "beta.kubernetes.io/arch";
+    public const string BetaZoneLabel = "failure-domain.beta.kubernetes.io/zone";
+    public const string BetaRegionLabel = "failure-domain.beta.kubernetes.io/region";
+    public const string ServiceNameLabel = "kubernetes.io/service-name";
+    public const string HeadlessLabel = "service.kubernetes.io/headless";
+
+    public const string MirrorAnnotation = "kubernetes.io/config.mirror";
+    public const string LastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
+    public const string BetaClassAnnotation = "volume.beta.kubernetes.io/storage-class";
+    public const string TopologyHintsAnnotation = "service.kubernetes.io/topology-aware-hints";
+    public const string TopologyModeAnnotation = "service.kubernetes.io/topology-mode";
+
+    public const string ClaimFinalizer = "kubernetes.io/pvc-protection";
+}
