@@ -86,7 +86,7 @@ internal static class ClusterEntry
 
         return server.UserInfo.Length > 0 && !isWebhook
             ? throw cluster.Fault("the server's address has a user: move that to username and password of a user")
-            : server;
+            : RequireDecimal(cluster, "server", server);
     }
 
     private static Uri? ReadProxy(ConfigEntry cluster)
@@ -99,7 +99,18 @@ internal static class ClusterEntry
 
         // The error leaves the address out, since it may have a password.
         return Uri.TryCreate(address, UriKind.Absolute, out Uri? proxy) && proxy.Scheme is "http" or "https" or "socks5"
-            ? proxy
+            ? RequireDecimal(cluster, "proxy-url", proxy)
             : throw cluster.Fault("proxy-url takes an address that begins with http://, https:// or socks5://");
     }
+
+    /// <summary>
+    /// Uri reads 010.0.0.1 as 8.0.0.1, and takes 127.1 and 0x7f.1 too. For Go they are no addresses (net/netip,
+    /// parseIPv4Fields), so credentials must not be sent there.
+    /// </summary>
+    private static Uri RequireDecimal(ConfigEntry cluster, string field, Uri url) =>
+        url.HostNameType == UriHostNameType.IPv4
+        && url.OriginalString.Trim().Split('/', '\\', '?', '#')[2].Split('@')[^1].Split(':')[0] is var host
+        && host != url.Host
+            ? throw cluster.Fault($"{field} takes four decimal numbers without leading zeros, not \"{host}\"")
+            : url;
 }

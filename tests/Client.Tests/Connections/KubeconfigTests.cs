@@ -86,6 +86,19 @@ public sealed class KubeconfigTests
     public void UnusableFile_IsRefused(string text, string message) =>
         Assert.That(() => Read(text), Throws.TypeOf<FormatException>().With.Message.Contains(message));
 
+    [TestCase("server: 'https://0177.0.0.1:6443/127.0.0.1'")]
+    [TestCase("server: 'https://127.0.0.010'")]
+    [TestCase("server: 'https://0x7f.1'")]
+    [TestCase("server: 'https://2130706433'")]
+    [TestCase("server: 'https://127.0.0.1', proxy-url: 'http://u:p@0177.0.0.1:3128'")]
+    public void Address_ThatGoDoesNotParse_IsRefused(string cluster) => Assert.That(
+        () => Read($$"""
+            current-context: a
+            contexts: [{name: a, context: {cluster: a} }]
+            clusters: [{name: a, cluster: { {{cluster}} } }]
+            """),
+        Throws.TypeOf<FormatException>().With.Message.Contains("without leading zeros"));
+
     [Test]
     public void Json_IsYaml()
     {
