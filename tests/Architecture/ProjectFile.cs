@@ -9,6 +9,7 @@ internal sealed class ProjectFile
     {
         Path = path;
         XDocument document = XDocument.Parse(text);
+        RootNamespace = document.Descendants("RootNamespace").FirstOrDefault()?.Value ?? Name;
         References = document.Descendants("ProjectReference")
             .Select(item => (string?)item.Attribute("Include") ?? "")
             .Select(include => System.IO.Path.GetFileNameWithoutExtension(include.Replace('\\', '/')))
@@ -22,6 +23,8 @@ internal sealed class ProjectFile
     public string Path { get; }
 
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
+
+    public string RootNamespace { get; }
 
     /// <summary>Relative to the repository.</summary>
     public string Folder => Path[..Path.LastIndexOf('/')];

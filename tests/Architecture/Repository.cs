@@ -57,6 +57,6 @@ internal static class Repository
     {
         string below = path[(project.Folder.Length + 1)..];
         int slash = below.LastIndexOf('/');
-        return new SourceFile(path, project.Name, slash < 0 ? "" : below[..slash], ReadText(path));
+        return new SourceFile(path, project.RootNamespace, slash < 0 ? "" : below[..slash], ReadText(path));
     }
 }

@@ -23,7 +23,7 @@ internal sealed class SourceFile
     /// <summary>Relative to the repository, with forward slashes.</summary>
     public string Path { get; }
 
-    /// <summary>The project's name, which is also its root namespace.</summary>
+    /// <summary>The project's root namespace: its name, unless it sets another.</summary>
     public string Project { get; }
 
     /// <summary>Relative to the project: "" or "Log" or "Log/Segments".</summary>

@@ -1,5 +1,3 @@
-using Keelson.Client.Tests.World;
-
 namespace Keelson.Client.Tests;
 
 /// <summary>Goal: background work never ends unnoticed.</summary>
@@ -24,7 +22,7 @@ public sealed class BackgroundLoopsTests
             restarted.SetResult();
             return Task.Delay(Timeout.Infinite, token);
         });
-        Assert.That(time.FireNext());
+        Assert.That(time.RunNextTimer());
         await restarted.Task;
         await stop.CancelAsync();
         await running;

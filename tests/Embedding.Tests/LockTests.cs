@@ -1,4 +1,3 @@
-using Keelson.Client.Tests.World;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests;

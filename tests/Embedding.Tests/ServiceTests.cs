@@ -1,4 +1,3 @@
-using Keelson.Client.Tests;
 using Keelson.Store;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

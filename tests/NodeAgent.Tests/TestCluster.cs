@@ -3,7 +3,6 @@ using System.Text;
 using Keelson.ApiServer.Certificates;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -67,14 +67,6 @@ public sealed class SampleTests
         }
     }
 
-    private static (byte[] Json, byte[] Protobuf) Sample(KindDescription kind)
-    {
-        if (UpstreamSamples.Find(kind) is { } sample)
-        {
-            return sample;
-        }
-
-        Assert.Ignore($"no sample of {kind} lies beside this repository");
-        return default;
-    }
+    private static (byte[] Json, byte[] Protobuf) Sample(KindDescription kind) =>
+        UpstreamSamples.Require(kind.Group, kind.Version, kind.Name);
 }

@@ -1,7 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests;
 using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -3,7 +3,6 @@ using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Servers;
-using Keelson.NodeAgent.Tests.Containers;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Masters.Applications;

@@ -1,6 +1,5 @@
 using Keelson.Chaos.Servers;
 using Keelson.NodeAgent.Cri;
-using Keelson.NodeAgent.Tests.Containers;
 
 namespace Keelson.Chaos.Masters.Machines;
 

@@ -1,5 +1,4 @@
 using Keelson.Client;
-using Keelson.NodeAgent.Tests.Containers;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.PolicyV1;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Keelson.Client;
-using Keelson.NodeAgent.Tests.Containers;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Machines;

@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Keelson.Cli.Machines;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
-using Keelson.NodeAgent.Tests.Containers;
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Machines;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Keelson.Architecture;
 using Keelson.Cli.Commands;
 using Keelson.StoreServer.Options;
 

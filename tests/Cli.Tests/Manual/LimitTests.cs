@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Keelson.Architecture;
 
 namespace Keelson.Cli.Tests.Manual;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Keelson.NodeAgent.Tests.Network;
 
 namespace Keelson.Cli.Tests.Network;
 

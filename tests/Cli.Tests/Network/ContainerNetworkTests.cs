@@ -1,7 +1,5 @@
 using System.Text;
 using Keelson.Client;
-using Keelson.NodeAgent.Tests.Containers;
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects;
 using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.CoreV1;

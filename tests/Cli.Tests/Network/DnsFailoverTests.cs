@@ -1,4 +1,3 @@
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Client;
 using Keelson.Client.Connections;
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using NUnit.Framework.Constraints;

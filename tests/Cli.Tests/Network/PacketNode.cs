@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Network;

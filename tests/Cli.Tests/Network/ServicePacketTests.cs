@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Keelson.NodeAgent.Tests.Network;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;

@@ -1,7 +1,6 @@
 using Keelson.Cli.Tests.Machines;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
-using Keelson.NodeAgent.Tests.Containers;
 
 namespace Keelson.Cli.Tests.Nodes;
 

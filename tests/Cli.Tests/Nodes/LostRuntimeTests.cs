@@ -1,5 +1,3 @@
-using Keelson.NodeAgent.Tests.Containers;
-
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>When a machine goes down, its container runtime may end first.</summary>

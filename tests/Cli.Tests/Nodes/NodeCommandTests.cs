@@ -3,7 +3,6 @@ using System.Net.WebSockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.Client;
-using Keelson.NodeAgent.Tests.Containers;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Nodes;

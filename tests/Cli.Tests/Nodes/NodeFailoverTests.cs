@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Cli.Tests.Machines;
-using Keelson.NodeAgent.Tests.Containers;
 
 namespace Keelson.Cli.Tests.Nodes;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Client;
-using Keelson.NodeAgent.Tests.Containers;
 using Keelson.Objects.AuthenticationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.RbacV1;

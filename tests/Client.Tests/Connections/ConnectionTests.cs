@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Client.Connections;
-using Keelson.Client.Tests.World;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Client.Tests.Connections;

@@ -1,6 +1,5 @@
 using System.Net;
 using Keelson.Client.Connections;
-using Keelson.Client.Tests.World;
 
 namespace Keelson.Client.Tests.Connections;
 

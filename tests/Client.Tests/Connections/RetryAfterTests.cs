@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Keelson.Client.Connections;
-using Keelson.Client.Tests.World;
 
 namespace Keelson.Client.Tests.Connections;
 

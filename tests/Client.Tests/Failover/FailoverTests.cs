@@ -1,7 +1,6 @@
 using System.Net;
 using Keelson.Client.Connections;
 using Keelson.Client.Failover;
-using Keelson.Client.Tests.World;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging.Abstractions;

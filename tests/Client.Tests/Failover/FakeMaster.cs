@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Keelson.Client.Tests.World;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 

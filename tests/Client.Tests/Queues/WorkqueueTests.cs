@@ -1,5 +1,4 @@
 using Keelson.Client.Queues;
-using Keelson.Client.Tests.World;
 
 namespace Keelson.Client.Tests.Queues;
 

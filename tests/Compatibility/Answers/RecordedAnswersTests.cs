@@ -11,8 +11,6 @@ namespace Keelson.Compatibility.Answers;
 [Parallelizable(ParallelScope.Children)]
 public sealed partial class RecordedAnswersTests
 {
-    private const string Folder = "shared";
-    private const string Recordings = "reference/kubernetes-1.34-answers";
     private const string MasterToken = "secret-of-admin";
 
     /// <summary>Of the answers that count.</summary>
@@ -37,15 +35,16 @@ public sealed partial class RecordedAnswersTests
     [TestCase("admission")]
     public void Requests_OfARecording_AreAnsweredAsByKubernetes(string recording)
     {
-        string shared = FindShared();
+        string recordings = ReferenceFiles.Require("kubernetes-1.34-answers");
+        string replay = ReferenceFiles.Require("../tools/replay-answers");
         using ApiServerProcess server = ApiServerProcess.Start();
         // Only this recording has managedFields.
         string[] wrapper = recording == "apply" ? [PeerPrograms.TestData("answers/unordered.py")] : [];
         CommandResult result = RunningCommand.Run(
             PeerPrograms.Python,
             [
-                .. wrapper, Path.Combine(shared, "tools/replay-answers"), $"https://{server.EndPoint}", MasterToken,
-                "--skip-text", "--show", "100000", Path.Combine(shared, Recordings, $"{recording}.jsonl"),
+                .. wrapper, replay, $"https://{server.EndPoint}", MasterToken,
+                "--skip-text", "--show", "100000", Path.Combine(recordings, $"{recording}.jsonl"),
             ],
             deadline: Deadline);
         Match summary = Summary().Match(result.Output);
@@ -73,21 +72,6 @@ public sealed partial class RecordedAnswersTests
     private static Dictionary<string, string> Differences(string output) => output.Split('\n')
         .Where(line => line.StartsWith("  ", StringComparison.Ordinal))
         .ToDictionary(line => line[2..line.IndexOf(" (", StringComparison.Ordinal)], line => line.Trim());
-
-    private static string FindShared()
-    {
-        for (DirectoryInfo? above = new(PeerPrograms.Root); above is not null; above = above.Parent)
-        {
-            string shared = Path.Combine(above.FullName, Folder);
-            if (Directory.Exists(Path.Combine(shared, Recordings)))
-            {
-                return shared;
-            }
-        }
-
-        Assert.Ignore("the recorded answers of kube-apiserver are not here");
-        throw new InvalidOperationException();
-    }
 
     [GeneratedRegex(@"\.jsonl: (\d+) equal, \d+ differ")]
     private static partial Regex Summary();

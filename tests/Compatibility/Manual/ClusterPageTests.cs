@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Keelson.Architecture;
 using Keelson.Compatibility.Processes;
 
 namespace Keelson.Compatibility.Manual;

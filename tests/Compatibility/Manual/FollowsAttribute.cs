@@ -1,5 +1,3 @@
-using Keelson.Architecture;
-
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>The test runs every command of this page, or of these sections; it fails if it leaves one out.</summary>

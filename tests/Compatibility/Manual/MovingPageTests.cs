@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Keelson.Architecture;
 using Keelson.Compatibility.Processes;
 
 namespace Keelson.Compatibility.Manual;

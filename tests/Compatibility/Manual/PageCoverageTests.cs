@@ -1,5 +1,4 @@
 using System.Reflection;
-using Keelson.Architecture;
 
 namespace Keelson.Compatibility.Manual;
 

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Keelson.NodeAgent.Tests.Network;
 using NUnit.Framework.Interfaces;
 
 namespace Keelson.Compatibility.Manual;

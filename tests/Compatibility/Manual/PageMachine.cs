@@ -1,4 +1,3 @@
-using Keelson.Architecture;
 using Keelson.Compatibility.Processes;
 
 namespace Keelson.Compatibility.Manual;

@@ -1,5 +1,3 @@
-using Keelson.Architecture;
-
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands for the store work as they are written.</summary>

@@ -5,7 +5,6 @@ using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Tests;
 using Keelson.Etcd;
 using Keelson.Objects;
-using Keelson.Objects.Tests;
 using Keelson.Rpc;
 
 namespace Keelson.Compatibility.Storage;
@@ -45,12 +44,7 @@ public sealed class UpstreamSampleTests
     [TestCaseSource(nameof(Kinds))]
     public async Task Sample_InEtcd_IsListedAsItWasWritten(KindDescription kind)
     {
-        if (UpstreamSamples.Find(kind) is not { } sample)
-        {
-            Assert.Ignore("Kubernetes' samples are not here");
-            return;
-        }
-
+        (byte[] Json, byte[] Protobuf) sample = UpstreamSamples.Require(kind.Group, kind.Version, kind.Name);
         byte[] key = ObjectKeys.Of(kind, Namespace, Name);
         RpcResult<PutReply> put =
             await _store!.Client!.PutAsync(new PutCommand(key, sample.Protobuf), CancellationToken.None);

@@ -1,4 +1,3 @@
-using Keelson.Client.Tests;
 using Keelson.Controllers.GarbageCollection;
 using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;

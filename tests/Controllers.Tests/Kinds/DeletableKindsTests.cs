@@ -1,6 +1,5 @@
 using Keelson.Client.Caches;
 using Keelson.Client.Queues;
-using Keelson.Client.Tests;
 using Keelson.Controllers.Kinds;
 using Keelson.Controllers.Loop;
 using Microsoft.Extensions.Logging.Abstractions;

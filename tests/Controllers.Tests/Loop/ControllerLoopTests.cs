@@ -1,5 +1,4 @@
 using Keelson.Client.Caches;
-using Keelson.Client.Tests.World;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Tests.World;

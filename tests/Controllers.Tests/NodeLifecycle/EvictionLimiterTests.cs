@@ -1,5 +1,4 @@
 using Keelson.Client.Caches;
-using Keelson.Client.Tests.World;
 using Keelson.Controllers.NodeLifecycle;
 using Keelson.Controllers.Tests.World;
 using Keelson.Objects.CoreV1;

@@ -1,4 +1,3 @@
-using Keelson.Client.Tests;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.PodGarbage;
 using Keelson.Controllers.Tests.World;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.Cloud;
 using Keelson.Controllers.Tests.Jobs;

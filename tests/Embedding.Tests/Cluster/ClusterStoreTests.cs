@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Keelson.Client.Tests;
 using Keelson.Cluster;
 using Keelson.Extensions;
 using Keelson.Store;

@@ -1,4 +1,3 @@
-using Keelson.Client.Tests.World;
 using Keelson.Extensions;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Memory;

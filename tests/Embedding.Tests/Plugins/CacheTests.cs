@@ -1,5 +1,4 @@
 using System.Buffers;
-using Keelson.Client.Tests.World;
 using Keelson.Extensions;
 using Keelson.Store;
 using Microsoft.Extensions.Caching.Distributed;

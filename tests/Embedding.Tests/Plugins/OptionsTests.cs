@@ -1,5 +1,4 @@
 using System.Reflection;
-using Keelson.Client.Tests.World;
 using Keelson.Extensions;
 using Keelson.Store;
 using Microsoft.Extensions.Configuration;

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.Client;
-using Keelson.Client.Tests;
 using Keelson.NodeAgent.Credentials;
 using Keelson.Objects.AuthenticationV1;
 using Keelson.Objects.CertificatesV1;

@@ -1,4 +1,3 @@
-using Keelson.Client.Tests.World;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
@@ -30,7 +29,7 @@ public sealed class ProbeLoopTests
                 default);
             while (failedAt is null)
             {
-                Assert.That(time.FireNext());
+                Assert.That(time.RunNextTimer());
             }
 
             Assert.That(failedAt, Is.EqualTo(TimeSpan.FromSeconds(seconds)));

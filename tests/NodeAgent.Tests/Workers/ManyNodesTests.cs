@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests;
 using Keelson.NodeAgent.Simulated;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,3 @@
-using Keelson.Client.Tests.World;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Planning;
@@ -144,10 +143,10 @@ public sealed class PodStepsTests
 
         Task starting = StartPodAsync();
         CancellationToken ofCall = await asked;
-        Assert.That(time.FireNext(), Is.False, "a start that is wanted has all the time");
+        Assert.That(time.RunNextTimer(), Is.False, "a start that is wanted has all the time");
         await deletion.CancelAsync();
         Assert.That(ofCall.IsCancellationRequested, Is.False, "the runtime would make groups after their removal");
-        Assert.That(time.FireNext(), Is.True);
+        Assert.That(time.RunNextTimer(), Is.True);
         await Assert.ThatAsync(() => starting, Throws.InstanceOf<OperationCanceledException>());
     }
 

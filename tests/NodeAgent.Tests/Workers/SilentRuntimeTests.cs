@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Keelson.Client.Tests.World;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Cri;
@@ -23,7 +22,7 @@ public sealed class SilentRuntimeTests
         var time = new VirtualTime();
         using var runtime = new CriRuntime(path, time);
         Task stopping = runtime.StopContainerAsync("1", TimeSpan.FromSeconds(grace), default);
-        Assert.That(time.FireNext());
+        Assert.That(time.RunNextTimer());
         await Assert.ThatAsync(
             () => stopping, Throws.TypeOf<RuntimeException>().With.Message.EqualTo("context deadline exceeded"));
         Assert.That(time.Passed, Is.EqualTo(TimeSpan.FromSeconds(seconds)));

@@ -1,5 +1,4 @@
 using System.Net;
-using Keelson.Client.Tests;
 using Keelson.NodeAgent.Simulated;
 
 namespace Keelson.NodeAgent.Tests.Workers;

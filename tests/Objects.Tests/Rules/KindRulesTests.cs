@@ -40,7 +40,7 @@ public sealed class KindRulesTests
             return;
         }
 
-        KubernetesObject[] values = UpstreamSamples.Find(kind) is { } sample
+        KubernetesObject[] values = UpstreamSamples.Find(kind.Group, kind.Version, kind.Name) is { } sample
             ? [empty, (KubernetesObject)ObjectJson.Read(kind, sample.Json)]
             : [empty];
         foreach (KubernetesObject value in values)

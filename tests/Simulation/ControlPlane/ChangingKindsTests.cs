@@ -4,7 +4,6 @@ using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Resources;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests.World;
 using Keelson.Controllers;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;

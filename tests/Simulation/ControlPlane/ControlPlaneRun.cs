@@ -4,7 +4,6 @@ using Keelson.ApiServer.Certificates;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Elections;
-using Keelson.Client.Tests.World;
 using Keelson.Controllers;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Simulated;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Client.Tests;
 using Keelson.Network.Names;
 using Keelson.NodeAgent.Network.Names;
 using Keelson.Objects.DiscoveryV1;

@@ -1,7 +1,7 @@
-namespace Keelson.Client.Tests.World;
+namespace Keelson.Support;
 
 /// <summary>A clock that stands still until it is moved to the next timer.</summary>
-internal sealed class VirtualTime : TimeProvider
+public sealed class VirtualTime : TimeProvider
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -29,7 +29,7 @@ internal sealed class VirtualTime : TimeProvider
 
     /// <summary>Moves on to the next timer and fires it.</summary>
     /// <returns>False if there is none.</returns>
-    public bool FireNext()
+    public bool RunNextTimer()
     {
         if (_timers.Count == 0)
         {

@@ -2,10 +2,10 @@ using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Keelson.NodeAgent.Tests.Containers;
+namespace Keelson.Support;
 
 /// <summary>Makes container images from local files, as an archive in the OCI layout: no registry is needed.</summary>
-internal static class TestImage
+public static class TestImage
 {
     private const string Busybox = "/usr/bin/busybox";
     private const string MediaType = "application/vnd.oci.image.";

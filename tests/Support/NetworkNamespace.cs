@@ -5,13 +5,13 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Keelson.NodeAgent.Tests.Network;
+namespace Keelson.Support;
 
 /// <summary>
 /// A network of its own, in which <c>lo</c> is up. It has no name on the machine, and ends with this object or process.
 /// Where none can be made, the test is ignored.
 /// </summary>
-internal sealed class NetworkNamespace : IDisposable
+public sealed class NetworkNamespace : IDisposable
 {
     private const int NewNetwork = 0x40000000;
 

@@ -2,13 +2,13 @@ using System.Diagnostics;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
 
-namespace Keelson.NodeAgent.Tests.Containers;
+namespace Keelson.Servers;
 
 /// <summary>
 /// A containerd of its own, with its own socket, folders, images and pod network. Nothing else on the machine is
 /// touched.
 /// </summary>
-internal sealed class TestContainerd : IAsyncDisposable
+public sealed class TestContainerd : IAsyncDisposable
 {
     public const string Image = "localhost/busybox:1";
 

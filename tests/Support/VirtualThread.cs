@@ -1,10 +1,10 @@
-namespace Keelson.Client.Tests.World;
+namespace Keelson.Support;
 
 /// <summary>
 /// Runs tasks one at a time on the caller's thread, in an order that is always the same. When none is ready, time moves
 /// on to the next timer. Code that leaves for the thread pool is found out.
 /// </summary>
-internal sealed class VirtualThread : TaskScheduler
+public sealed class VirtualThread : TaskScheduler
 {
     private readonly Queue<Task> _ready = new();
     private readonly int _thread = Environment.CurrentManagedThreadId;
@@ -68,7 +68,7 @@ internal sealed class VirtualThread : TaskScheduler
             {
                 TryExecuteTask(next);
             }
-            else if (!time.FireNext() || time.Passed > TimeSpan.FromDays(1000))
+            else if (!time.RunNextTimer() || time.Passed > TimeSpan.FromDays(1000))
             {
                 throw new InvalidOperationException("the test waits for something that never comes");
             }

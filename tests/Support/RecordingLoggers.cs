@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace Keelson.Client.Tests;
+namespace Keelson.Support;
 
 /// <summary>Keeps lines as a console would show them.</summary>
-internal sealed class RecordingLoggers : ILoggerProvider
+public sealed class RecordingLoggers : ILoggerProvider
 {
     public ConcurrentQueue<string> Lines { get; } = [];
 

@@ -1,10 +1,10 @@
-namespace Keelson.NodeAgent.Tests.Network;
+namespace Keelson.Support;
 
 /// <summary>
 /// A switch that joins network namespaces. It is their router too, and forwards between all networks in which it has an
 /// address: members with addresses of different networks reach each other only through it.
 /// </summary>
-internal sealed class TestLan : IDisposable
+public sealed class TestLan : IDisposable
 {
     private readonly string[] _gateways;
     private int _ports;

@@ -4,15 +4,16 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
+using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Keelson.Client.Tests;
+namespace Keelson.Servers;
 
 /// <summary>A real API server with a store of its own, and an administrator's clients of both kinds.</summary>
-internal sealed class TestServer : IAsyncDisposable
+public sealed class TestServer : IAsyncDisposable
 {
     private readonly string _directory;
     private readonly StoreNode _store;

@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace Keelson.Architecture;
+namespace Keelson.Support;
 
-/// <summary>A Markdown page, or one section of it. Other suites that check pages compile this file too.</summary>
+/// <summary>A Markdown page, or one section of it.</summary>
 /// <param name="Name">Relative to the repository.</param>
 /// <param name="Text">Its Markdown.</param>
-internal sealed partial record ManualPage(string Name, string Text)
+public sealed partial record ManualPage(string Name, string Text)
 {
     private const string Prompt = "$ ";
 
