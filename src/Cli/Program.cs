@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Commands;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.StoreServer.Logging;
 

@@ -93,7 +93,7 @@ public sealed class RuleTests
 
     [TestCase("src/Store/Keelson.Store.csproj", "../Base/Keelson.Base.csproj", 0)]
     [TestCase("src/Store/Keelson.Store.csproj", "../Rpc/Keelson.Rpc.csproj", 1)]
-    [TestCase("src/Cli/Keelson.Cli.csproj", "../Store/Keelson.Store.csproj", 0)]
+    [TestCase("src/Cli/Keelson.Cli.csproj", "../Hosting/Keelson.Hosting.csproj", 0)]
     [TestCase("src/Cli/Keelson.Cli.csproj", "../../tests/Simulation/Keelson.Simulation.csproj", 1)]
     [TestCase("src/Extra/Keelson.Extra.csproj", "../Base/Keelson.Base.csproj", 1)]
     [TestCase("samples/Embed/Keelson.Samples.Embed.csproj", "..\\..\\src\\Store\\Keelson.Store.csproj", 0)]

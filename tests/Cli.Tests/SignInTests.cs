@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Net;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Etcd;
 using Keelson.Etcd.Mirroring;
 using Keelson.Rpc;

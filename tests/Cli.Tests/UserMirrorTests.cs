@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Migration;
-using Keelson.Cli.Tools;
 using Keelson.Etcd.Mirroring;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Tests;
 

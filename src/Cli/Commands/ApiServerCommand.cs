@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
+using Keelson.Etcd;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Commands;
 
@@ -19,18 +21,23 @@ internal static class ApiServerCommand
 
     private static async Task<int> RunAsync(ParseResult flags)
     {
-        var signals = new StopSignals();
+        using var process = new ProcessHost("ApiServer", ApiServerFlags.ReadLevel(flags));
+        CancellationToken stop = process.Signals.Token;
         try
         {
             using var certificates = new CertificateFiles(ApiServerFlags.ReadDirectory(flags), TimeProvider.System);
-            await RemoteStoreRunner.RunAsync(
-                ApiServerFlags.Store, flags, ApiServerFlags.ReadLevel(flags), signals, async (store, logOf) =>
-                {
-                    ApiServerNode server = await ApiServerNode.StartAsync(
-                        ApiServerFlags.ReadOptions(flags, certificates), store, logOf("ApiServer"));
-                    await WelcomeAsync(server, flags);
-                    return server;
-                });
+            using var external = new ExternalStore(ApiServerFlags.Store.Read(flags), process.Context);
+            IKeyValueStore store = await external.ConnectAsync(stop);
+            // An unresponsive store must not delay the exit.
+            await using ApiServerNode server = await ApiServerNode
+                .StartAsync(ApiServerFlags.ReadOptions(flags, certificates), store, process.Logger).WaitAsync(stop);
+            await PrintReadyAsync(server, flags);
+            process.NotifyReady();
+            await process.Signals.Received;
+            return ExitCode.Success;
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
             return ExitCode.Success;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
@@ -42,7 +49,7 @@ internal static class ApiServerCommand
         }
     }
 
-    private static Task WelcomeAsync(ApiServerNode server, ParseResult flags) => Console.Out.WriteLineAsync(
+    private static Task PrintReadyAsync(ApiServerNode server, ParseResult flags) => Console.Out.WriteLineAsync(
         $"""
         ready
           API server  {server.Address}

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Keelson.Cli.Backups;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Commands;
 
@@ -11,7 +12,7 @@ internal static class BackupCommand
     public static Command Create()
     {
         var file = new Argument<string>("file") { Description = "Where to save it; an earlier backup is replaced." };
-        Option<string> directory = MachineTool.DataDirectory();
+        Option<string> directory = Define.DataDirectory();
         var command = new Command("backup", "Saves the cluster's objects, keys and flags; on a master that runs.")
         {
             file, directory,
@@ -19,7 +20,8 @@ internal static class BackupCommand
         command.SetAction((flags, _) => ToolRunner.RunAsync(async stop =>
         {
             string path = Path.GetFullPath(flags.GetRequiredValue(file));
-            await ClusterBackup.RunAsync(Path.GetFullPath(flags.GetRequiredValue(directory)), path, stop);
+            await new ClusterBackup(ProcessHost.Console, new DownloadProgress())
+                .RunAsync(Path.GetFullPath(flags.GetRequiredValue(directory)), path, stop);
             await Console.Out.WriteLineAsync($"""
                 saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}
                 It has the cluster's keys and secrets: keep it on another machine, where nobody else reads it.

@@ -1,11 +1,9 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using Keelson.Base;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Client;
-using Keelson.NodeAgent.Runtime;
-using Keelson.StoreServer.Logging;
+using Keelson.Hosting;
+using Keelson.Hosting.Clients;
 
 namespace Keelson.Cli.Commands;
 
@@ -18,29 +16,31 @@ internal static class ClusterRunner
     /// <param name="work">
     /// Ends when it is cancelled. It begins again if it fails for lack of an API server or a container runtime.
     /// </param>
-    /// <param name="prepare">Comes before the kubeconfig is read.</param>
-    public static async Task<int> RunAsync(
+    public static Task<int> RunAsync(
+        string name, KubeconfigFlags options, ParseResult flags, Func<ClusterSession, CancellationToken, Task> work) =>
+        RunHostAsync(name, options, flags, (access, context) =>
+        {
+            ApiClient client = options.Connect(access);
+            return stop => ClusterSession.RunAsync(client, access, context.Output, work, stop);
+        });
+
+    /// <param name="prepare">Checks the configuration, and returns the work.</param>
+    public static async Task<int> RunHostAsync(
         string name,
-        ClusterOptions options,
+        KubeconfigFlags options,
         ParseResult flags,
-        Func<ClusterSession, CancellationToken, Task> work,
-        Func<ClientOptions, CancellationToken, Task>? prepare = null)
+        Func<ClientOptions, HostContext, Func<CancellationToken, Task>> prepare)
     {
-        var signals = new StopSignals();
-        using var heap = new HeapTrimmer();
-        await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);
-        using var logger = new JsonLineLogger(output, options.LogLevelOf(flags), name, TimeProvider.System);
+        using var process = new ProcessHost(name, options.LogLevelOf(flags));
         try
         {
-            ClientOptions access = options.Read(flags, logger);
-            ApiClient? client = prepare is null ? options.Connect(access) : null;
+            Func<CancellationToken, Task> work = prepare(options.Read(flags, process.Logger), process.Context);
             await Console.Out.WriteLineAsync("started; Ctrl+C stops it");
-            logger.LogWarnings(Systemd.NotifyReady());
-            await (prepare?.Invoke(access, signals.Token) ?? Task.CompletedTask);
-            await WorkAsync(client ?? options.Connect(access), access, work, signals.Token);
+            process.NotifyReady();
+            await work(process.Signals.Token);
             return ExitCode.Success;
         }
-        catch (OperationCanceledException) when (signals.Received.IsCompleted)
+        catch (OperationCanceledException) when (process.Signals.Received.IsCompleted)
         {
             return ExitCode.Success;
         }
@@ -49,35 +49,6 @@ internal static class ClusterRunner
         {
             await Console.Error.WriteLineAsync($"stopped: {exception.Message}");
             return ExitCode.Failure;
-        }
-    }
-
-    private static async Task WorkAsync(
-        ApiClient client,
-        ClientOptions access,
-        Func<ClusterSession, CancellationToken, Task> work,
-        CancellationToken stop)
-    {
-        string logged = "";
-        while (true)
-        {
-            try
-            {
-                await using var session = new ClusterSession(client, access);
-                await work(session, stop);
-                return;
-            }
-            catch (Exception exception) when (exception is RuntimeException || ApiException.IsTransient(exception))
-            {
-                if (logged != exception.Message)
-                {
-                    logged = exception.Message;
-                    await Console.Out.WriteLineAsync(
-                        $"waiting for {(exception is RuntimeException ? "the runtime" : "an API server")}: {logged}");
-                }
-            }
-
-            await Task.Delay(RetryDelays.UntilOthersAct, stop);
         }
     }
 }

@@ -1,35 +1,34 @@
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
-using Keelson.Cli.Cloud;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Client;
 using Keelson.Controllers;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.Certificates;
 using Keelson.Controllers.NodeLifecycle;
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.Cloud;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Commands;
 
 /// <summary><c>keelson controllers</c>: the controllers alone, at any API server.</summary>
 internal static class ControllersCommand
 {
-    public static Option<bool> WithoutProvisioner() => new("--disable-provisioner")
-    {
-        Description = "Claims get no directories of the nodes, and the storage class standard is not made.",
-    };
+    public static Option<bool> WithoutProvisioner() => Define.Flag<bool>(
+        "--disable-provisioner", "Claims get no directories of the nodes, and the storage class standard is not made.")
+        .Shared(FlagSharing.Masters);
 
     public static Command Create()
     {
-        var options = new ClusterOptions(OwnPrograms.Controllers);
-        var evictions = new EvictionOptions();
+        var options = new KubeconfigFlags(Components.Controllers);
+        var evictions = new EvictionFlags();
         var signing = new SigningFlags();
-        var roots = new Option<string?>("--root-ca-file")
-        {
-            Description = "Certificates, in PEM form, by which pods recognise the API server.",
-        };
+        var roots = Define.Flag<string?>(
+            "--root-ca-file", "Certificates, in PEM form, by which pods recognise the API server.");
         Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
             "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
             + "between. With it, each node gets a podCIDR.");
@@ -60,7 +59,7 @@ internal static class ControllersCommand
             using RSA? tokenKey = signing.ReadTokenKey(flags);
             var keys = new Keys(signing.ReadSigners(flags), tokenKey, signing.ReadUnusedTokenTtl(flags));
             await session.LeadAsync(
-                Elections.OfControllers, client => term => WorkAsync(session, client, settings, keys, term), stop);
+                Elections.ControllersLease, client => term => WorkAsync(session, client, settings, keys, term), stop);
         }));
         return command;
     }
@@ -69,7 +68,7 @@ internal static class ControllersCommand
     private static async Task WorkAsync(
         ClusterSession session, ApiClient client, Settings settings, Keys keys, CancellationToken term)
     {
-        await using var informers = OwnPrograms.CreateCaches(session.Client, session.Logger);
+        await using var informers = Components.CreateInformers(session.Client, session.Access.Time, session.Logger);
         await using LocalCloud? cloud = settings.CloudConfig is { } file ? new LocalCloud(file, session.Logger) : null;
         await using var controllers = new ControllerHost(new ControllerHostOptions
         {

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.StoreServer.Proxies;
 
 namespace Keelson.Cli.Commands;
@@ -12,10 +12,8 @@ internal static class GatewayCommand
     public static Command Create()
     {
         var shared = new ProxyFlags();
-        var authorities = new Option<string?>("--trusted-ca-file")
-        {
-            Description = "Who signs the certificates of members that the DNS names.",
-        };
+        var authorities =
+            Define.Flag<string?>("--trusted-ca-file", "Who signs the certificates of members that the DNS names.");
         Option<string> retryDelay = ProxyFlags.Duration(
             "--retry-delay", "1m", "How long a member that was not reached is tried only after the others.");
         var start = new Command("start", "Runs the gateway.") { authorities, retryDelay };

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Net.Security;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Etcd.Client;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Logging;
@@ -22,26 +22,25 @@ internal sealed class GrpcProxyCommand
     {
         Option[] options =
         [
-            RoleOptions.Text("--namespace", "", "Put before every key; clients do not see it."),
-            RoleOptions.Text("--advertise-client-url", "127.0.0.1:23790", "In member lists; empty: the members."),
-            RoleOptions.Text("--resolver-prefix", "", "Where proxies register, so that each lists all of them."),
-            new Option<long>("--resolver-ttl") { Description = "Seconds that a registration outlives its proxy." }
+            Define.Text("--namespace", "", "Put before every key; clients do not see it."),
+            Define.Text("--advertise-client-url", "127.0.0.1:23790", "In member lists; empty: the members."),
+            Define.Text("--resolver-prefix", "", "Where proxies register, so that each lists all of them."),
+            Define.Flag<long>("--resolver-ttl", "Seconds that a registration outlives its proxy.")
                 .Between(0, int.MaxValue, "seconds"),
-            new Option<int?>("--max-recv-bytes") { Description = "The largest answer." }
-                .Between(1, int.MaxValue, "bytes"),
+            Define.Flag<int?>("--max-recv-bytes", "The largest answer.").Between(1, int.MaxValue, "bytes"),
             ProxyFlags.Duration("--endpoints-auto-sync-interval", "0s", "How often members are asked for addresses."),
             ProxyFlags.Duration("--dial-keepalive-time", "0s", "How often members are pinged (0: every 30 s)."),
             ProxyFlags.Duration("--dial-keepalive-timeout", "20s", "How long such a ping may stay unanswered."),
-            new Option<string?>("--cacert") { Description = "Who signs the members' certificates." },
-            new Option<string?>("--cert") { Description = "The certificate shown to members; without a common name." },
-            new Option<string?>("--key") { Description = "Its key." },
+            Define.Flag<string?>("--cacert", "Who signs the members' certificates."),
+            Define.Flag<string?>("--cert", "The certificate shown to members; without a common name."),
+            Define.Flag<string?>("--key", "Its key."),
             Switch("--insecure-skip-tls-verify", "Take any certificate of a member."),
             Switch("--experimental-serializable-ordering", "Serializable reads never go back in time."),
             Switch("--experimental-enable-grpc-logging", "Log each call."),
             Switch("--debug", "Log more."),
             Switch("--permit-without-stream", "No effect: connections are pinged while they have calls."),
             Switch("--enable-pprof", "No effect: only members serve profiles."),
-            RoleOptions.Text("--experimental-leasing-prefix", "", "Refused: no reads are served from leased keys.")
+            Define.Text("--experimental-leasing-prefix", "", "Refused: no reads are served from leased keys.")
                 .Accepting(static text => text.Length == 0, "no value, since this proxy leases no keys"),
         ];
         Array.ForEach(options, _start.Add);
@@ -66,7 +65,7 @@ internal sealed class GrpcProxyCommand
             Name, "Stands between clients and a store's members: shared watches, namespaces, TLS.", proxy._start);
     }
 
-    private static Option<bool> Switch(string name, string description) => new(name) { Description = description };
+    private static Option<bool> Switch(string name, string description) => Define.Flag<bool>(name, description);
 
     private async Task<IAsyncDisposable> StartAsync(ParseResult flags, ILogger logger, CancellationToken stopping)
     {

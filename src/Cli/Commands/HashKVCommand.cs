@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Base.Identity;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
 using Keelson.Store;
 
 namespace Keelson.Cli.Commands;
@@ -14,7 +15,7 @@ internal static class HashKVCommand
     public static Command Create()
     {
         var directory = new Argument<string>("data-dir") { Description = "The data directory; no server has it open." };
-        var revision = new Option<long>("--rev") { Description = "The last revision to hash; 0 for the newest." }
+        var revision = Define.Flag<long>("--rev", "The last revision to hash; 0 for the newest.")
             .Between(0, long.MaxValue, "a revision");
         var command = new Command("hashkv", "Hashes the history as etcd's HashKV does.") { directory, revision };
         command.SetAction((result, _) => ToolRunner.RunAsync(

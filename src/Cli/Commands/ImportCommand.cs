@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Migration;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
 
 namespace Keelson.Cli.Commands;
 
@@ -23,20 +24,14 @@ internal static class ImportCommand
         DefaultValueFactory = static _ => ServerFlags.EtcdctlVariable("endpoints"),
     };
 
-    private static readonly Option<string?> DataDirectory = new("--data-dir")
-    {
-        Description = "Import into this new data directory, with all revisions.",
-    };
+    private static readonly Option<string?> DataDirectory =
+        Define.Flag<string?>("--data-dir", "Import into this new data directory, with all revisions.");
 
-    private static readonly Option<string?> Target = new("--to")
-    {
-        Description = "Import into this running server: the newest value of each key, and the leases.",
-    };
+    private static readonly Option<string?> Target =
+        Define.Flag<string?>("--to", "Import into this running server: the newest value of each key, and the leases.");
 
-    private static readonly Option<bool> SkipHashCheck = new("--skip-hash-check")
-    {
-        Description = "Also take a backup without checksum.",
-    };
+    private static readonly Option<bool> SkipHashCheck =
+        Define.Flag<bool>("--skip-hash-check", "Also take a backup without checksum.");
 
     public static Command Create()
     {

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
 

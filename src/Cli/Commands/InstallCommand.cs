@@ -1,7 +1,9 @@
 using System.CommandLine;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
 using Keelson.Cli.Units;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Commands;
@@ -34,7 +36,7 @@ internal static class InstallCommand
     };
 
     private static readonly Option<string> Folder =
-        RoleOptions.Text("--unit-dir", UnitFolder.Default, "Where the unit is written.");
+        Define.Text("--unit-dir", UnitFolder.Default, "Where the unit is written.");
 
     /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
     public static Command Create(Func<string[], Task<int>> run)
@@ -123,7 +125,7 @@ internal static class InstallCommand
     /// <summary>A running machine has its directory locked, but still gets a new unit.</summary>
     private static bool NeedsJoining(UnitPlan plan, string[] words) =>
         MachineFile.Find(plan.Directory!) is not { HasJoined: true }
-        || words.Select(SharedFlags.NameOf).Contains("--token")
+        || words.Select(FlagLine.NameOf).Contains("--token")
         || (words is [var first, ..] && !first.StartsWith('-'));
 
     private static void RequireUsable(UnitPlan plan, string? unusable)

@@ -2,9 +2,12 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
 
 namespace Keelson.Cli.Commands;
 
@@ -24,10 +27,9 @@ internal static class JoinCommand
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private static readonly Option<string> Token = new Option<string>("--token")
-    {
-        Description = "Proves this machine to the cluster.",
-    }.Accepting(JoinTokens.IsToken, "a token such as abcdef.0123456789abcdef");
+    private static readonly Option<string> Token = Define.Flag<string>(
+        "--token", "Proves this machine to the cluster.")
+        .Accepting(JoinTokens.IsToken, "a token such as abcdef.0123456789abcdef");
 
     private static readonly Option<string> Hash = new Option<string>("--ca-hash", "--discovery-token-ca-cert-hash")
     {
@@ -45,7 +47,7 @@ internal static class JoinCommand
         Description = "With --master: decrypts the cluster's authorities.",
     }.Accepting(IsKey, "64 hex digits");
 
-    private static readonly Option<string> DataDirectory = MachineTool.DataDirectory();
+    private static readonly Option<string> DataDirectory = Define.DataDirectory();
 
     private static readonly Option<bool> OnlyPrepares = new("--prepare-only")
     {
@@ -53,7 +55,7 @@ internal static class JoinCommand
         Arity = ArgumentArity.Zero,
     };
 
-    private static readonly Option<string[]> Without = FlagLists.Create(
+    private static readonly Option<string[]> Without = Define.Flag<string[]>(
         InheritedFlags.Without,
         "For a master: flags of the cluster that it gives up, as oidc-issuer-url,oidc-client-id.");
 
@@ -67,7 +69,7 @@ internal static class JoinCommand
         command.SetAction(async (flags, _) =>
         {
             string[] line = [];
-            int code = await MachineTool.RunAsync(async () => line = await PrepareAsync(flags));
+            int code = await ToolRunner.RunOnClusterAsync(async () => line = await PrepareAsync(flags));
             if (code != ExitCode.Success || flags.GetValue(OnlyPrepares))
             {
                 return code;
@@ -76,24 +78,13 @@ internal static class JoinCommand
             // A master locks its directory itself.
             await using FileStream? held =
                 line[0] == "node" ? MachineDirectory.TryHold(flags.GetRequiredValue(DataDirectory)) : null;
-            await using AddressMonitor? monitor = MonitorAddress(flags);
             return await run(line);
         });
         return command;
     }
 
-    /// <summary>Null if a flag fixes the address.</summary>
-    private static AddressMonitor? MonitorAddress(ParseResult flags)
-    {
-        string directory = flags.GetRequiredValue(DataDirectory);
-        MachineFile machine = MachineFile.Find(directory)!;
-        return FindAddress(flags.GetValue(Args) ?? [], machine.IsMaster) is null
-            ? new AddressMonitor(directory, machine.Address, _ => AddressChoice.Choose(machine, directory))
-            : null;
-    }
-
     private static string? FindAddress(string[] given, bool isMaster) =>
-        SharedFlags.Find(given, isMaster ? "--advertise-address" : "--node-ip");
+        FlagLine.Find(given, isMaster ? "--advertise-address" : "--node-ip");
 
     private static bool IsKey(string text) =>
         text.Length == 2 * MasterSecrets.KeyBytes && text.All(char.IsAsciiHexDigit);
@@ -115,47 +106,38 @@ internal static class JoinCommand
             bool isMaster = flags.GetValue(AsMaster);
             machine = await ReadJoining(flags, servers).RunAsync(
                 directory,
-                SharedFlags.Find(given, NameFlag) ?? RoleOptions.MachineName,
-                FindAddress(given, isMaster));
+                FlagLine.Find(given, NameFlag) ?? Define.MachineName,
+                FindAddress(given, isMaster),
+                UpFlags.Shared,
+                TimeProvider.System);
             await Console.Out.WriteLineAsync(
                 $"joining as the {(isMaster ? "master" : "node")} {machine.Name} at {machine.Address}");
         }
         else if (!machine.IsMaster && hasServer)
         {
-            machine = Joining.Renew(directory, machine, servers, flags.GetValue(Token));
+            machine = ClusterJoin.Renew(directory, machine, servers, flags.GetValue(Token));
         }
 
-        machine = UpdateAddress(directory, machine, FindAddress(given, machine.IsMaster));
-        StartCommandHint.Write(directory, ["join", .. given]);
+        string? address = FindAddress(given, machine.IsMaster);
+        machine = AddressChoice.Update(directory, machine, address, Console.Out);
+        HintFile.Command.TryWrite(
+            directory, StartCommandHint.Of(directory, ["join", .. given]), Console.Error.WriteLine);
+        given = address is null ? [$"{AddressTrackingFlag.JoinedDirectory.Name}={directory}", .. given] : given;
         return machine.IsMaster
             ? PrepareMaster(directory, machine, given, flags.ReadList(Without))
             : LineOfNode(directory, machine, given);
-    }
-
-    private static MachineFile UpdateAddress(string directory, MachineFile before, string? given)
-    {
-        MachineFile machine = IPText.TryParse(given, out _) ? before.At(given!)
-            : before.PreferredAddress is null ? before.At(before.Address)
-            : before with { Address = AddressChoice.Choose(before, directory) };
-        if (machine.Address != before.Address)
-        {
-            Console.Out.WriteLine($"this machine's address is now {machine.Address}; it was {before.Address}");
-        }
-
-        machine.Write(directory);
-        return machine;
     }
 
     private static string[] PrepareMaster(string directory, MachineFile machine, string[] given, string[] dropped)
     {
         if (dropped.Length > 0)
         {
-            machine = InheritedFlags.Drop(machine, dropped);
+            machine = InheritedFlags.Drop(UpFlags.Shared, machine, dropped);
             machine.Write(directory);
         }
 
         string[] line = LineOfMaster(directory, machine, given);
-        InheritedFlags.RequireFiles(directory, machine, line);
+        InheritedFlags.RequireFiles(UpFlags.Shared, directory, machine, line);
         return line;
     }
 
@@ -169,7 +151,7 @@ internal static class JoinCommand
         }
 
         if (machine is not null && flags.GetValue(Hash) is { } hash
-            && !hash.Equals(ClusterInfo.Read(directory, machine).Hash, StringComparison.OrdinalIgnoreCase))
+            && !hash.Equals(ClusterInfo.Read(directory).Hash, StringComparison.OrdinalIgnoreCase))
         {
             throw new IOException(
                 $"{directory} has joined another cluster: name another --data-dir, or clear it with "
@@ -183,7 +165,7 @@ internal static class JoinCommand
         }
     }
 
-    private static Joining ReadJoining(ParseResult flags, string[] servers)
+    private static ClusterJoin ReadJoining(ParseResult flags, string[] servers)
     {
         string Require(Option<string> option) =>
             flags.GetValue(option) ?? throw new IOException($"{option.Name} is missing: {TokenAdvice}");
@@ -191,7 +173,7 @@ internal static class JoinCommand
         return servers.Length == 0 ? throw new IOException($"the address of a master is missing: {TokenAdvice}")
             : flags.GetValue(Key) is not null && !flags.GetValue(AsMaster)
                 ? throw new IOException("--key is for masters: add --master, or leave it out to join as a node")
-            : new Joining(
+            : new ClusterJoin(
                 servers,
                 Require(Token),
                 Require(Hash),
@@ -200,13 +182,13 @@ internal static class JoinCommand
 
     private static string[] LineOfNode(string directory, MachineFile machine, string[] given)
     {
-        string bootstrap = Path.Combine(directory, Joining.BootstrapKubeconfig);
+        string bootstrap = Path.Combine(directory, ClusterJoin.BootstrapKubeconfig);
         string[] defaults =
         [
             .. File.Exists(bootstrap) ? [$"--bootstrap-kubeconfig={bootstrap}"] : Array.Empty<string>(),
             $"--kubeconfig={Path.Combine(directory, "node.kubeconfig")}",
             $"--server={string.Join(',', HintFile.Contacts.Read(directory).Union(machine.Servers))}",
-            $"--client-ca-file={Path.Combine(directory, ClusterInfo.NodeCallersFile)}",
+            $"--client-ca-file={Path.Combine(directory, ClusterInfo.NodeClientCAFile)}",
             $"--root-dir={directory}",
             $"{NameFlag}={machine.Name}",
             $"--node-ip={machine.Address}",
@@ -214,7 +196,7 @@ internal static class JoinCommand
             .. FindRuntime(directory),
             .. machine.Flags,
         ];
-        return ["node", .. SharedFlags.Merge(defaults, given)];
+        return ["node", .. FlagLine.Merge(defaults, given)];
     }
 
     private static string[] LineOfMaster(string directory, MachineFile machine, string[] given)
@@ -228,7 +210,7 @@ internal static class JoinCommand
             $"--data-dir={directory}", $"{NameFlag}={machine.Name}", $"--bind-address={bound}",
             $"--advertise-address={address}", "--keep-pods=true", .. FindRuntime(directory), .. machine.Flags,
         ];
-        return ["up", MasterFlags.Joined, "--simulated-nodes=0", .. SharedFlags.Merge(defaults, given)];
+        return ["up", MasterFlags.Joined, "--simulated-nodes=0", .. FlagLine.Merge(defaults, given)];
     }
 
     /// <summary>The one of the last start counts even while it is down, and has no socket.</summary>

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Migration;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Commands;
@@ -19,21 +20,16 @@ internal static class MirrorCommand
         DefaultValueFactory = static _ => ServerFlags.EtcdctlVariable("endpoints") ?? "127.0.0.1:2379",
     };
 
-    private static readonly Option<long> Revision = new Option<long>("--rev")
-    {
-        Description = "Copy only what happens from this revision on; the destination has everything before it.",
-    }.Between(0, long.MaxValue, "a revision");
+    private static readonly Option<long> Revision = Define.Flag<long>(
+        "--rev", "Copy only what happens from this revision on; the destination has everything before it.")
+        .Between(0, long.MaxValue, "a revision");
 
-    private static readonly Option<bool> KeepsRevisions = new("--keep-revisions")
-    {
-        Description = "Write each change by itself, with the source's revision, if the destination is a copy.",
-        DefaultValueFactory = static _ => true,
-    };
+    private static readonly Option<bool> KeepsRevisions = Define.Flag<bool>(
+        "--keep-revisions", "Write each change by itself, with the source's revision, if the destination is a copy.")
+        .WithDefault(true);
 
-    private static readonly Option<bool> CopiesUsers = new("--users")
-    {
-        Description = "Also copy users and roles, but no passwords; the destination loses all others.",
-    };
+    private static readonly Option<bool> CopiesUsers =
+        Define.Flag<bool>("--users", "Also copy users and roles, but no passwords; the destination loses all others.");
 
     public static Command Create()
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Network;
 using Keelson.Objects.CoreV1;
 
@@ -11,12 +12,12 @@ internal static class ProxyCommand
 {
     public static Command Create()
     {
-        var options = new ClusterOptions(OwnPrograms.Proxy);
+        var options = new KubeconfigFlags(Components.Proxy);
         var network = new NetworkFlags(hasAll: false, hasPages: true);
-        Option<string> name = RoleOptions.NodeName();
-        Option<string> data = RoleOptions.Text(
+        Option<string> name = Define.NodeName();
+        Option<string> data = Define.Text(
             "--root-dir", "/var/lib/keelson", "The directory for the addresses of pods, with --pod-network.");
-        Option<string> resolver = RoleOptions.Text(
+        Option<string> resolver = Define.Text(
             "--resolv-conf", "", "The file with the name servers for other domains; otherwise the machine's.");
         var command = new Command("proxy", "Services on this machine, in kube-proxy's place; on request DNS and more.")
         {
@@ -27,18 +28,18 @@ internal static class ProxyCommand
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Proxy", options, flags, async (session, stop) =>
         {
             string node = flags.GetRequiredValue(name);
-            NetworkChoices choices = network.Read(flags);
+            NetworkFeatures features = network.Read(flags);
             var machine = new NodeNetworkOptions
             {
                 NodeName = node,
                 Informers = session.Informers,
                 Services = session.Informers.For<Service>(),
-                OwnPods = choices.PodNetwork == NetworkChoices.NoPodNetwork ? null : NodeCommand.PodsOf(session, node),
+                OwnPods = features.PodNetwork == NetworkFeatures.NoPodNetwork ? null : session.PodsOf(node),
                 DataDirectory = flags.GetRequiredValue(data),
                 ResolverFile = MachineNetwork.FindResolverFile(flags.GetRequiredValue(resolver)),
                 Logger = session.Logger,
             };
-            await using NodeNetwork running = await MachineNetwork.StartAsync(machine, choices, session.Client);
+            await using NodeNetwork running = await MachineNetwork.StartAsync(machine, features, session.Client);
             session.Informers.Start();
             await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         }));

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
-using Keelson.Cli.Checkup;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Commands;
 
@@ -15,13 +15,13 @@ internal static class ReconnectCommand
         {
             Description = "A master's new address as IP:PORT, or several with commas between.",
         };
-        Option<string> directory = MachineTool.DataDirectory();
+        Option<string> directory = Define.DataDirectory();
         var command = new Command("reconnect", "Tells this machine where a master is, after all of them have moved.")
         {
             masters, directory,
         };
-        command.SetAction((flags, _) => MachineTool.RunAsync(() => RunAsync(
-            DataDirectories.Choose(flags, directory), ServerList.Parse(flags.GetRequiredValue(masters)))));
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => RunAsync(
+            flags.FindDataDirectory(directory), ServerList.Parse(flags.GetRequiredValue(masters)))));
         return command;
     }
 

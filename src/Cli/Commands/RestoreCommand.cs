@@ -1,8 +1,10 @@
 using System.CommandLine;
-using Keelson.Cli.Backups;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.Hosting.Text;
 using Keelson.Store;
 
 namespace Keelson.Cli.Commands;
@@ -21,7 +23,7 @@ internal static class RestoreCommand
     public static Command Create()
     {
         var file = new Argument<string>("file") { Description = "What `keelson backup` wrote." };
-        Option<string> directory = MachineTool.DataDirectory();
+        Option<string> directory = Define.DataDirectory();
         var command = new Command("restore", "Puts a backup into a data directory, for `keelson up`.")
         {
             file, directory,
@@ -42,17 +44,17 @@ internal static class RestoreCommand
     private static async Task<int> RunAsync(string file, string directory, CancellationToken stop)
     {
         (BackupManifest manifest, RestoreResult store, string? replaced) =
-            await ClusterRestore.RunAsync(file, directory, stop);
+            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
         string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}
 
             This starts it with the cluster's flags:
-              {ShellLine.Of(RestorePlan.LineOf(manifest, directory, runtime))}
+              {ShellLine.Of(RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime))}
             """);
         await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
-        if (StoreContact.FindEndpoints(manifest.Flags) is { } endpoints)
+        if (StoreConnection.FindEndpoints(manifest.Flags) is { } endpoints)
         {
             await Console.Error.WriteLineAsync(
                 $"The objects were in the store at {endpoints}; now the master has them.");

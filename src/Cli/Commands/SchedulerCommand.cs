@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Hosting.Clients;
 using Keelson.Scheduler;
 using Keelson.Store.Host;
 
@@ -13,8 +13,8 @@ internal static class SchedulerCommand
 
     public static Command Create()
     {
-        var options = new ClusterOptions(OwnPrograms.Scheduler);
-        Option<string> name = RoleOptions.Text(
+        var options = new KubeconfigFlags(Components.Scheduler);
+        Option<string> name = Define.Text(
             "--scheduler-name", DefaultName, "Places the pods that name it; another name makes it a second scheduler.");
         var command = new Command("scheduler", "The scheduler alone; several may run, and one of them works.") { name };
         options.AddTo(command);
@@ -22,7 +22,7 @@ internal static class SchedulerCommand
         {
             string chosen = flags.GetRequiredValue(name);
             return session.LeadAsync(
-                chosen == DefaultName ? Elections.OfScheduler : chosen,
+                chosen == DefaultName ? Elections.SchedulerLease : chosen,
                 client => new PodScheduler(new SchedulerOptions
                 {
                     Client = client,

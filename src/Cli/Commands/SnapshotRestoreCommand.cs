@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Keelson.Cli.Migration;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
@@ -20,36 +20,24 @@ internal static class SnapshotRestoreCommand
 
     private static readonly Argument<string> FileArgument = new("file") { Description = "The backup." };
 
-    private static readonly Option<string?> DataDirectory = new("--data-dir")
-    {
-        Description = "The new data directory; <name>.etcd when it is left out.",
-    };
+    private static readonly Option<string?> DataDirectory =
+        Define.Flag<string?>("--data-dir", "The new data directory; <name>.etcd when it is left out.");
 
-    private static readonly Option<string?> WalDirectory = new("--wal-dir")
-    {
-        Description = "A directory of its own for the log.",
-    };
+    private static readonly Option<string?> WalDirectory =
+        Define.Flag<string?>("--wal-dir", "A directory of its own for the log.");
 
-    private static readonly Option<string> NameOption = new("--name")
-    {
-        Description = "The member's name.",
-        DefaultValueFactory = static _ => "default",
-    };
+    private static readonly Option<string> NameOption =
+        Define.Flag<string>("--name", "The member's name.").WithDefault("default");
 
-    private static readonly Option<bool> SkipHashCheck = new("--skip-hash-check")
-    {
-        Description = "Also take a file without checksum: a copy of a data directory's db.",
-    };
+    private static readonly Option<bool> SkipHashCheck =
+        Define.Flag<bool>("--skip-hash-check", "Also take a file without checksum: a copy of a data directory's db.");
 
-    private static readonly Option<long> BumpRevision = new("--bump-revision")
-    {
-        Description = "Raise the newest revision by this much.",
-    };
+    private static readonly Option<long> BumpRevision =
+        Define.Flag<long>("--bump-revision", "Raise the newest revision by this much.");
 
-    private static readonly Option<bool> MarkCompacted = new("--mark-compacted")
-    {
-        Description = "Make all before the raised revision compacted; required with --bump-revision, refused without.",
-    };
+    private static readonly Option<bool> MarkCompacted = Define.Flag<bool>(
+        "--mark-compacted",
+        "Make all before the raised revision compacted; required with --bump-revision, refused without.");
 
     private static readonly Option<string?>[] Cluster =
     [
@@ -65,7 +53,7 @@ internal static class SnapshotRestoreCommand
             FileArgument, DataDirectory, WalDirectory, NameOption, SkipHashCheck, BumpRevision, MarkCompacted,
         };
         Array.ForEach(Cluster, command.Add);
-        command.Add(new Option<string>("--initial-memory-map-size") { Description = "etcdutl's; has no effect." });
+        command.Add(Define.Flag<string>("--initial-memory-map-size", "etcdutl's; has no effect."));
         command.SetAction((result, _) => ToolRunner.RunAsync(stop => RunAsync(result, stop)));
         return command;
     }
@@ -86,7 +74,7 @@ internal static class SnapshotRestoreCommand
         {
             SkipChecksum = result.GetValue(SkipHashCheck),
             RevisionBump = bump,
-            Progress = new RestoreLines(),
+            Progress = new RestoreProgress(),
         };
         string file = result.GetRequiredValue(FileArgument);
         string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Migration;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Commands;
 
@@ -30,7 +32,7 @@ internal static class SnapshotSaveCommand
     private static async Task<int> RunAsync(ServerAddress server, string file, CancellationToken cancellationToken)
     {
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
-        string version = await SnapshotDownload.RunAsync(connection, file, new DownloadLine(), cancellationToken);
+        string version = await SnapshotDownload.RunAsync(connection, file, new DownloadProgress(), cancellationToken);
         await Console.Out.WriteLineAsync($"Snapshot saved at {file}");
         if (version.Length > 0)
         {

@@ -2,7 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Keelson.Base.Seams;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Text;
 using Keelson.Store.Backup;
 using Keelson.Store.Host.Snapshots;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
-using Keelson.Cli.Checkup;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Status;
 
 namespace Keelson.Cli.Commands;
 
@@ -17,11 +17,12 @@ internal static class StatusCommand
 
     public static Command Create()
     {
-        Option<string> directory = MachineTool.DataDirectory();
-        Option<string> timeout = RoleOptions.Text(
+        Option<string> directory = Define.DataDirectory();
+        Option<string> timeout = Define.Text(
             "--timeout", "3s", "How long each server may take to answer. Without it, a slow one is asked again.")
             .Accepting(
-                static text => GoDuration.TryParse(text, out TimeSpan time) && time is { Ticks: > 0, TotalHours: <= 1 },
+                static text => GoDuration.TryParse(text, out TimeSpan time)
+                    && time is { Ticks: > 0, TotalHours: <= 1 },
                 "a time of up to an hour, such as 500ms or 10s");
         var command = new Command("status", "What is well and what is not, and what to do; exits with 0 if all is.")
         {
@@ -30,7 +31,7 @@ internal static class StatusCommand
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
             IReadOnlyList<Finding> findings = await DiagnoseAsync(
-                DataDirectories.Choose(flags, directory),
+                flags.FindDataDirectory(directory),
                 flags.ReadDuration(timeout),
                 mayRepeat: flags.GetResult(timeout) is { Implicit: true });
             await Console.Out.WriteLineAsync(
@@ -42,12 +43,12 @@ internal static class StatusCommand
 
     private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(string directory, TimeSpan timeout, bool mayRepeat)
     {
-        MachineFacts facts = await new MachineSurvey(directory, timeout).RunAsync();
+        MachineFacts facts = await new MachineSurvey(directory, timeout, TimeProvider.System).RunAsync();
         if (mayRepeat && MachineDiagnosis.MayBeBusy(facts))
         {
             await Console.Error.WriteLineAsync("some parts are slow to respond; asking again");
             await Task.Delay(RepeatDelay);
-            facts = await new MachineSurvey(directory, PatientTimeout).RunAsync();
+            facts = await new MachineSurvey(directory, PatientTimeout, TimeProvider.System).RunAsync();
         }
 
         return MachineDiagnosis.Of(facts);

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.CommandLine;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
 
@@ -65,7 +66,7 @@ internal static class StoreCommand
                 return ExitCode.Usage;
             case OptionsReading.Serve serve:
                 RuntimeMemory.LimitHeap();
-                return await ToolRunner.RunAsync(() => NodeRunner.RunAsync(serve));
+                return await ToolRunner.RunAsync(() => StoreRunner.RunAsync(serve));
             default:
                 throw new System.Diagnostics.UnreachableException();
         }

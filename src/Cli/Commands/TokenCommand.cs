@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Net;
-using System.Security.Cryptography;
 using Keelson.Base.Codec;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Membership;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -21,16 +21,15 @@ internal static class TokenCommand
 
     private static Command OfCreate()
     {
-        Option<string> directory = MachineTool.DataDirectory();
-        var forMaster = new Option<bool>("--master") { Description = "The line makes masters instead of nodes." };
-        var ttl = new Option<string>("--ttl")
-        {
-            Description = "How long the line works; 0 for ever. Otherwise 24h, and 2h for masters.",
-        }.Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
-            "0 or a time such as 30m or 48h");
+        Option<string> directory = Define.DataDirectory();
+        var forMaster = Define.Flag<bool>("--master", "The line makes masters instead of nodes.");
+        var ttl = Define.Flag<string>(
+            "--ttl", "How long the line works; 0 for ever. Otherwise 24h, and 2h for masters.")
+            .Accepting(
+                static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
+                "0 or a time such as 30m or 48h");
         var command = new Command("create", "Prints the line for other machines.") { directory, forMaster, ttl };
-        command.SetAction((flags, _) => MachineTool.RunAsync(() => CreateAsync(
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => CreateAsync(
             Open(flags, directory),
             flags.GetValue(forMaster),
             flags.GetValue(ttl) is not null ? flags.ReadDuration(ttl)
@@ -41,9 +40,9 @@ internal static class TokenCommand
 
     private static Command OfList()
     {
-        Option<string> directory = MachineTool.DataDirectory();
+        Option<string> directory = Define.DataDirectory();
         var command = new Command("list", "Shows the tokens, without their secret parts.") { directory };
-        command.SetAction((flags, _) => MachineTool.RunAsync(async () =>
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(async () =>
         {
             await Console.Out.WriteLineAsync($"{"ID",-8}{"EXPIRES",-22}DESCRIPTION");
             foreach (Secret token in await new JoinTokens(Open(flags, directory).Admin).ListAsync())
@@ -58,29 +57,21 @@ internal static class TokenCommand
 
     private static Command OfDelete()
     {
-        Option<string> directory = MachineTool.DataDirectory();
+        Option<string> directory = Define.DataDirectory();
         var token = new Argument<string>("token") { Description = "The token, or its id." };
         var command = new Command("delete", "Ends a token; machines that joined with it stay.") { token, directory };
-        command.SetAction((flags, _) => MachineTool.RunAsync(
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(
             () => new JoinTokens(Open(flags, directory).Admin).DeleteAsync(flags.GetRequiredValue(token))));
         return command;
     }
 
     private static LocalMaster Open(ParseResult flags, Option<string> directory) =>
-        LocalMaster.Open(Path.GetFullPath(flags.GetRequiredValue(directory)));
+        LocalMaster.Open(Path.GetFullPath(flags.GetRequiredValue(directory)), TimeProvider.System);
 
     private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan ttl)
     {
-        var tokens = new JoinTokens(master.Admin);
-        var info = ClusterInfo.Read(master.Directory, master.Machine);
+        await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(UpFlags.Shared, isForMaster, ttl));
         string server = master.Machine.Servers[0];
-        await tokens.OpenClusterAsync(info.ToConfigMap(server));
-        byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
-        string token = await tokens.CreateAsync(
-            ttl == TimeSpan.Zero ? null : TimeProvider.System.GetUtcNow() + ttl,
-            isForMaster ? (await ReadSecretsAsync(master)).Encrypt(key) : null);
-        await Console.Out.WriteLineAsync($"keelson join {server} --token {token} --ca-hash {info.Hash}"
-            + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : ""));
         if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
         {
             await Console.Error.WriteLineAsync(
@@ -94,13 +85,5 @@ internal static class TokenCommand
             await Console.Error.WriteLineAsync(
                 "This cluster has simulated nodes, whose pods run nothing; `keelson up --simulated-nodes 0` has none.");
         }
-    }
-
-    private static async Task<MasterSecrets> ReadSecretsAsync(LocalMaster master)
-    {
-        IEnumerable<Uri> members =
-            (await master.ListMembersAsync()).SelectMany(static one => one.PeerURLs).Select(static url => new Uri(url));
-        return MasterSecrets.Read(
-            master.Directory, master.Machine, [.. members.Select(static url => $"{url.Host}:{url.Port}")]);
     }
 }

@@ -1,5 +1,11 @@
 using System.CommandLine;
-using Keelson.Cli.Tools;
+using System.Security.Cryptography;
+using Keelson.Cli.Output;
+using Keelson.Client;
+using Keelson.Hosting;
+using Keelson.Hosting.ControlPlane;
+using Keelson.NodeAgent.Runtime;
+using Keelson.StoreServer;
 
 namespace Keelson.Cli.Commands;
 
@@ -10,25 +16,27 @@ internal static class UpCommand
     {
         var command = new Command("up", "Everything in one process, data in --data-dir.");
         UpFlags.AddTo(command);
-        command.SetAction((flags, _) => RunAsync(UpFlags.Read(flags)));
+        command.SetAction((flags, _) => RunAsync(flags));
         return command;
     }
 
-    private static string? FindOverlap(UpSettings settings) =>
-        ServiceRangeFlags.FindOverlap(settings.Flags, settings.ControlPlane.PodRanges)
-        ?? BalancerRangeFlag.FindOverlap(
-            settings.ControlPlane.BalancerPool,
-            [.. settings.ControlPlane.PodRanges, .. ServiceRangeFlags.Read(settings.Flags)]);
-
-    private static string? FindUselessFlag(UpSettings settings) =>
-        settings.RemoteStore.ReadServers(settings.Flags).Length > 0
-        && MasterStoreFlags.FindGiven(settings.Flags) is { } name
-            ? $"{name} is for a store of its own: with {RemoteStoreFlags.EndpointsOfUp}, give it to that store"
-            : null;
-
-    private static async Task<int> RunAsync(UpSettings settings)
+    private static async Task<int> RunAsync(ParseResult flags)
     {
-        string directory = settings.Directory;
+        try
+        {
+            return await RunAsync(flags, UpFlags.Read(flags));
+        }
+        catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
+            or RuntimeException or CryptographicException or ApiException)
+        {
+            await Console.Error.WriteLineAsync(StartFailure.Describe(exception, "--api-port chooses another port"));
+            return ExitCode.Failure;
+        }
+    }
+
+    private static async Task<int> RunAsync(ParseResult flags, ControlPlaneOptions options)
+    {
+        string directory = options.DataDirectory;
         if (File.Exists(Path.Combine(directory, "identity")))
         {
             await Console.Error.WriteLineAsync(
@@ -38,12 +46,55 @@ internal static class UpCommand
             return ExitCode.Failure;
         }
 
-        if ((FindOverlap(settings) ?? FindUselessFlag(settings)) is { } fault)
+        if (UpFlags.Validate(flags, options) is { } error)
         {
-            await Console.Error.WriteLineAsync(fault);
+            await Console.Error.WriteLineAsync(error);
             return ExitCode.Usage;
         }
 
-        return await new UpRun(settings).RunAsync();
+        using var process = new ProcessHost("StoreServer", options.Store.LogLevel);
+        try
+        {
+            return await ServeAsync(options, process);
+        }
+        catch (OperationCanceledException) when (process.Signals.Received.IsCompleted)
+        {
+            return ExitCode.Success;
+        }
+        catch (StoreStartException exception) when (exception.HasLeftCluster)
+        {
+            // systemd treats an exit before this as a failure, and would restart it.
+            process.NotifyReady();
+            await ReportLeftAsync(options);
+            return ExitCode.Success;
+        }
+        catch (StoreStartException)
+        {
+            string advice = options.HasJoined ? "" : "; --data-dir and --store-port choose another directory and port";
+            await Console.Error.WriteLineAsync($"did not start: see the reason above{advice}");
+            return ExitCode.Failure;
+        }
     }
+
+    private static async Task<int> ServeAsync(ControlPlaneOptions options, ProcessHost process)
+    {
+        await using var host = await ControlPlaneHost.StartAsync(options, process.Context, process.Signals.Token);
+        await Console.Out.WriteLineAsync(ReadyMessage.Of(host.Server, options, host.StoreAddresses));
+        process.NotifyReady();
+        Task<string> signal = process.Signals.Received;
+        bool isSignaled = await Task.WhenAny(signal, host.Ended) == signal;
+        if (!isSignaled && !host.HasLeftCluster)
+        {
+            return ExitCode.Failure;
+        }
+
+        // A removed master exits with success too, so that service managers do not restart it.
+        await host.StopAsync(isSignaled ? await signal : StoreNode.RemovedReason);
+        await (host.HasLeftCluster ? ReportLeftAsync(options) : Task.CompletedTask);
+        return ExitCode.Success;
+    }
+
+    private static Task ReportLeftAsync(ControlPlaneOptions options) => Console.Error.WriteLineAsync(
+        "this master has left its cluster; "
+        + $"`keelson leave --force --data-dir {options.DataDirectory}` removes its keys");
 }

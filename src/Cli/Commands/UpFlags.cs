@@ -1,49 +1,45 @@
 using System.CommandLine;
 using System.Net;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Controllers.Balancers;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Commands;
 
 /// <summary>The flags of <c>keelson up</c>.</summary>
 internal static class UpFlags
 {
-    private const int ApiPort = 6443;
     private const int SimulatedNodes = 3;
     private const int SimulatedNodesMax = 5000;
-
-    /// <summary>What the manifests of most network plugins expect.</summary>
-    private static readonly IPNetwork PodAddresses = IPNetwork.Parse("10.244.0.0/16");
 
     private static readonly Option<BalancerAddresses?> Balancers = BalancerRangeFlag.Create(
         $"With a real node it is otherwise {BalancerRangeFlag.ForOneMachine}, which only nodes and pods reach.");
 
     private static readonly Option<bool> WithoutProvisioner = ControllersCommand.WithoutProvisioner();
 
-    private static readonly RemoteStoreFlags RemoteStore = new(new Option<string>(RemoteStoreFlags.EndpointsOfUp)
-    {
-        Description = "The members of an etcd or a keelson store, with commas between, instead of a store of its own.",
-    });
+    private static readonly RemoteStoreFlags RemoteStore = new(Define.Flag<string>(
+        StoreEndpoints.FlagName, "Comma-separated URLs of an external etcd or Keelson store to use."));
 
-    private static readonly Option<string> DataDirectory = MachineTool.DataDirectory();
+    private static readonly Option<string> DataDirectory = Define.DataDirectory();
 
-    private static readonly Option<int> Port =
-        RoleOptions.Port<int>("--api-port", "The API server's port; 0 for a free one.");
+    private static readonly Option<int> Port = Define.Port<int>(
+        "--api-port", "The API server's port; 0 for a free one.")
+        .WithDefault(ApiFlags.DefaultPort)
+        .Shared(FlagSharing.Masters);
 
-    private static readonly Option<int?> StorePort = RoleOptions.Port<int?>(
+    private static readonly Option<int?> StorePort = Define.Port<int?>(
         "--store-port",
         "Where the store listens on 127.0.0.1 besides its socket; only for holders of pki/store-client.crt.");
 
-    private static readonly Option<string?> Tokens = RoleOptions.TokenFile();
-    private static readonly Option<string> Level = RoleOptions.LogLevel();
+    private static readonly Option<string> Level = Define.LogLevel();
     private static readonly Option<string> Runtime = NodeCommand.RuntimeEndpoint("");
 
-    private static readonly Option<bool> KeepsPods = new("--keep-pods")
-    {
-        Description = "Containers go on when this program ends, and the next start finds them.",
-    };
+    private static readonly Option<bool> KeepsPods =
+        Define.Flag<bool>("--keep-pods", "Containers go on when this program ends, and the next start finds them.");
 
     private static readonly Option<int> Nodes = new Option<int>("--simulated-nodes")
     {
@@ -51,79 +47,104 @@ internal static class UpFlags
         DefaultValueFactory = static result => result.GetValue(Runtime) is { Length: > 0 } ? 0 : SimulatedNodes,
     }.Between(0, SimulatedNodesMax, $"0 to {SimulatedNodesMax}");
 
-    private static readonly Option<bool> WithoutControllers = new("--disable-controllers")
-    {
-        Description = "Objects are stored, but nothing acts on them.",
-    };
+    private static readonly Option<bool> WithoutControllers = Define.Flag<bool>(
+        "--disable-controllers", "Objects are stored, but nothing acts on them.")
+        .Shared(FlagSharing.Masters);
 
-    private static readonly Option<bool> WithoutScheduler = new("--disable-scheduler")
-    {
-        Description = "Pods wait for another scheduler.",
-    };
+    private static readonly Option<bool> WithoutScheduler =
+        Define.Flag<bool>("--disable-scheduler", "Pods wait for another scheduler.").Shared(FlagSharing.Masters);
 
     private static readonly Option<IReadOnlyList<IPNetwork>?> Pods = ClusterCidrFlag.Create(
-        $"The addresses of all pods, otherwise {PodAddresses}; for dual stack one network of each family.");
+        $"The addresses of all pods, otherwise {ControlPlaneOptions.DefaultPodRange}; for dual stack one network of "
+        + "each family.");
 
     private static readonly NetworkFlags Network = new(hasAll: true, hasPages: false);
     private static readonly NodePodFlags NodePods =
         new(isServer: static flags => Systemd.IsService || MasterFlags.ReadJoined(flags), takesOver: false);
 
+    /// <summary>The flags that joining machines inherit.</summary>
+    public static SharedFlags Shared => field ??= FlagInheritance.Of(UpCommand.Create());
+
     public static void AddTo(Command command)
     {
-        Port.DefaultValueFactory = static _ => ApiPort;
         Option[] all =
         [
-            DataDirectory, Port, StorePort, Tokens, Level, Runtime, KeepsPods, Nodes, WithoutControllers,
-            WithoutScheduler, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, Pods, ApiAddressFlags.Bound,
-            ApiAddressFlags.Advertised, ApiAddressFlags.Names, ApiAddressFlags.InsecureNodes, Balancers,
-            CloudFlags.Config, WithoutProvisioner, AdmissionFlags.Disabled,
+            DataDirectory, Port, StorePort, Level, Runtime, KeepsPods, Nodes, WithoutControllers, WithoutScheduler,
+            Pods, Balancers, CloudFlags.Config, WithoutProvisioner, AddressTrackingFlag.JoinedDirectory,
         ];
         Array.ForEach(all, command.Options.Add);
+        ApiFlags.AddTo(command);
         Network.AddTo(command);
         NodePods.AddTo(command);
         MasterStoreFlags.AddTo(command);
-        RetentionFlags.AddTo(command);
         AutoscalerFlags.AddTo(command);
-        AccessFlags.AddTo(command);
-        FlowFlags.AddTo(command);
-        AuditFlags.AddTo(command);
-        EncryptionFlags.AddTo(command);
         MasterFlags.AddTo(command);
         RemoteStore.AddTo(command);
     }
 
-    public static UpSettings Read(ParseResult flags) => new(
-        ReadDirectory(flags),
-        flags.GetRequiredValue(Port),
-        flags.GetValue(StorePort),
-        flags.GetValue(Tokens),
-        flags.GetRequiredValue(Level))
+    /// <exception cref="IOException">A certificate for the external store cannot be read.</exception>
+    public static ControlPlaneOptions Read(ParseResult flags)
     {
-        Flags = flags,
-        RemoteStore = RemoteStore,
-        ControlPlane = new ControlPlaneOptions
+        string directory = ReadDirectory(flags);
+        var options = new ControlPlaneOptions
         {
+            DataDirectory = directory,
             Name = MasterFlags.ReadName(flags),
+            Listen = new IPEndPoint(ApiAddressFlags.ReadBound(flags), flags.GetRequiredValue(Port)),
             Address = MasterFlags.FindAddress(flags),
-            HoldsElections = MasterFlags.FindAddress(flags) is not null || RemoteStore.ReadServers(flags).Length > 0,
+            ConfigureApiServer =
+                api => api.WithFlags(flags) with { AdvertisedAddress = MasterFlags.FindAdvertised(flags) },
+            Store = ReadStore(flags),
+            ExternalStore = RemoteStore.ReadServers(flags).Length > 0 ? RemoteStore.Read(flags) : null,
+            StorePort = flags.GetValue(StorePort),
+            PeerPort = MasterFlags.ReadPeerPort(flags),
             HasJoined = MasterFlags.ReadJoined(flags),
             HasControllers = !flags.GetValue(WithoutControllers),
             HasScheduler = !flags.GetValue(WithoutScheduler),
             HasProvisioner = !flags.GetValue(WithoutProvisioner),
             SimulatedNodes = flags.GetValue(Nodes),
-            RuntimeEndpoint = flags.GetRequiredValue(Runtime),
-            CheckRuntime = stop => NodePods.CheckRuntimeAsync(
-                flags, flags.GetRequiredValue(Runtime), ReadDirectory(flags), stop),
-            HasRunBefore = File.Exists(Path.Combine(ReadDirectory(flags), ClusterFlagsFile.Name)),
-            EndsPods = !flags.GetValue(KeepsPods),
-            ConfigureNode = node => NodePods.Read(flags, node),
-            PodRanges = flags.GetValue(Pods) ?? [PodAddresses],
+            Node = flags.GetRequiredValue(Runtime) is { Length: > 0 } runtime ? ReadNode(flags, runtime) : null,
+            PodRanges = flags.GetValue(Pods) ?? [ControlPlaneOptions.DefaultPodRange],
             BalancerPool = flags.GetValue(Balancers) ?? DefaultPool(flags.GetRequiredValue(Runtime)),
-            Network = Network.Read(flags),
             CloudConfig = flags.GetValue(CloudFlags.Config),
             Autoscalers = AutoscalerFlags.Read(flags),
-        },
-    };
+            SharedFlags = FlagInheritance.Of(flags.CommandResult.Command),
+            ClusterFlags = FlagInheritance.Read(flags),
+        };
+        bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags);
+        return options with
+        {
+            AddressTracking = AddressTrackingFlag.Read(flags, directory, hasDefaultAddress),
+            StartArguments =
+                options.HasJoined ? null : StartCommandHint.Of(directory, Environment.GetCommandLineArgs()[1..]),
+        };
+    }
+
+    /// <summary>Null unless flags contradict each other.</summary>
+    public static string? Validate(ParseResult flags, ControlPlaneOptions options) =>
+        ServiceRangeFlags.FindOverlap(flags, options.PodRanges)
+        ?? BalancerRangeFlag.FindOverlap(options.BalancerPool, [.. options.PodRanges, .. ServiceRangeFlags.Read(flags)])
+        ?? options.ExternalStore switch
+        {
+            null when MasterStore.OnSocket(options).Validate() is { Count: > 0 } errors => string.Join('\n', errors),
+            not null when MasterStoreFlags.FindGiven(flags) is { } name =>
+                $"{name} is for a store of its own: with {StoreEndpoints.FlagName}, give it to that store",
+            _ => null,
+        };
+
+    private static StoreServerOptions ReadStore(ParseResult flags) => new StoreServerOptions
+    {
+        LogLevel = flags.GetRequiredValue(Level),
+        ForceNewCluster = MasterFlags.ReadForceNewCluster(flags),
+    }.WithMasterFlags(flags);
+
+    private static MachineNodeOptions ReadNode(ParseResult flags, string runtime) =>
+        NodePods.Read(flags, new MachineNodeOptions(MasterFlags.ReadName(flags), runtime)
+        {
+            DataDirectory = ReadDirectory(flags),
+            Network = Network.Read(flags),
+            EndsPods = !flags.GetValue(KeepsPods),
+        });
 
     private static string ReadDirectory(ParseResult flags) => Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
 

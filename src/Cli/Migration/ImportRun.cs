@@ -1,5 +1,7 @@
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Output;
 using Keelson.Etcd.Mirroring;
+using Keelson.Hosting.Stores;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Takeover;
@@ -86,7 +88,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         }
 
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
-        await SnapshotDownload.RunAsync(connection, download, new DownloadLine(), cancellationToken);
+        await SnapshotDownload.RunAsync(connection, download, new DownloadProgress(), cancellationToken);
         return download;
     }
 
@@ -97,7 +99,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         var options = new RestoreOptions
         {
             SkipChecksum = SkipsChecksum,
-            Progress = new RestoreLines(),
+            Progress = new RestoreProgress(),
             LeaseSecondsMin = server is null ? 0 : LeaseSecondsMin,
         };
         return etcd?.Complete(options) ?? options;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Migration;
@@ -8,28 +8,21 @@ namespace Keelson.Cli.Migration;
 /// <summary>What to copy into a running server, and what may happen to what is there.</summary>
 internal sealed class MirrorFlags
 {
-    private readonly Option<string> _prefix = RoleOptions.Text("--prefix", "", "Copy only keys that begin with this.");
+    private readonly Option<string> _prefix = Define.Text("--prefix", "", "Copy only keys that begin with this.");
 
-    private readonly Option<string?> _targetPrefix = new("--dest-prefix")
-    {
-        Description = "What their names begin with at the destination, instead of --prefix.",
-    };
+    private readonly Option<string?> _targetPrefix =
+        Define.Flag<string?>("--dest-prefix", "What their names begin with at the destination, instead of --prefix.");
 
-    private readonly Option<bool> _hasNoTargetPrefix = new("--no-dest-prefix")
-    {
-        Description = "Leave the prefix out of their names at the destination.",
-    };
+    private readonly Option<bool> _hasNoTargetPrefix =
+        Define.Flag<bool>("--no-dest-prefix", "Leave the prefix out of their names at the destination.");
 
-    private readonly Option<bool> _replaces = new("--replace")
-    {
-        Description = "Change a destination that has such keys already: it gets the source's, and loses all others.",
-    };
+    private readonly Option<bool> _replaces = Define.Flag<bool>(
+        "--replace", "Change a destination that has such keys already: it gets the source's, and loses all others.");
 
-    private readonly Option<int> _operations = new Option<int>("--max-txn-ops")
-    {
-        Description = "The largest transaction that the destination accepts.",
-        DefaultValueFactory = static _ => 128,
-    }.Between(2, int.MaxValue, "a number from 2 on");
+    private readonly Option<int> _operations = Define.Flag<int>(
+        "--max-txn-ops", "The largest transaction that the destination accepts.")
+        .WithDefault(128)
+        .Between(2, int.MaxValue, "a number from 2 on");
 
     public void AddTo(Command command)
     {

@@ -1,6 +1,7 @@
 using Keelson.Base;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Etcd.Mirroring;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Migration;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Migration;
@@ -26,10 +26,8 @@ internal sealed class ServerFlags
         _authority = Text("cacert", "PEM file with the authorities that may sign the server's certificate.");
         _certificate = Text("cert", "PEM file to identify with.");
         _key = Text("key", "PEM file with the certificate's key.");
-        _trustsAll = new Option<bool>($"--{prefix}insecure-skip-tls-verify")
-        {
-            Description = "Accept any certificate of the server; for tests.",
-        };
+        _trustsAll = Define.Flag<bool>(
+            $"--{prefix}insecure-skip-tls-verify", "Accept any certificate of the server; for tests.");
         _user = Text("user", "Who to be there: name:password, or the name alone.");
         _password = Text("password", "The user's password, if --user has only the name.");
     }

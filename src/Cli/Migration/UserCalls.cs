@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Keelson.Cli.Tools;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Etcd.Mirroring;
+using Keelson.Hosting.Stores;
 using Keelson.Rpc;
 using StatusCode = Keelson.Rpc.StatusCode;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Keelson.Cli.ControlPlane;
+using Keelson.Hosting.Nodes;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Units;

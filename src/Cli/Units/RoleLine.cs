@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.CompilerServices;
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Cli.Flags;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Units;
@@ -49,7 +51,7 @@ internal sealed class RoleLine(Command root)
 
     private static UnitPlan ReadStore(string[] flags)
     {
-        bool Has(string name) => flags.Any(word => SharedFlags.NameOf(word).TrimStart('-') == name);
+        bool Has(string name) => flags.Any(word => FlagLine.NameOf(word).TrimStart('-') == name);
 
         // A service does not have this shell's variables.
         StoreServerOptions options = OptionsReader.Read(flags, new Dictionary<string, string>(), TextFile.Read) switch
@@ -109,7 +111,7 @@ internal sealed class RoleLine(Command root)
         string[] words = join.GetValue<string[]>("server-and-flags") ?? [];
         words = words is [var server, .. var rest] && !server.StartsWith('-') ? rest : words;
         // At boot the socket may come later than this service, and a master would then run without being a node.
-        string[] running = SharedFlags.Merge(
+        string[] running = FlagLine.Merge(
             ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1).Select(static path => $"{RuntimeFlag}={path}"),
             words);
         bool isMaster = join.GetValue<bool>("--master") || MachineFile.Find(directory)?.IsMaster == true;

@@ -1,6 +1,6 @@
-using Keelson.Cli.ControlPlane;
-using Keelson.Cli.Machines;
-using Keelson.Cli.Tools;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Units;
 
@@ -70,7 +70,7 @@ internal static class UnitFile
         ]).OfType<string>();
 
     private static bool EndsPods(UnitPlan plan) =>
-        "false".Equals(SharedFlags.Find(plan.Flags, "--keep-pods"), StringComparison.OrdinalIgnoreCase);
+        "false".Equals(FlagLine.Find(plan.Flags, "--keep-pods"), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Wants, not Requires: a restart of the runtime must not stop a master.</summary>
     private static string[] Order(UnitPlan plan)

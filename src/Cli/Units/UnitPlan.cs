@@ -1,4 +1,4 @@
-using Keelson.Cli.Machines;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Units;
 

@@ -1,4 +1,4 @@
-using Keelson.Cli.Tools;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Units;
 

@@ -22,11 +22,12 @@ internal static class ReferenceLaw
         ["Scheduler"] = ["Base", "Client", "Objects"],
         ["Network"] = ["Base", "Objects"],
         ["NodeAgent"] = ["Base", "Client", "Network", "Objects", "Rpc"],
-        ["Cli"] =
+        ["Hosting"] =
         [
             "Base", "Raft", "Store", "Rpc", "Etcd", "StoreServer", "Objects", "Validation", "Client", "ApiServer",
             "Controllers", "Scheduler", "Network", "NodeAgent",
         ],
+        ["Cli"] = ["Hosting"],
     };
 
     // Samples may only use published packages, like any other program.

@@ -1,6 +1,7 @@
-using Keelson.Cli.Machines;
 using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Backups;
@@ -77,7 +78,7 @@ internal sealed class BackupCommandTests
         string[] line = (await SucceedAsync(machines, machine, "restore", file)).Split('\n')
             .Single(static one => one.StartsWith("  keelson up", StringComparison.Ordinal)).Trim().Split(' ');
         Assert.That(line, Does.Contain("--bind-address=0.0.0.0"));
-        string[] kept = [.. line[1..].Where(static word => SharedFlags.NameOf(word)
+        string[] kept = [.. line[1..].Where(static word => FlagLine.NameOf(word)
             is not ("--data-dir" or "--bind-address" or "--container-runtime-endpoint"))];
         await machines.Start(machine, [.. kept, "--bind-address", address, "--hostname-override", $"m{machine}"])
             .WaitForLineAsync("Ctrl+C");

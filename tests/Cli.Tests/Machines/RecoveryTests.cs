@@ -1,7 +1,9 @@
 using System.Diagnostics;
-using Keelson.Cli.Machines;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Machines;
@@ -60,7 +62,7 @@ internal sealed class RecoveryTests
         using var machines = new LoopbackMachines();
         await StartThreeAsync(machines);
         await machines.ExpectStatusAsync(1, 0);
-        using StoreContact third = StoreContact.Open(machines.DirectoryOf(3), [], TimeSpan.FromSeconds(30))[0];
+        using StoreConnection third = StoreConnection.Open(machines.DirectoryOf(3), [], TimeSpan.FromSeconds(30))[0];
         var alarm = new AlarmRequest
         {
             Action = AlarmRequest.Types.AlarmAction.Activate,
@@ -165,7 +167,7 @@ internal sealed class RecoveryTests
         "the record of the new addresses",
         async () =>
         {
-            using var store = new StoreMembers(machines.DirectoryOf(1));
+            using var store = new StoreMembers(machines.DirectoryOf(1), TimeProvider.System);
             return (await store.ListAsync()).All(
                 member => new Uri(member.PeerURLs[0]).Host == machines.AddressOf(member.Name[1] - '0'));
         });

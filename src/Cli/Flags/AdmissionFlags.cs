@@ -1,0 +1,15 @@
+using System.CommandLine;
+using Keelson.Hosting.Flags;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>The admission that can be turned off, under kube-apiserver's names.</summary>
+internal static class AdmissionFlags
+{
+    public static Option<string?> Disabled { get; } = Define.Flag<string?>(
+        "--disable-admission-plugins", "For a cluster without a node controller: new nodes get pods at once.")
+        .AcceptOnlyFromAmong("TaintNodesByCondition")
+        .Shared(FlagSharing.ComparedValue);
+
+    public static bool TaintsNewNodes(ParseResult flags) => flags.GetValue(Disabled) is null;
+}

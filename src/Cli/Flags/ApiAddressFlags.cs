@@ -1,0 +1,68 @@
+using System.CommandLine;
+using System.Net;
+using Keelson.ApiServer;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Flags;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>Where an API server is reached, for each command that has one.</summary>
+internal static class ApiAddressFlags
+{
+    public static Option<string> Bound { get; } = Define.Text(
+        "--bind-address", "127.0.0.1", "Where the API server listens, with TLS; 0.0.0.0 or :: for every address.")
+        .Accepting(IsAddress, "an IP address");
+
+    public static Option<string> Advertised { get; } = Define.Flag<string>(
+        "--advertise-address",
+        "The IP address by which others reach it: its certificate and admin.kubeconfig name it.")
+        .Accepting(IsAddress, "an IP address");
+
+    public static Option<string[]> Names { get; } = CreateNames();
+
+    public static Option<bool> InsecureNodes { get; } = Define.Flag<bool>(
+        "--kubelet-insecure-tls",
+        "For logs and exec, whoever answers at a kubelet's address is believed, as by kube-apiserver.")
+        .Shared(FlagSharing.Masters);
+
+    public static ApiServerOptions WithTls(this ApiServerOptions options, ParseResult flags) => options with
+    {
+        ExtraNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split)],
+        TrustsUnknownNodes = flags.GetValue(InsecureNodes),
+    };
+
+    public static IPAddress ReadBound(ParseResult flags) => Parse(flags.GetRequiredValue(Bound));
+
+    public static IPAddress? ReadAdvertised(ParseResult flags) =>
+        flags.GetValue(Advertised) is { } address ? Parse(address) : null;
+
+    public static bool IsAddress(string text) => IPText.TryParse(Expand(text), out _);
+
+    public static IPAddress Parse(string text) => IPText.Parse(Expand(text));
+
+    /// <summary>People type 0 for 0.0.0.0, and 127.1 for 127.0.0.1.</summary>
+    private static string Expand(string text) => !text.Contains(':') && text.Split('.') is { Length: < 4 } parts
+        ? string.Join('.', parts[..^1].Concat(Enumerable.Repeat("0", 4 - parts.Length)).Append(parts[^1]))
+        : text;
+
+    private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
+
+    private static bool IsName(string text) => IsAddress(text)
+        || (text.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '*')
+            && Uri.CheckHostName(text is ['*', '.', .. var domain] ? domain : text) == UriHostNameType.Dns);
+
+    private static Option<string[]> CreateNames()
+    {
+        var option = Define.Flag<string[]>(
+            "--tls-san", "Further DNS names and IP addresses for its certificate, with commas between.")
+            .Shared(FlagSharing.Masters);
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.SelectMany(static one => Split(one.Value)).FirstOrDefault(one => !IsName(one)) is { } bad)
+            {
+                result.AddError($"{option.Name} takes DNS names and IP addresses, not \"{bad}\"");
+            }
+        });
+        return option;
+    }
+}

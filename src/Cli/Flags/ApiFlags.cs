@@ -1,0 +1,40 @@
+using System.CommandLine;
+using Keelson.ApiServer;
+using Keelson.Hosting.Flags;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>The flags of the API server that <c>keelson up</c> and <c>keelson apiserver</c> share.</summary>
+internal static class ApiFlags
+{
+    public const int DefaultPort = 6443;
+
+    private static readonly Option<string?> TokenFile = Define.Flag<string?>(
+        "--token-auth-file", "Users who are known by a token: token,user,uid,\"group1,group2\", a line each.")
+        .Shared(FlagSharing.ComparedFile);
+
+    public static void AddTo(Command command)
+    {
+        Option[] all =
+        [
+            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, ApiAddressFlags.Names, ApiAddressFlags.InsecureNodes,
+            ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, TokenFile,
+        ];
+        Array.ForEach(all, command.Options.Add);
+        AccessFlags.AddTo(command);
+        FlowFlags.AddTo(command);
+        RetentionFlags.AddTo(command);
+        AuditFlags.AddTo(command);
+        command.Add(AdmissionFlags.Disabled);
+        EncryptionFlags.AddTo(command);
+    }
+
+    public static ApiServerOptions WithFlags(this ApiServerOptions options, ParseResult flags) => (options with
+    {
+        TokenFile = flags.GetValue(TokenFile),
+        Access = AccessFlags.Read(flags),
+        Audit = AuditFlags.Read(flags),
+        Encryption = EncryptionFlags.Read(flags),
+        TaintsNewNodes = options.TaintsNewNodes && AdmissionFlags.TaintsNewNodes(flags),
+    }).WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags).WithRetention(flags);
+}

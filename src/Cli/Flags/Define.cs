@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Status;
+using Keelson.StoreServer.Logging;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>Declares flags and their checks.</summary>
+internal static class Define
+{
+    public static string MachineName => Environment.MachineName.ToLowerInvariant();
+
+    public static Option<T> Flag<T>(string name, string description) => new(name) { Description = description };
+
+    public static Option<T> WithDefault<T>(this Option<T> option, T value)
+    {
+        option.DefaultValueFactory = _ => value;
+        return option;
+    }
+
+    public static Option<string> DataDirectory() => Text("--data-dir", "./data", "Data directory of this machine.");
+
+    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "The name of the node.");
+
+    public static Option<string> LogLevel()
+    {
+        Option<string> level = Text("--log-level", "warn", "debug, info, warn, error, panic or fatal.");
+        return level.Accepting(
+            static text => LogLevels.TryParse(text, out _), "debug, info, warn, error, panic or fatal");
+    }
+
+    public static Option<T> Port<T>(string name, string description) => Flag<T>(name, description)
+        .Between(0, IPEndPoint.MaxPort, $"0 (any that is free) to {IPEndPoint.MaxPort}");
+
+    /// <summary>Requires a number within bounds.</summary>
+    public static Option<T> Between<T>(this Option<T> option, long min, long max, string expected)
+    {
+        // The text is checked first, because reading the value throws if it is no number.
+        option.Validators.Add(result =>
+        {
+            string? text = result.Tokens.Count > 0 ? result.Tokens[^1].Value : null;
+            bool isValid = text is null
+                || (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
+                    && number >= min && number <= max);
+            if (!isValid)
+            {
+                result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
+            }
+        });
+        return option;
+    }
+
+    /// <summary>A duration in whole seconds, in the syntax of Kubernetes' programs; some accept zero.</summary>
+    public static Option<string> Duration(string name, string initial, string description) => Text(
+        name, initial, description)
+        .Accepting(
+            static text => GoDuration.TryParse(text, out TimeSpan duration)
+                && (duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1)),
+            "0 or a time from one second on, such as 90s, 5m or 1h30m");
+
+    public static Option<string> Text(string name, string initial, string description) =>
+        Flag<string>(name, description).WithDefault(initial);
+
+    /// <summary>
+    /// Validates an option before anything starts. The error has the value and an example of a valid one.
+    /// </summary>
+    public static Option<string> Accepting(this Option<string> option, Func<string, bool> isValid, string expected)
+    {
+        option.Validators.Add(result =>
+        {
+            string text = result.GetValueOrDefault<string>();
+            if (text is not null && !isValid(text))
+            {
+                result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
+            }
+        });
+        return option;
+    }
+
+    /// <summary>Parses a value that <see cref="Duration"/> accepted.</summary>
+    public static TimeSpan ReadDuration(this ParseResult result, Option<string> option)
+    {
+        bool isValid = GoDuration.TryParse(result.GetRequiredValue(option), out TimeSpan duration);
+        Base.Invariant.Require(isValid);
+        return duration;
+    }
+
+    /// <inheritdoc cref="DataDirectories.Choose"/>
+    public static string FindDataDirectory(this ParseResult flags, Option<string> option) =>
+        DataDirectories.Choose(flags.GetRequiredValue(option), flags.GetResult(option) is not { Implicit: false });
+}

@@ -1,0 +1,17 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>Flags that may be repeated and take lists with commas, and flags that depend on others.</summary>
+internal static class FlagLists
+{
+    public static string[] ReadList(this ParseResult flags, Option<string[]> option) => Split(flags.GetValue(option));
+
+    public static string[] Split(IEnumerable<string>? lists) => string.Join(',', lists ?? [])
+        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The first of the options that the command line has; null if it has none.</summary>
+    public static Option? FindGiven(this CommandResult flags, params Option[] options) =>
+        Array.Find(options, option => flags.GetResult(option) is { Implicit: false });
+}

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using Keelson.Client;
+using Keelson.Client.Failover;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>The options of commands that work at an API server, as Kubernetes' programs name them.</summary>
+/// <param name="manager">Names the command in managedFields.</param>
+internal sealed class KubeconfigFlags(string manager)
+{
+    private readonly Option<string?> _kubeconfig = Define.Flag<string?>(
+        "--kubeconfig", "The API server and the credentials for it; otherwise KUBECONFIG or ~/.kube/config.");
+
+    private readonly Option<string> _servers = Define.Flag<string>(
+        "--server",
+        "The API servers, instead of the kubeconfig's: HOST:PORT, with commas between several. A name "
+        + "stands for each of its addresses. When one fails, the next is used.")
+        .Accepting(AreServers, "HOST, HOST:PORT or https://HOST:PORT, with commas between several");
+
+    private readonly Option<string> _level = Define.LogLevel();
+
+    public void AddTo(Command command)
+    {
+        command.Add(_kubeconfig);
+        command.Add(_servers);
+        command.Add(_level);
+    }
+
+    public string LogLevelOf(ParseResult flags) => flags.GetRequiredValue(_level);
+
+    public ClientOptions Read(ParseResult flags, ILogger logger) => new()
+    {
+        Kubeconfig = flags.GetValue(_kubeconfig),
+        Servers = new ApiServers(flags.GetValue(_servers) ?? ""),
+        Logger = logger,
+    };
+
+    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
+    public ApiClient Connect(ClientOptions access) => ApiClient.Connect(access).WithFieldManager(manager);
+
+    private static bool AreServers(string text)
+    {
+        try
+        {
+            _ = new ApiServers(text);
+            return text.Length > 0;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+}

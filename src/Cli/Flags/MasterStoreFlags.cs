@@ -1,0 +1,39 @@
+using System.CommandLine;
+using Keelson.Hosting.Flags;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>etcd's flags that the store inside <c>keelson up</c> takes.</summary>
+internal static class MasterStoreFlags
+{
+    /// <summary>Below this, a cluster's own objects and leases would soon fill the store.</summary>
+    private const long QuotaBytesMin = 64L << 20;
+
+    private static readonly Option<string> MetricsUrls = Define.Text(
+        "--listen-metrics-urls", "", "Where the store serves /metrics and /health, without authentication.")
+        .Accepting(
+            static text => ParseUrls(text).All(static url => url is { IsTls: false }),
+            "URLs such as http://127.0.0.1:2381, with commas between");
+
+    private static readonly Option<long> Quota = Define.Flag<long>(
+        "--quota-backend-bytes", "New objects are refused while the store is larger than this.")
+        .WithDefault(StoreServerOptions.QuotaBytesDefault)
+        .Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more")
+        .Shared(FlagSharing.Masters);
+
+    public static void AddTo(Command command) => Array.ForEach<Option>([MetricsUrls, Quota], command.Options.Add);
+
+    /// <summary>One of these flags that is on the command line; null if none is.</summary>
+    public static string? FindGiven(ParseResult flags) =>
+        Array.Find<Option>([MetricsUrls, Quota], option => flags.GetResult(option) is { Implicit: false })?.Name;
+
+    public static StoreServerOptions WithMasterFlags(this StoreServerOptions store, ParseResult flags) => store with
+    {
+        ListenMetricsUrls = [.. ParseUrls(flags.GetRequiredValue(MetricsUrls)).OfType<EndpointUrl>()],
+        QuotaBackendBytes = flags.GetValue(Quota),
+    };
+
+    private static IEnumerable<EndpointUrl?> ParseUrls(string text) =>
+        text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static url => EndpointUrl.Parse(url, out _));
+}

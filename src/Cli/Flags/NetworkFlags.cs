@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Nodes;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>
+/// Which parts of the network a machine provides. Names are the kubelet's and kube-proxy's where they have one.
+/// </summary>
+internal sealed class NetworkFlags
+{
+    private const string Address = "an address with a port, such as 127.0.0.1:10249, or nothing";
+
+    private readonly Option<string> _podNetwork;
+    private readonly Option<bool> _services =
+        Switch("--service-proxy", true, "Carries connections to services.").Shared(FlagSharing.AllMachines);
+    private readonly Option<bool> _policies;
+    private readonly Option<bool> _dns;
+    private readonly Option<string> _health;
+    private readonly Option<string> _metrics;
+
+    private readonly Option<string> _configuration = Define.Text(
+        "--cni-conf-dir", "", "Where the container runtime looks for its network's file; otherwise it is asked.");
+
+    private readonly Option<string> _programs =
+        Define.Text("--cni-bin-dir", "", "Where it looks for network plugins; otherwise it is asked.");
+
+    private readonly Option<string> _servers = Define.Text(
+        "--cluster-dns", "", "Name servers that pods get instead of the node's own, with commas between.")
+        .Accepting(static text => Split(text).All(static one => IPText.TryParse(one, out _)), "IP addresses")
+        .Shared(FlagSharing.AllMachines);
+
+    private readonly Option<string> _domain = Define.Text(
+        "--cluster-domain", "cluster.local", "The domain of services and pods.")
+        .Accepting(static text => Uri.CheckHostName(text) == UriHostNameType.Dns, "a domain such as cluster.local")
+        .Shared(FlagSharing.AllMachines);
+
+    /// <param name="hasAll">Otherwise only the service proxy works, unless more is asked for.</param>
+    /// <param name="hasPages">The default ports for health and metrics are opened unless flags say otherwise.</param>
+    public NetworkFlags(bool hasAll, bool hasPages)
+    {
+        _podNetwork = Define.Text(
+            "--pod-network",
+            hasAll ? "auto" : NetworkFeatures.NoPodNetwork,
+            "How pods reach other nodes: routes, vxlan, auto for whichever fits, none if another plugin does it.")
+            .Accepting(static text => text is "auto" or "routes" or "vxlan" or "none", "auto, routes, vxlan or none")
+            .Shared(FlagSharing.AllMachines);
+        _policies = Switch("--network-policy", hasAll, "Enforces network policies.").Shared(FlagSharing.AllMachines);
+        _dns = Switch("--dns", hasAll, "Answers DNS at the tenth address of the services' range.")
+            .Shared(FlagSharing.AllMachines);
+        _health = Define.Text(
+            "--healthz-bind-address", hasPages ? "0.0.0.0:10256" : "", "Where load balancers ask /healthz.")
+            .Accepting(IsAddress, Address);
+        _metrics = Define.Text(
+            "--metrics-bind-address", hasPages ? "127.0.0.1:10249" : "", "Where the network's /metrics is.")
+            .Accepting(IsAddress, Address);
+    }
+
+    public void AddTo(Command command) => Array.ForEach<Option>(
+        [_podNetwork, _configuration, _programs, _services, _policies, _dns, _servers, _domain, _health, _metrics],
+        command.Options.Add);
+
+    public NetworkFeatures Read(ParseResult flags) => new()
+    {
+        PodNetwork = flags.GetRequiredValue(_podNetwork),
+        CniConfiguration = flags.GetRequiredValue(_configuration),
+        CniPrograms = flags.GetRequiredValue(_programs),
+        HasServices = flags.GetValue(_services),
+        HasPolicies = flags.GetValue(_policies),
+        HasDns = flags.GetValue(_dns) && flags.GetRequiredValue(_servers).Length == 0,
+        ClusterDns = Split(flags.GetRequiredValue(_servers)),
+        ClusterDomain = flags.GetRequiredValue(_domain).TrimEnd('.'),
+        HealthAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_health), out IPEndPoint? one) ? one : null,
+        MetricsAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_metrics), out IPEndPoint? at) ? at : null,
+    };
+
+    private static Option<bool> Switch(string name, bool initial, string description) => new(name)
+    {
+        Description = initial ? $"{description} Off with {name}=false." : description,
+        DefaultValueFactory = _ => initial,
+    };
+
+    private static string[] Split(string text) =>
+        text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static bool IsAddress(string text) =>
+        text.Length == 0 || (IPText.TryParseEndPoint(text, out IPEndPoint? address) && address.Port > 0);
+}

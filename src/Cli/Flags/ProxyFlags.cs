@@ -1,0 +1,106 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Base.Codec;
+using Keelson.Cli.Output;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Proxies;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>What etcd's gateway and its gRPC proxy share: where they listen, and where the members are.</summary>
+internal sealed class ProxyFlags
+{
+    private readonly Option<string> _listen = Define.Text("--listen-addr", "127.0.0.1:23790", "Where clients connect.");
+
+    private readonly Option<string[]> _endpoints = new("--endpoints")
+    {
+        Description = "The members, separated by commas.",
+        DefaultValueFactory = static _ => ["127.0.0.1:2379"],
+    };
+
+    private readonly Option<string> _domain =
+        Define.Text("--discovery-srv", "", "A DNS domain whose SRV records name the members instead.");
+
+    private readonly Option<string> _name =
+        Define.Text("--discovery-srv-name", "", "The suffix of those records' service.");
+
+    private readonly Option<bool> _isInsecure = Define.Flag<bool>(
+        "--insecure-discovery", "Also take members from the DNS that have no certificate for the domain.");
+
+    public static Option<string> Duration(string name, string initial, string description) => Define.Text(
+        name, initial, description)
+        .Accepting(
+            static text => GoDuration.TryParse(text, out TimeSpan duration) && duration >= TimeSpan.Zero,
+            "a time such as 500ms, 30s or 1m");
+
+    /// <summary>Creates the command with the subcommand "start", as in etcd.</summary>
+    public Command Create(string name, string description, Command start)
+    {
+        Array.ForEach<Option>([_listen, _endpoints, _domain, _name, _isInsecure], start.Add);
+        return new Command(name, description) { start };
+    }
+
+    /// <summary>Runs a proxy until a signal comes.</summary>
+    public static Task<int> RunAsync(bool isDebug, Func<ILogger, CancellationToken, Task<IAsyncDisposable>> start) =>
+        ToolRunner.RunAsync(async () =>
+        {
+            var signals = new StopSignals();
+            await using var output = LogTargets.Open(["stderr"], null, TimeProvider.System);
+            using var logger = new JsonLineLogger(output, isDebug ? "debug" : "info", "Proxy", TimeProvider.System);
+            await using IAsyncDisposable proxy = await start(logger, signals.Token);
+            logger.LogWarnings(Systemd.NotifyReady());
+            await signals.Received;
+            return ExitCode.Success;
+        });
+
+    /// <exception cref="IOException">It is no address.</exception>
+    public IPEndPoint ReadListen(ParseResult flags) => ReadAddress(_listen.Name, flags.GetRequiredValue(_listen));
+
+    /// <exception cref="IOException">An endpoint is no address, or the DNS names none.</exception>
+    public async Task<IReadOnlyList<ProxyTarget>> FindTargetsAsync(
+        ParseResult flags, string? authorities, bool isSecure, ILogger logger, CancellationToken stopping)
+    {
+        if (flags.GetRequiredValue(_domain) is { Length: > 0 } domain)
+        {
+            var discovery = new ProxyDiscovery(domain, flags.GetRequiredValue(_name))
+            {
+                IsInsecure = flags.GetValue(_isInsecure),
+                AuthorityFile = authorities,
+            };
+            return await discovery.FindAsync(logger, stopping);
+        }
+
+        return
+        [
+            .. flags.GetRequiredValue(_endpoints).SelectMany(static list => list.Split(','))
+                .Select(text => new ProxyTarget(ServerAddress.ReadEndpoint(text.Trim(), isSecure))),
+        ];
+    }
+
+    /// <summary>As in Go, no host stands for all addresses.</summary>
+    private static IPEndPoint ReadAddress(string flag, string text)
+    {
+        int colon = text.LastIndexOf(':');
+        string host = text[..Math.Max(colon, 0)];
+        if (colon < 0 || host.Contains('/', StringComparison.Ordinal)
+            || !ushort.TryParse(text[(colon + 1)..], NumberStyles.None, null, out ushort port))
+        {
+            throw new IOException($"{flag} takes host:port, such as 127.0.0.1:23790, not \"{text}\"");
+        }
+
+        try
+        {
+            IPAddress address = host.Length == 0 ? IPAddress.Any
+                : IPText.TryParse(host, out IPAddress? given) ? given
+                : Dns.GetHostAddresses(host).MinBy(static each => each.AddressFamily)!;
+            return new IPEndPoint(address, port);
+        }
+        catch (SocketException exception)
+        {
+            throw new IOException($"{flag}: {host} has no address ({exception.Message})", exception);
+        }
+    }
+}

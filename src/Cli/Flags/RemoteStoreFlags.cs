@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Stores;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>The flags for an external store. The names for TLS are kube-apiserver's.</summary>
+/// <param name="servers">The command's option for the members.</param>
+internal sealed class RemoteStoreFlags(Option<string> servers)
+{
+    private readonly Option<string> _servers =
+        servers.Accepting(StoreEndpoints.AreValid, StoreEndpoints.Expected).Shared(FlagSharing.Masters);
+
+    private readonly Option<string?> _authority = Define.Flag<string?>(
+        "--etcd-cafile", "PEM file with the authorities that may sign the store's certificates.")
+        .Shared(FlagSharing.CopiedFile);
+
+    private readonly Option<string?> _certificate = Define.Flag<string?>(
+        "--etcd-certfile", "PEM file with the certificate that this server shows the store.")
+        .Shared(FlagSharing.CopiedFile);
+
+    private readonly Option<string?> _key =
+        Define.Flag<string?>("--etcd-keyfile", "PEM file with that certificate's key.").Shared(FlagSharing.CopiedFile);
+
+    public string Name => _servers.Name;
+
+    public void AddTo(Command command)
+    {
+        Array.ForEach<Option>([_servers, _authority, _certificate, _key], command.Options.Add);
+        command.Validators.Add(result =>
+        {
+            if (FindTlsFault(result) is { } fault)
+            {
+                result.AddError(fault);
+            }
+        });
+    }
+
+    /// <summary>Empty for none.</summary>
+    public string ReadServers(ParseResult flags) => flags.GetValue(_servers) ?? "";
+
+    /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
+    public ExternalStoreOptions Read(ParseResult flags) => new(ReadServers(flags), Name)
+    {
+        TlsPerConnection =
+            ClientTls.Follow(flags.GetValue(_authority), flags.GetValue(_certificate), flags.GetValue(_key)),
+    };
+
+    /// <summary>Certificates without TLS have no effect, so the combination is refused.</summary>
+    private string? FindTlsFault(CommandResult flags)
+    {
+        bool hasCertificate = flags.GetValue(_certificate) is not null;
+        if (!hasCertificate && flags.GetValue(_key) is not null)
+        {
+            return "--etcd-keyfile is the key of a certificate: name that too, with --etcd-certfile";
+        }
+
+        string? plain = flags.GetValue(_servers) is { } text
+            ? StoreEndpoints.Read(text).FirstOrDefault(uri => uri?.Scheme != "https")?.ToString()
+            : "none";
+        return plain is null || (!hasCertificate && flags.GetValue(_authority) is null) ? null
+            : $"--etcd-cafile and --etcd-certfile are for https:// addresses, and {Name} has {plain}";
+    }
+}

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Keelson.ApiServer.Access.Options;
+using Keelson.Hosting.Flags;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>A proxy in front of an API server that names users in headers, by the flags of kube-apiserver.</summary>
+internal static class RequestHeaderFlags
+{
+    private static readonly Option<string?> Authorities = Define.Flag<string?>(
+        "--requestheader-client-ca-file", "The authorities of a proxy that signs users in, and names them in headers.")
+        .Shared(FlagSharing.ComparedFile);
+
+    private static readonly Option<string[]> Names = Define.Flag<string[]>(
+        "--requestheader-allowed-names", "The common names that its certificate may have.")
+        .Shared(FlagSharing.ComparedValue);
+
+    private static readonly Option<string[]> Users = Define.Flag<string[]>(
+        "--requestheader-username-headers", "The headers with the user's name, as X-Remote-User.")
+        .Shared(FlagSharing.ComparedValue);
+
+    private static readonly Option<string[]> Uids = Define.Flag<string[]>(
+        "--requestheader-uid-headers", "The headers with the user's uid, as X-Remote-Uid.")
+        .Shared(FlagSharing.ComparedValue);
+
+    private static readonly Option<string[]> Groups = Define.Flag<string[]>(
+        "--requestheader-group-headers", "The headers with a group each, as X-Remote-Group.")
+        .Shared(FlagSharing.ComparedValue);
+
+    private static readonly Option<string[]> Extras = Define.Flag<string[]>(
+        "--requestheader-extra-headers-prefix", "How the headers with extra values begin, as X-Remote-Extra-.")
+        .Shared(FlagSharing.ComparedValue);
+
+    public static Option[] All => [Authorities, Names, Users, Uids, Groups, Extras];
+
+    /// <summary>Without allowed names, kube-apiserver trusts every certificate from the CA.</summary>
+    public static string? FindFault(CommandResult flags) =>
+        flags.FindGiven(All) is not null && Array.Find<Option>(
+            [Authorities, Names, Users],
+            option => FlagLists.Split(flags.GetResult(option)?.Tokens.Select(static one => one.Value)) is [])
+            is { } missing
+            ? $"a proxy that names users needs {missing.Name} too"
+            : null;
+
+    public static RequestHeaderOptions? Read(ParseResult flags) => flags.GetValue(Authorities) is not { } file ? null
+        : new(file, flags.ReadList(Names), flags.ReadList(Users))
+        {
+            UidHeaders = flags.ReadList(Uids),
+            GroupHeaders = flags.ReadList(Groups),
+            ExtraPrefixes = flags.ReadList(Extras),
+        };
+}

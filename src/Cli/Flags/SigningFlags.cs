@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Codec;
+using Keelson.Controllers.Certificates;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>The keys with which the controllers sign, by the flags of kube-controller-manager.</summary>
+internal sealed class SigningFlags
+{
+    private readonly KeyPairFlags _all = new("", "approved requests, unless their signer has its own");
+    private readonly KeyPairFlags _clients = new("kube-apiserver-client-", "for kubernetes.io/kube-apiserver-client");
+    private readonly KeyPairFlags _nodes = new("kubelet-client-", "for kubernetes.io/kube-apiserver-client-kubelet");
+    private readonly KeyPairFlags _servers = new("kubelet-serving-", "for kubernetes.io/kubelet-serving");
+    private readonly KeyPairFlags _legacy = new("legacy-unknown-", "for kubernetes.io/legacy-unknown");
+
+    private readonly Option<string> _lifetime = Period(
+        "--cluster-signing-duration", "How long signed certificates are valid unless their requests ask for less.");
+
+    private readonly Option<string?> _tokenKey = Define.Flag<string?>(
+        "--service-account-private-key-file",
+        "The API server's RSA key for tokens, in PEM form. With it, secrets that ask for one get a token.");
+
+    private readonly Option<string> _unused = Period(
+        "--legacy-service-account-token-clean-up-period",
+        "After which an unused token that an earlier version of Kubernetes made is invalid, and later deleted.");
+
+    public void AddTo(Command command)
+    {
+        foreach (KeyPairFlags pair in (KeyPairFlags[])[_all, _clients, _nodes, _servers, _legacy])
+        {
+            command.Add(pair.Certificate);
+            command.Add(pair.Key);
+        }
+
+        command.Add(_lifetime);
+        command.Add(_tokenKey);
+        command.Add(_unused);
+    }
+
+    /// <exception cref="FormatException">A file is missing or not what its flag needs.</exception>
+    public SigningAuthorities ReadSigners(ParseResult flags)
+    {
+        X509Certificate2? common = _all.Load(flags);
+        return new SigningAuthorities
+        {
+            ApiServerClients = _clients.Load(flags) ?? common,
+            NodeClients = _nodes.Load(flags) ?? common,
+            NodeServers = _servers.Load(flags) ?? common,
+            Legacy = _legacy.Load(flags) ?? common,
+            Lifetime = flags.ReadDuration(_lifetime),
+        };
+    }
+
+    /// <exception cref="FormatException">The file has no such key.</exception>
+    public RSA? ReadTokenKey(ParseResult flags)
+    {
+        if (flags.GetValue(_tokenKey) is not { } file)
+        {
+            return null;
+        }
+
+        var key = RSA.Create();
+        try
+        {
+            key.ImportFromPem(File.ReadAllText(file));
+            // A public key is imported too, and would fail at the first token.
+            key.SignData([], HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+            return key;
+        }
+        catch (Exception exception) when (exception is ArgumentException or CryptographicException)
+        {
+            key.Dispose();
+            throw new FormatException(
+                $"{_tokenKey.Name} takes a private RSA key in PEM form, and {file} has none: name the API server's, "
+                + "pki/service-accounts.key in its data directory",
+                exception);
+        }
+    }
+
+    public TimeSpan ReadUnusedTokenTtl(ParseResult flags) => flags.ReadDuration(_unused);
+
+    private static Option<string> Period(string name, string description) => Define.Text(
+        name, "8760h0m0s", description)
+        .Accepting(
+            static text => GoDuration.TryParse(text, out TimeSpan period) && period >= TimeSpan.FromSeconds(1),
+            "a time from one second on, such as 90m or 720h");
+
+    private sealed class KeyPairFlags(string signer, string what)
+    {
+        public Option<string?> Certificate { get; } = Define.Flag<string?>(
+            $"--cluster-signing-{signer}cert-file", $"The authority, in PEM form, that signs {what}.");
+
+        public Option<string?> Key { get; } =
+            Define.Flag<string?>($"--cluster-signing-{signer}key-file", "Its RSA or ECDSA key.");
+
+        /// <summary>Null if neither flag is given.</summary>
+        public X509Certificate2? Load(ParseResult flags)
+        {
+            (string? certificate, string? key) = (flags.GetValue(Certificate), flags.GetValue(Key));
+            if (certificate is null || key is null)
+            {
+                return certificate == key
+                    ? null
+                    : throw new FormatException($"{Certificate.Name} and {Key.Name} belong together: give both");
+            }
+
+            try
+            {
+                return X509Certificate2.CreateFromPemFile(certificate, key);
+            }
+            catch (Exception exception) when (exception is ArgumentException or CryptographicException)
+            {
+                throw new FormatException(
+                    $"{Certificate.Name} and {Key.Name} take a certificate and its RSA or ECDSA key in PEM form, and "
+                    + $"{certificate} and {key} are no such pair",
+                    exception);
+            }
+        }
+    }
+}

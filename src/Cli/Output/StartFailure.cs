@@ -1,0 +1,20 @@
+using System.Net.Sockets;
+
+namespace Keelson.Cli.Output;
+
+/// <summary>Says why a server did not start, with advice only where it fits the cause.</summary>
+internal static class StartFailure
+{
+    /// <param name="exception">The cause.</param>
+    /// <param name="addressAdvice">What to do if the server cannot listen where it should.</param>
+    public static string Describe(Exception exception, string addressAdvice)
+    {
+        string reason = $"did not start: {exception.Message.TrimEnd('.')}";
+        return exception.GetBaseException() switch
+        {
+            SocketException when exception is IOException or SocketException => $"{reason}; {addressAdvice}",
+            _ when exception is UnauthorizedAccessException => $"{reason}; allow this user that, or name another path",
+            _ => reason,
+        };
+    }
+}

@@ -1,0 +1,31 @@
+using System.Text.Json.Serialization;
+using Keelson.Hosting.Flags;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>The first file in the backup of a cluster.</summary>
+internal sealed record BackupManifest
+{
+    public const int NewestFormat = 1;
+
+    public required int Format { get; init; }
+
+    /// <summary>The version of Keelson that wrote it.</summary>
+    public required string Program { get; init; }
+
+    public required DateTimeOffset Created { get; init; }
+
+    /// <summary>Otherwise the cluster listened on its own machine only.</summary>
+    public required bool AcceptsMachines { get; init; }
+
+    public required int SimulatedNodes { get; init; }
+
+    /// <summary>See <see cref="SharedFlags"/>.</summary>
+    public required IReadOnlyList<string> Flags { get; init; }
+}
+
+/// <summary>Generated, as the native program has no reflection.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(BackupManifest))]
+internal sealed partial class BackupJson : JsonSerializerContext;

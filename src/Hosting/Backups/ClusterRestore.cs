@@ -1,0 +1,131 @@
+using Keelson.Base.Codec;
+using Keelson.Hosting.Machines;
+using Keelson.Store;
+using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Mvcc;
+using Keelson.Store.Requests;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>
+/// Makes a new or used data directory that of a first master with a backup's state, completely or not at all.
+/// </summary>
+internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, long Total)>? progress = null)
+{
+    private static readonly string[] Parts = ["pki", "store"];
+
+    /// <summary>
+    /// Entries that <c>keelson leave --force</c>, an interrupted restore or a new file system leave behind.
+    /// </summary>
+    private static readonly string[] Harmless =
+    [
+        "node", "store.sock", "lost+found", MachineDirectory.LockFile, HintFile.Flags.Name,
+        SnapshotRestore.PartialSuffix,
+    ];
+
+    /// <exception cref="IOException">The file is not sound, or the directory is in use or foreign.</exception>
+    public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
+        string file, string directory, CancellationToken stop)
+    {
+        BackupArchive.RequireArchive(file);
+        RequireEmptyOrOfMachine(directory);
+        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static one => !Directory.Exists(one))];
+        bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
+        string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
+        await using FileStream held = MachineDirectory.Hold(directory);
+        await using FileStream? heldStore = HoldStore(directory);
+        try
+        {
+            Remove(work);
+            BackupManifest manifest = BackupArchive.Read(file, work, stop);
+            RestoreResult store = await RestoreStoreAsync(manifest, work, stop);
+            SnapshotRestore.Sync(Path.Combine(work, "pki"));
+            var replaced = new ReplacedState(directory, time.GetUtcNow());
+            replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
+            Remove(work);
+            Array.ForEach([directory, .. made.Select(static one => Path.GetDirectoryName(one)!)], SnapshotRestore.Sync);
+            return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);
+        }
+        catch
+        {
+            Remove(work);
+            if (!hadLock)
+            {
+                File.Delete(held.Name);
+            }
+
+            Array.ForEach(made, Directory.Delete);
+            throw;
+        }
+    }
+
+    private static IEnumerable<string> SelfAndParentsOf(string directory)
+    {
+        for (string? one = directory; one is not null; one = Path.GetDirectoryName(one))
+        {
+            yield return one;
+        }
+    }
+
+    /// <summary>A single machine that runs holds only the lock of its store.</summary>
+    private static FileStream? HoldStore(string directory)
+    {
+        string store = Path.Combine(directory, "store");
+        return !File.Exists(Path.Combine(store, RealDisk.LockName)) ? null
+            : MachineDirectory.TryHold(store, RealDisk.LockName)
+                ?? throw new IOException($"{directory} is in use by another keelson: stop that first");
+    }
+
+    private static void RequireEmptyOrOfMachine(string directory)
+    {
+        // `keelson install up` makes an empty folder.
+        string[] names = !Directory.Exists(directory) ? [] :
+        [
+            .. Directory.EnumerateFileSystemEntries(directory)
+                .Where(static path => !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path).Any())
+                .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal),
+        ];
+        bool isOfMachine =
+            names.Any(ReplacedState.IsOfMachine) || Directory.Exists(Path.Combine(directory, "node", "pods"));
+        if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
+        {
+            throw new IOException($"{directory} is not empty (it has {found}), and is no data directory of "
+                + "`keelson up` or `keelson join`: name theirs, or a new one, with --data-dir");
+        }
+    }
+
+    private async Task<RestoreResult> RestoreStoreAsync(
+        BackupManifest manifest, string work, CancellationToken stop)
+    {
+        var options = new RestoreOptions
+        {
+            RevisionBump = RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
+            Progress = progress,
+            Replay = static state =>
+            {
+                foreach (KeyRange keys in RestorePlan.OfOldMasters)
+                {
+                    var request = new ProtoBuffer();
+                    RequestEncoder.DeleteRange(request, keys);
+                    state.Apply(RequestKind.DeleteRange, request.Written);
+                    request.Release();
+                }
+            },
+        };
+        // The cluster gets an id that no other has, so its member refuses the old masters wherever it runs.
+        var member = new StoreServerOptions { InitialClusterToken = $"{Guid.NewGuid()}" };
+        return await MemberRestore.RunAsync(
+            Path.Combine(work, BackupArchive.StoreName), Path.Combine(work, "store"), options, member, stop);
+    }
+
+    private static void Remove(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Stores;
+using Keelson.Store;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>What a restored cluster does differently from the one that was saved.</summary>
+internal static class RestorePlan
+{
+    private const long BumpMin = 1_000_000_000;
+    private const long BumpPerSecond = 100_000;
+
+    /// <summary>Keys that refer to the old masters: API servers (ours and Kubernetes'), and elected leaders.</summary>
+    public static IReadOnlyList<KeyRange> OfOldMasters { get; } =
+    [
+        KeyRange.Prefix(StoreConnection.ServersPrefix),
+        KeyRange.Prefix(RuleComparison.Prefix),
+        KeyRange.Prefix("/registry/masterleases/"),
+        KeyRange.Single($"/registry/leases/kube-system/{Elections.ControllersLease}"),
+        KeyRange.Single($"/registry/leases/kube-system/{Elections.SchedulerLease}"),
+    ];
+
+    /// <summary>
+    /// More revisions than the old cluster can have made since the backup. It grows with time, so that a second restore
+    /// of the same file is ahead of the first one too.
+    /// </summary>
+    public static long BumpAfter(TimeSpan age) =>
+        Math.Clamp(BumpMin + (BumpPerSecond * (long)age.TotalSeconds), BumpMin, RestoreOptions.RevisionBumpMax);
+
+    /// <summary>
+    /// The command line that starts the restored cluster. It has a store of its own, whatever the old one had.
+    /// </summary>
+    /// <param name="manifest">The backup's.</param>
+    /// <param name="directory">The new one.</param>
+    /// <param name="runtime">The socket of this machine's container runtime; null for none.</param>
+    public static IReadOnlyList<string> LineOf(
+        SharedFlags shared, BackupManifest manifest, string directory, string? runtime) =>
+    [
+        "keelson", "up", $"--data-dir={directory}",
+        .. manifest.AcceptsMachines ? ["--bind-address=0.0.0.0"] : Array.Empty<string>(),
+        .. from flag in manifest.Flags
+           let name = FlagLine.NameOf(flag)
+           where name != StoreEndpoints.FlagName && !shared.CopiedFiles.Contains(name)
+           select flag,
+        $"--simulated-nodes={manifest.SimulatedNodes}",
+        .. runtime is null || manifest.SimulatedNodes > 0
+            ? Array.Empty<string>()
+            : [$"--container-runtime-endpoint={runtime}"],
+    ];
+}

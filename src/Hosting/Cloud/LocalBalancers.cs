@@ -1,0 +1,107 @@
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.Client;
+using Keelson.Controllers.Cloud;
+using Keelson.Objects.CoreV1;
+using Keelson.StoreServer.Proxies;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.Cloud;
+
+/// <summary>
+/// Listens on each TCP port of each service, and passes connections on to its node ports round robin.
+/// </summary>
+/// <param name="address">Of this machine. All services share it, so each port can belong to one of them.</param>
+/// <param name="logger">Logs nodes that do not respond.</param>
+internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloudBalancers, IAsyncDisposable
+{
+    private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+    /// <summary>For this long, a node that did not answer is tried last.</summary>
+    private static readonly TimeSpan PenaltyTime = TimeSpan.FromSeconds(10);
+
+    private readonly SemaphoreSlim _lock = new(1);
+    private readonly Dictionary<int, (Service Owner, TcpGateway Gateway)> _ports = [];
+
+    public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
+        Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation)
+    {
+        string? fault = FaultOf(service);
+        await SetAsync(service, fault is null ? service.Spec.Ports ?? [] : [], nodes, cancellation);
+        // With ipMode Proxy, nodes do not intercept packets for this address.
+        return fault is null ? [new() { Ip = $"{address}", IpMode = "Proxy" }] : throw new IOException(fault);
+    }
+
+    public Task DeleteAsync(Service service, CancellationToken cancellation) => SetAsync(service, [], [], cancellation);
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_ports.Values.Select(static one => one.Gateway.DisposeAsync().AsTask()));
+        _lock.Dispose();
+    }
+
+    private static string? FaultOf(Service service) =>
+        service.Spec.Ports?.Find(static one => one.Protocol != "TCP" || one.NodePort == 0) is { } other
+            ? $"the port {other.Port}/{other.Protocol} cannot be served: the local cloud passes only TCP, to node ports"
+        : service.Spec.LoadBalancerSourceRanges is { Count: > 0 }
+            || service.Metadata.Annotations?.ContainsKey(SourceRanges) == true
+            ? "the local cloud cannot restrict the sources of a load balancer"
+        : null;
+
+    private static ProxyTarget[] TargetsOf(IEnumerable<Node> nodes, int port) =>
+    [
+        .. from node in nodes
+           let named = node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address
+           where IPText.TryParse(named, out _)
+           select new ProxyTarget(new Uri($"tcp://{new IPEndPoint(IPText.Parse(named), port)}")),
+    ];
+
+    private async Task SetAsync(
+        Service service, List<ServicePort> ports, IReadOnlyList<Node> nodes, CancellationToken cancellation)
+    {
+        await _lock.WaitAsync(cancellation);
+        try
+        {
+            foreach ((int port, (Service owner, TcpGateway gateway)) in _ports.ToArray())
+            {
+                if (owner.Metadata.Uid == service.Metadata.Uid && !ports.Exists(one => one.Port == port))
+                {
+                    _ports.Remove(port);
+                    await gateway.DisposeAsync();
+                }
+            }
+
+            foreach (ServicePort port in ports)
+            {
+                await ListenAsync(service, port.Port, TargetsOf(nodes, port.NodePort));
+            }
+        }
+        finally
+        {
+            _lock.Release();
+        }
+    }
+
+    private async Task ListenAsync(Service service, int port, ProxyTarget[] targets)
+    {
+        if (_ports.TryGetValue(port, out (Service Owner, TcpGateway Gateway) known))
+        {
+            await (known.Owner.Metadata.Uid == service.Metadata.Uid
+                ? known.Gateway.RetargetAsync(targets)
+                : throw new IOException(
+                    $"the port {port} of {address} belongs to the service {ObjectKey.Of(known.Owner)}"));
+            return;
+        }
+
+        try
+        {
+            _ports[port] = (service, await TcpGateway.StartAsync(new(address, port), targets, PenaltyTime, logger));
+        }
+        catch (IOException exception)
+        {
+            // The gateway's own message gives advice about its flags, which do not apply here.
+            string why = exception.InnerException?.Message ?? "it is the service's node port too";
+            throw new IOException($"cannot listen on port {port} of {address}: {why}", exception);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer;
+using Keelson.ApiServer.Certificates;
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Keelson.Client.Connections;
+using Keelson.Client.Elections;
+using Keelson.Controllers;
+using Keelson.Controllers.Certificates;
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.Cloud;
+using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent;
+using Keelson.NodeAgent.Simulated;
+using Keelson.Objects.CoreV1;
+using Keelson.Scheduler;
+using Keelson.Store.Host;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>
+/// The controllers, the scheduler and the nodes in the API server's process. They share one cache for each kind. Where
+/// there can be other masters, controllers and scheduler are elected.
+/// </summary>
+internal sealed class ControlPlaneComponents : IAsyncDisposable
+{
+    private readonly ApiServerNode _server;
+    private readonly CertificateFiles _certificates;
+    private readonly HostContext _context;
+
+    // They log under the same names as the standalone commands.
+    private readonly ILogger _controllersLogger;
+    private readonly ILogger _schedulerLogger;
+    private readonly ILogger _nodeLogger;
+    private readonly SharedInformers _informers;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<Task> _running = [];
+    private readonly List<IAsyncDisposable> _nodes = [];
+    private Task _starting = Task.CompletedTask;
+
+    public ControlPlaneComponents(ApiServerNode server, CertificateFiles certificates, HostContext context)
+    {
+        (_server, _certificates, _context) = (server, certificates, context);
+        _controllersLogger = context.LoggerOf("Controllers");
+        _schedulerLogger = context.LoggerOf("Scheduler");
+        _nodeLogger = context.LoggerOf("Node");
+        // The shared caches use the admin client, because no controller's account may read every kind.
+        _informers = Components.CreateInformers(Admin, Time, context.LoggerOf("Caches"));
+    }
+
+    public ApiClient Admin => ClientOf("system:apiserver", "system:masters");
+
+    private TimeProvider Time => _context.Time;
+
+    /// <summary>Returns when all parts run, or one has to wait; that one then starts in the background.</summary>
+    public async Task StartAsync(ControlPlaneOptions options, RuntimeCheck? runtime, bool hasRunBefore)
+    {
+        var retries = new StartRetries(_nodeLogger, Time, _stop.Token) { HasRunBefore = hasRunBefore };
+        _starting = StartPartsAsync(options, runtime, retries);
+        await await Task.WhenAny(_starting, retries.Waiting);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAny(_starting);
+        await Task.WhenAll(_running);
+        await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
+        await _informers.DisposeAsync();
+        _stop.Dispose();
+    }
+
+    private ApiClient ClientOf(string user, params string[] groups) => new(HttpConnection.Over(
+        _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", Time));
+
+    /// <summary>Null where there is nobody to compete with.</summary>
+    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) =>
+        options.HoldsElections
+        ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), Time, logger)
+        : null;
+
+    private void Start(LeaderElector? elector, Func<CancellationToken, Task> work, ILogger logger) => _running.Add(
+        new BackgroundLoops(Time, logger, _stop.Token)
+            .RunAsync(elector is null ? work : stop => elector.LeadAsync(work, stop)));
+
+    private void StartControllers(ControlPlaneOptions options)
+    {
+        LeaderElector? elector = ElectorOf(Elections.ControllersLease, options, _controllersLogger);
+        Start(elector, term => ControlAsync(options, elector, term), _controllersLogger);
+    }
+
+    private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
+    {
+        // Each leader term gets new caches: old ones may not yet show what other leaders have written.
+        await using SharedInformers? termInformers =
+            elector is null ? null : Components.CreateInformers(Admin, Time, _controllersLogger);
+        await using LocalCloud? cloud =
+            options.CloudConfig is { } file ? new LocalCloud(file, _controllersLogger) : null;
+        using RSA tokenKey = _certificates.LoadTokenKey();
+        X509Certificate2 clients = _certificates.Clients.Certificate;
+        await using var controllers = new ControllerHost(new ControllerHostOptions
+        {
+            ClientOf = name => WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
+            Informers = termInformers ?? _informers,
+            RootCertificates = _server.RootCertificates,
+            Signers = new SigningAuthorities
+            {
+                ApiServerClients = clients,
+                NodeClients = clients,
+                NodeServers = _certificates.Servers.Certificate,
+                Legacy = clients,
+            },
+            TokenKey = tokenKey,
+            ClusterCidr = options.PodRanges.Primary(),
+            SecondaryClusterCidr = options.PodRanges.Secondary(),
+            Cloud = cloud,
+            Autoscalers = options.Autoscalers,
+            BalancerPool = options.BalancerPool,
+            HasProvisioner = options.HasProvisioner,
+            Time = Time,
+            Logger = _controllersLogger,
+        });
+        await controllers.RunAsync(term);
+    }
+
+    private void StartScheduler(ControlPlaneOptions options)
+    {
+        LeaderElector? elector = ElectorOf(Elections.SchedulerLease, options, _schedulerLogger);
+        var scheduler = new PodScheduler(new SchedulerOptions
+        {
+            Client = WriterOf("system:kube-scheduler", Components.Scheduler, elector),
+            Informers = _informers,
+            Random = new SystemRandom(),
+            Time = Time,
+            Logger = _schedulerLogger,
+        });
+        Start(elector, scheduler.RunAsync, _schedulerLogger);
+    }
+
+    private ApiClient WriterOf(string user, string manager, LeaderElector? elector) =>
+        (elector is null ? ClientOf(user) : ClientOf(user).Of(elector)).WithFieldManager(manager);
+
+    private async Task StartPartsAsync(ControlPlaneOptions options, RuntimeCheck? runtime, StartRetries retries)
+    {
+        await retries.RunAsync("the control plane", () => LeftoverNodes.RetireAsync(Admin, options, Time));
+        if (options.HasControllers)
+        {
+            StartControllers(options);
+        }
+
+        if (options.HasScheduler)
+        {
+            StartScheduler(options);
+        }
+
+        NodePods? simulated = options.SimulatedNodes > 0 ? new NodePods(_informers.For<Pod>()) : null;
+        _informers.Start();
+        await Task.WhenAll(
+            runtime is null ? Task.CompletedTask : StartMachineAsync(options, runtime, retries),
+            simulated is null ? Task.CompletedTask : StartSimulatedAsync(options.SimulatedNodes, simulated, retries));
+    }
+
+    private async Task StartMachineAsync(ControlPlaneOptions options, RuntimeCheck runtime, StartRetries retries)
+    {
+        var node = new MasterNode(options, _certificates, _context)
+        {
+            Admin = Admin,
+            Client = ClientOfNode(options.Name),
+        };
+        _nodes.Add(node);
+        await node.StartAsync(runtime, _informers, retries, _stop.Token);
+        if (options.Address is not null)
+        {
+            Start(elector: null, node.StopWhenRemovedAsync, _nodeLogger);
+        }
+    }
+
+    private async Task StartSimulatedAsync(int count, NodePods pods, StartRetries retries)
+    {
+        foreach (int index in Enumerable.Range(0, count))
+        {
+            string name = $"simulated-{index}";
+            await retries.RunAsync(name, async () =>
+            {
+                NodeAgentHost node =
+                    await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, Time, _nodeLogger);
+                _nodes.Add(node);
+                _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
+            });
+        }
+    }
+
+    private ApiClient ClientOfNode(string name) =>
+        ClientOf($"system:node:{name}", "system:nodes").WithFieldManager(Components.NodeAgent);
+}

@@ -1,0 +1,88 @@
+using System.Net;
+using Keelson.ApiServer;
+using Keelson.Base.Codec;
+using Keelson.Controllers.Autoscalers;
+using Keelson.Controllers.Balancers;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>A control plane. By default it has its own store, a free port on loopback, and no nodes.</summary>
+internal sealed record ControlPlaneOptions
+{
+    public const int DefaultPeerPort = 2380;
+
+    /// <summary>What the manifests of most network plugins expect.</summary>
+    public static IPNetwork DefaultPodRange { get; } = IPText.ParseNetwork("10.244.0.0/16");
+
+    /// <summary>An absolute path.</summary>
+    public required string DataDirectory { get; init; }
+
+    /// <summary>The name of this master's node and store member.</summary>
+    public string Name { get; init; } = "master";
+
+    /// <summary>The API server listens here, and the store at the same address for its peers.</summary>
+    public IPEndPoint Listen { get; init; } = new(IPAddress.Loopback, 0);
+
+    /// <summary>Adds settings to those that the host has wired.</summary>
+    public Func<ApiServerOptions, ApiServerOptions> ConfigureApiServer { get; init; } = static api => api;
+
+    /// <summary>Settings of the master's own store. The host adds its directory, addresses and TLS.</summary>
+    public StoreServerOptions Store { get; init; } = new();
+
+    /// <summary>Null if the master runs a store member itself.</summary>
+    public ExternalStoreOptions? ExternalStore { get; init; }
+
+    /// <summary>Where the store serves clients on loopback, with mutual TLS; null for its socket only.</summary>
+    public int? StorePort { get; init; }
+
+    public int PeerPort { get; init; } = DefaultPeerPort;
+
+    /// <summary>The address by which other machines reach this master; null if there can be no others.</summary>
+    public IPAddress? Address { get; init; }
+
+    /// <summary>Other masters may run too, so the controllers and the scheduler use leader election.</summary>
+    public bool HoldsElections => Address is not null || ExternalStore is not null;
+
+    /// <summary>Simulated nodes belong to the first master.</summary>
+    public bool HasJoined { get; init; }
+
+    public bool HasControllers { get; init; } = true;
+
+    public bool HasScheduler { get; init; } = true;
+
+    public bool HasProvisioner { get; init; } = true;
+
+    public AutoscalerOptions Autoscalers { get; init; } = new();
+
+    /// <summary>The file of the local cloud; null for none.</summary>
+    public string? CloudConfig { get; init; }
+
+    public int SimulatedNodes { get; init; }
+
+    /// <summary>The addresses of all pods, a network for each family.</summary>
+    public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [DefaultPodRange];
+
+    /// <summary>The addresses of load balancers; null leaves them to others.</summary>
+    public BalancerAddresses? BalancerPool { get; init; }
+
+    /// <summary>Null unless this machine is a node too. The host adds its address and its server.</summary>
+    public MachineNodeOptions? Node { get; init; }
+
+    /// <summary>Otherwise it is on loopback with simulated nodes, as in tests.</summary>
+    public bool IsRealMachine => Address is not null || Node is not null;
+
+    public AddressTracking? AddressTracking { get; init; }
+
+    public SharedFlags SharedFlags { get; init; } = new();
+
+    /// <summary>The shared flags that these options came from, as NAME=VALUE, for other machines and backups.</summary>
+    public IReadOnlyList<string> ClusterFlags { get; init; } = [];
+
+    /// <summary>The arguments that start this master again, for <c>keelson status</c>; null to record none.</summary>
+    public IReadOnlyList<string>? StartArguments { get; init; }
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using Keelson.ApiServer.Certificates;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>The settings of the store member that runs inside a master.</summary>
+internal static class MasterStore
+{
+    /// <summary>History may take this part of the quota before it is compacted early.</summary>
+    private const int HistoryDivisor = 4;
+
+    public static long HistoryBytesMax(StoreServerOptions store) =>
+        (store.QuotaBackendBytes > 0 ? store.QuotaBackendBytes : StoreServerOptions.QuotaBytesDefault) / HistoryDivisor;
+
+    /// <summary>The settings that need no certificates, and can be validated before anything is written.</summary>
+    public static StoreServerOptions OnSocket(ControlPlaneOptions options)
+    {
+        var socket = EndpointUrl.Unix(StoreMembers.SocketIn(options.DataDirectory));
+        return options.Store with
+        {
+            DataDirectory = Path.Combine(options.DataDirectory, "store"),
+            ListenClientUrls = [socket],
+            AdvertiseClientUrls = [socket],
+            IsUnattended = true,
+        };
+    }
+
+    public static StoreServerOptions Configure(ControlPlaneOptions options, CertificateFiles certificates)
+    {
+        StoreServerOptions store = WithPeers(OnSocket(options), options, certificates);
+        return options.StorePort is not { } port ? store : store with
+        {
+            ListenClientUrls = [.. store.ListenClientUrls, EndpointUrl.Https(new IPEndPoint(IPAddress.Loopback, port))],
+            ClientTls = certificates.ServeStore(),
+        };
+    }
+
+    /// <summary>Configures the store to peer with the members of other masters.</summary>
+    private static StoreServerOptions WithPeers(
+        StoreServerOptions store, ControlPlaneOptions options, CertificateFiles certificates)
+    {
+        if (options.Address is not { } address)
+        {
+            return store;
+        }
+
+        (string certificate, string key, string ca) = certificates.PreparePeer(address);
+        (string directory, int port) = (options.DataDirectory, options.PeerPort);
+        IEnumerable<IPEndPoint> others = (MachineFile.Find(directory)?.Introducers ?? []).Select(IPText.ParseEndPoint)
+            .Concat(HintFile.Contacts.ReadEndPoints(directory).Select(master => new IPEndPoint(master.Address, port)));
+        return store with
+        {
+            Name = options.Name,
+            ListenPeerUrls = [EndpointUrl.Https(new IPEndPoint(options.Listen.Address, port))],
+            InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
+            // A cluster that is restored at the same address must not pass for the old one.
+            InitialClusterToken = $"{Guid.NewGuid()}",
+            Introducers = [.. others.Select(EndpointUrl.Https)],
+            PeerSecurity = new TransportSecurity
+            {
+                CertificateFile = certificate,
+                KeyFile = key,
+                TrustedAuthorityFile = ca,
+                RequiresClientCertificate = true,
+                // Machines have several addresses, and only masters have a certificate of this CA.
+                SkipsAddressCheck = true,
+            },
+        };
+    }
+}

@@ -1,0 +1,151 @@
+using System.Text;
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Hosting.Flags;
+using Keelson.Rpc;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>
+/// Each running master publishes the digests of its compared flags in the store, and warns while they differ
+/// from those of others. It keeps serving, since rules are changed one master at a time.
+/// </summary>
+internal sealed class RuleComparison : IAsyncDisposable
+{
+    /// <summary>Followed by NAME@ADDRESS:PORT. The value has a line FLAG=DIGEST for each flag.</summary>
+    public const string Prefix = "/registry/masterrules/";
+
+    public const string Advice = "give all masters the same flags and files, and restart those that you change";
+
+    private const int TtlSeconds = 15;
+    private const int RoundsPerWarning = 12;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly SharedFlags _shared;
+    private readonly TimeProvider _time;
+    private readonly string _directory;
+    private readonly IReadOnlyList<string> _flags;
+    private readonly Dictionary<string, string> _digests;
+    private Task _running = Task.CompletedTask;
+    private LeaseId _lease;
+
+    /// <param name="directory">The master's.</param>
+    /// <param name="flags">With which it starts.</param>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public RuleComparison(SharedFlags shared, string directory, IReadOnlyList<string> flags, TimeProvider time)
+    {
+        (_shared, _directory, _flags, _time) = (shared, directory, flags, time);
+        _digests = shared.Digest(directory, flags);
+    }
+
+    /// <summary>What masters have put into the store, by NAME@ADDRESS:PORT.</summary>
+    public static Dictionary<string, string> Read(
+        IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)> stored) => stored.ToDictionary(
+        static one => Encoding.UTF8.GetString(one.Key.Span[Prefix.Length..]),
+        static one => Encoding.UTF8.GetString(one.Value.Span));
+
+    /// <summary>A sentence for each flag in which masters differ.</summary>
+    public static IReadOnlyList<string> FindDifferences(IReadOnlyDictionary<string, string> masters) =>
+    [
+        .. from flag in masters.Values.SelectMany(static text => text.Split('\n'))
+               .Where(static line => line.Length > 0).Select(FlagLine.NameOf).Distinct()
+               .Order(StringComparer.Ordinal)
+           let variants = masters.OrderBy(static one => one.Key, StringComparer.Ordinal)
+               .GroupBy(one => FlagLine.Find(one.Value.Split('\n'), flag), static one => one.Key).ToList()
+           where variants.Count > 1
+           select $"{flag} is " + string.Join("; ", variants.OrderBy(static variant => variant.Key is null).Select(
+               static (variant, index) =>
+                   $"{(variant.Key is null ? "missing" : index == 0 ? "one way" : "another")} on "
+                   + string.Join(", ", variant))),
+    ];
+
+    /// <param name="store">The cluster's.</param>
+    /// <param name="master">NAME@ADDRESS:PORT.</param>
+    /// <param name="logger">Logs the differences.</param>
+    public void Start(IKeyValueStore store, string master, ILogger logger) =>
+        _running = RunAsync(store, master, logger);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _running;
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync(IKeyValueStore store, string master, ILogger logger)
+    {
+        IReadOnlyList<string> known = [];
+        try
+        {
+            for (long round = 0; ; round++)
+            {
+                // A store that does not answer is reported elsewhere, and must not keep this master from stopping.
+                if (await ExchangeAsync(store, master).WaitAsync(_stop.Token) is { } masters)
+                {
+                    IReadOnlyList<string> found = FindDifferences(masters);
+                    if (found.Count > 0 && (round % RoundsPerWarning == 0 || !found.SequenceEqual(known)))
+                    {
+                        logger.RulesDiffer(found, Advice);
+                    }
+
+                    known = found;
+                }
+
+                await Task.Delay(Interval, _time, _stop.Token);
+            }
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            // The key expires with its lease.
+        }
+    }
+
+    /// <summary>Writes only if something has changed; renewing a lease makes no revision.</summary>
+    private async Task<Dictionary<string, string>?> ExchangeAsync(IKeyValueStore store, string master)
+    {
+        bool isAlive = _lease != default
+            && await store.LeaseKeepAliveAsync(_lease, _stop.Token) is not { IsOK: true, Value.TtlSeconds: <= 0 };
+        RpcResult<RangeReply> read =
+            await store.RangeAsync(new RangeCommand(KeyBounds.Prefix(Encoding.UTF8.GetBytes(Prefix))), _stop.Token);
+        if (!read.IsOK)
+        {
+            return null;
+        }
+
+        using RangeReply all = read.Value;
+        Dictionary<string, string> masters = Read(all.Values.Select(static one => (one.Key, one.Value)));
+        string own = Describe();
+        if ((!isAlive || masters.GetValueOrDefault(master) != own)
+            && await store.LeaseGrantAsync(default, TtlSeconds, _stop.Token) is { IsOK: true } granted)
+        {
+            _lease = granted.Value.Lease;
+            await store.PutAsync(
+                new PutCommand(Encoding.UTF8.GetBytes(Prefix + master), Encoding.UTF8.GetBytes(own)) { Lease = _lease },
+                _stop.Token);
+        }
+
+        masters[master] = own;
+        return masters;
+    }
+
+    private string Describe()
+    {
+        try
+        {
+            foreach ((string flag, string digest) in _shared.Digest(
+                _directory, [.. _flags.Where(flag => _shared.Find(flag)?.IsReloaded?.Invoke(_flags) == true)]))
+            {
+                _digests[flag] = digest;
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // Keep the old digest, as the server keeps the rules that it last read.
+        }
+
+        return string.Join('\n', _digests.Select(static one => $"{one.Key}={one.Value}"));
+    }
+}

@@ -1,0 +1,43 @@
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.NodeAgent.Runtime;
+using Keelson.StoreServer.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>Repeats the start of a master's part until what it needs is back, while the other parts serve.</summary>
+internal sealed class StartRetries(ILogger logger, TimeProvider time, CancellationToken stop)
+{
+    private readonly TaskCompletionSource _waiting = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when a part has to wait, so that the master should report ready without it.</summary>
+    public Task Waiting => _waiting.Task;
+
+    /// <summary>Otherwise a lasting error ends the start: it is probably a mistake, and somebody is watching.</summary>
+    public required bool HasRunBefore { get; init; }
+
+    /// <param name="part">What is started, for the log.</param>
+    /// <param name="start">Leaves nothing behind if it fails.</param>
+    public async Task RunAsync(string part, Func<Task> start)
+    {
+        string logged = "";
+        for (TimeSpan delay = default; ; await Task.Delay(delay, time, stop))
+        {
+            try
+            {
+                await start();
+                return;
+            }
+            catch (Exception exception) when (ShouldRetry(exception))
+            {
+                logger.LogWarnings(logged == exception.Message ? [] : [$"{part} must wait: {exception.Message}"]);
+                (logged, delay) = (exception.Message, RetryDelays.Growing.After(delay));
+                _waiting.TrySetResult();
+            }
+        }
+    }
+
+    private bool ShouldRetry(Exception exception) => exception is not OperationCanceledException
+        && (exception is RuntimeException or ApiException { Code: >= 500 } || HasRunBefore || Waiting.IsCompleted);
+}

@@ -1,0 +1,242 @@
+using Keelson.ApiServer;
+using Keelson.ApiServer.Certificates;
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.Etcd;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.Hosting.Text;
+using Keelson.StoreServer;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting;
+
+/// <summary>
+/// A running master: store, API server, controllers, scheduler, simulated nodes and, with a container runtime, this
+/// machine's node.
+/// </summary>
+internal sealed class ControlPlaneHost : IAsyncDisposable
+{
+    /// <summary>A start that takes longer than this reports what it may be waiting for.</summary>
+    private static readonly TimeSpan SlowStartDelay = TimeSpan.FromSeconds(10);
+
+    private readonly ControlPlaneOptions _options;
+    private readonly HostContext _context;
+    private readonly MachineFile? _machine;
+    private readonly RuntimeCheck? _runtime;
+
+    // Both end in the reverse order of their start: the services before the store, the resources after it.
+    private readonly DisposalStack _services = new();
+    private readonly DisposalStack _resources = new();
+    private StoreNode? _store;
+    private Task _starting = Task.CompletedTask;
+
+    private ControlPlaneHost(ControlPlaneOptions options, HostContext context)
+    {
+        (_options, _context) = (options, context);
+        _machine = MachineFile.Find(Directory);
+        _runtime = options.Node is null ? null : new RuntimeCheck(options.Node, context.Time);
+    }
+
+    public ApiServerNode Server { get; private set; } = null!;
+
+    /// <summary>An administrator's client that bypasses the network.</summary>
+    public ApiClient Admin { get; private set; } = null!;
+
+    public IReadOnlyList<string> StoreAddresses => _store?.Addresses ?? _options.ExternalStore!.Servers.Split(',');
+
+    /// <summary>Completes when the master cannot go on: its store member has failed, or was removed.</summary>
+    public Task Ended => _store is null ? new TaskCompletionSource().Task : Task.WhenAny(_store.Failed, _store.Removed);
+
+    public bool HasLeftCluster => _store?.Removed.IsCompleted == true;
+
+    private string Directory => _options.DataDirectory;
+
+    /// <summary>Returns when the API is served. A component that has to wait starts in the background.</summary>
+    /// <exception cref="StoreStartException">The store member did not start.</exception>
+    public static async Task<ControlPlaneHost> StartAsync(
+        ControlPlaneOptions options, HostContext context, CancellationToken cancellation = default)
+    {
+        var host = new ControlPlaneHost(options, context);
+        try
+        {
+            await host.StartInOrderAsync(cancellation);
+            return host;
+        }
+        catch
+        {
+            await host.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Stops gracefully: a store member that leads hands that over first.</summary>
+    public async Task StopAsync(string reason)
+    {
+        if (HasLeftCluster)
+        {
+            // The store stops first: it can no longer respond, and every call from the services would time out.
+            await _store!.StopAsync(StoreNode.RemovedReason);
+            await _services.DisposeAsync();
+            return;
+        }
+
+        Task stopping = _services.DisposeAsync().AsTask();
+        // Without a majority, each last call of the services would only wait for its timeout.
+        while (!stopping.IsCompleted && _store is { LacksMajority: false })
+        {
+            await Task.WhenAny(stopping, Task.Delay(RetryDelays.UntilReady, _context.Time));
+        }
+
+        await (_store?.StopAsync(reason) ?? Task.CompletedTask);
+        await stopping;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await using DisposalStack resources = _resources;
+        // A cancelled start may hang on an external store. It is cleaned up when it ends, and delays no exit.
+        bool isAbandoned = !_starting.IsCompleted;
+        Task disposing = DisposeServicesAsync();
+        await (isAbandoned ? Task.CompletedTask : disposing);
+    }
+
+    private async Task DisposeServicesAsync()
+    {
+        await Task.WhenAny(_starting);
+        await _services.DisposeAsync();
+    }
+
+    private async Task StartInOrderAsync(CancellationToken cancellation)
+    {
+        if (_machine is { HasJoined: true } && !_options.HasJoined)
+        {
+            throw new IOException(
+                $"{Directory} has joined a cluster, whose flags it needs: `keelson join --data-dir {Directory}` "
+                + "starts it");
+        }
+
+        // Before the store starts: a master that becomes a member and then exits may cost the majority.
+        await (_runtime?.RunEarlyAsync(cancellation) ?? Task.CompletedTask);
+        SpareSpace.ReleaseIfNeeded(Directory);
+        _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
+        // The store's own lock is enough for a single machine.
+        _resources.Push(_options.HoldsElections ? MachineDirectory.Hold(Directory) : null);
+        CertificateFiles certificates = _resources.Push(new CertificateFiles(Directory, _context.Time));
+        if (_options.ExternalStore is { } external)
+        {
+            // That store has its own quota.
+            ApiServerOptions api = ApiOptionsOf(certificates) with { HistoryBytesMax = 0 };
+            ExternalStore connection = _resources.Push(new ExternalStore(external, _context));
+            _starting = StartServicesAsync(api, await connection.ConnectAsync(cancellation));
+            await _starting.WaitAsync(cancellation);
+            return;
+        }
+
+        StoreNode store = await StartStoreAsync(certificates, cancellation);
+        await StartServicesAsync(
+            ApiOptionsOf(certificates) with
+            {
+                UnsentAnswers = store.UnsentAnswers,
+                StoreSpace = store.Space,
+                HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
+            },
+            store.KeyValues!);
+    }
+
+    private async Task<StoreNode> StartStoreAsync(CertificateFiles certificates, CancellationToken cancellation)
+    {
+        _resources.Push(_options.IsRealMachine ? SpareSpace.Keep(Directory, _context.Time) : null);
+        if (_machine is { HasJoined: false } && _options.Address is { } address)
+        {
+            // `keelson status` needs the address while this master waits for the others.
+            _machine.At($"{address}").Write(Directory);
+        }
+
+        await using ITimer hint =
+            _context.Time.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
+        _store = _resources.Push(await StoreNode.StartAsync(
+            MasterStore.Configure(_options, certificates), _context.LoggerOf("StoreServer"), cancellation));
+        if (_store is null)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw new StoreStartException("the store did not start; its log has the reason");
+        }
+
+        if (HasLeftCluster)
+        {
+            await _store.StopAsync(StoreNode.RemovedReason);
+            throw new StoreStartException(StoreNode.RemovedReason) { HasLeftCluster = true };
+        }
+
+        return _store;
+    }
+
+    private ApiServerOptions ApiOptionsOf(CertificateFiles certificates) => _options.ConfigureApiServer(new()
+    {
+        Listen = _options.Listen,
+        Certificates = certificates,
+        DataDirectory = Directory,
+        ChecksPolicyTypes = _options.HasControllers,
+        // Our scheduler without our controllers would wait forever for somebody to lift the taint.
+        TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },
+    });
+
+    private async Task StartServicesAsync(ApiServerOptions api, IKeyValueStore store)
+    {
+        bool hasRunBefore = File.Exists(HintFile.Flags.PathIn(Directory));
+        ILogger logger = _context.LoggerOf("ApiServer");
+        Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
+        var url = new Uri(Server.Address);
+        SaveMachineFile(url);
+        ControlPlaneComponents components =
+            _services.Push(new ControlPlaneComponents(Server, api.Certificates, _context));
+        RuleComparison? rules = _options.HoldsElections
+            ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.ClusterFlags, _context.Time))
+            : null;
+        Admin = components.Admin;
+        await components.StartAsync(_options, _runtime, hasRunBefore);
+        rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
+    }
+
+    private void ExplainWait()
+    {
+        if (_machine is not null)
+        {
+            _context.Warnings.WriteLine(_options.Address is null
+                ? $"still starting. This was a master at {_machine.Address}: if there are others, they need "
+                    + "--bind-address 0.0.0.0 here"
+                : $"still starting at {_options.Address}: most masters must run and reach each other. "
+                    + $"`{ShellLine.Of("keelson", "status", "--data-dir", Directory)}` says what is missing");
+        }
+    }
+
+    /// <summary>Records the master's address and flags in its file, for other commands on this machine.</summary>
+    private void SaveMachineFile(Uri server)
+    {
+        HintFile.Flags.Write(Directory, _options.ClusterFlags);
+        ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
+        if (_options.StartArguments is { } arguments)
+        {
+            HintFile.Command.TryWrite(Directory, arguments, _context.Warnings.WriteLine);
+        }
+
+        if (_options.Address is { } address)
+        {
+            var machine = new MachineFile
+            {
+                IsMaster = true,
+                HasJoined = _options.HasJoined,
+                Name = _options.Name,
+                Address = $"{address}",
+                PreferredAddress = _machine?.PreferredAddress,
+                Servers = [$"{server.Host}:{server.Port}"],
+                Introducers = _machine?.Introducers ?? [],
+                Flags = _options.ClusterFlags,
+            };
+            (machine.HasJoined ? machine : machine.At(machine.Address)).Write(Directory);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Keelson.Hosting.Flags;
+
+/// <summary>The flags that joining machines inherit, as the program declares them.</summary>
+internal sealed class SharedFlags(params IEnumerable<SharedFlag> declared)
+{
+    private const int DigestBytes = 16;
+
+    public IReadOnlyList<SharedFlag> All { get; } = [.. declared.OrderBy(static flag => flag.Sharing)];
+
+    public IEnumerable<string> CopiedFiles =>
+        from flag in All where flag.Sharing == FlagSharing.CopiedFile select flag.Name;
+
+    /// <param name="word">NAME or NAME=VALUE.</param>
+    public SharedFlag? Find(string word) => All.FirstOrDefault(flag => flag.Name == FlagLine.NameOf(word));
+
+    /// <summary>Nodes take no other flags from their cluster, whatever it sends.</summary>
+    public IReadOnlyList<string> ForNodes(IEnumerable<string> words) =>
+        [.. words.Where(word => Find(word)?.Sharing == FlagSharing.AllMachines)];
+
+    /// <summary>
+    /// A digest of each compared flag on a command line. Only masters know the key, so no token can be guessed from it.
+    /// </summary>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public Dictionary<string, string> Digest(string directory, IReadOnlyList<string> words)
+    {
+        byte[] key = File.ReadAllBytes(Path.Combine(directory, "pki", "service-accounts.key"));
+        return (from flag in All
+                let values = FlagLine.FindAll(words, flag.Name)
+                where flag.IsCompared && values.Count > 0
+                let text = string.Join('\n', values.Select(flag.ReadComparedText))
+                let digest = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{flag.Name}={text}"))
+                select (flag.Name, Convert.ToHexStringLower(digest, 0, DigestBytes))).ToDictionary();
+    }
+}

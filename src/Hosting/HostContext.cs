@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.Hosting;
+
+/// <summary>What hosted components take from their process. By default they are silent, and never restart.</summary>
+internal sealed record HostContext(TimeProvider Time)
+{
+    /// <summary>Returns the logger of a component, by its name.</summary>
+    public Func<string, ILogger> LoggerOf { get; init; } = static _ => NullLogger.Instance;
+
+    /// <summary>Receives progress messages for the user.</summary>
+    public TextWriter Output { get; init; } = TextWriter.Null;
+
+    public TextWriter Warnings { get; init; } = TextWriter.Null;
+
+    /// <summary>Asks the owner to stop the host and start it again, for the given reason.</summary>
+    public Action<string> RequestRestart { get; init; } = static _ => { };
+
+    /// <summary>Whether the host is stopping only to start again, so that its pods must keep running.</summary>
+    public Func<bool> IsRestarting { get; init; } = static () => false;
+}

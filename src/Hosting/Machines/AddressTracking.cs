@@ -1,0 +1,15 @@
+namespace Keelson.Hosting.Machines;
+
+/// <summary>Which changes restart a machine: new contacts in its data directory, and perhaps a new address.</summary>
+internal sealed record AddressTracking(string Directory, AddressOrigin Origin);
+
+internal enum AddressOrigin
+{
+    /// <summary>A flag names the address.</summary>
+    Fixed,
+
+    DefaultRoute,
+
+    /// <summary>See <see cref="AddressChoice.Choose"/>.</summary>
+    Joined,
+}

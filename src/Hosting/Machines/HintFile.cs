@@ -1,0 +1,58 @@
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Machines;
+
+/// <summary>A few lines in the data directory that help the next start or command, and may be missing.</summary>
+internal sealed record HintFile(string Name)
+{
+    /// <summary>The socket of the container runtime at the last start.</summary>
+    public static HintFile Runtime { get; } = new("runtime");
+
+    /// <summary>The arguments that start this machine as it was started last.</summary>
+    public static HintFile Command { get; } = new("command");
+
+    /// <summary>The masters given to <c>keelson reconnect</c>, as ADDRESS:PORT.</summary>
+    public static HintFile Contacts { get; } = new("contacts");
+
+    /// <summary>The masters that a node has discovered, so that it can start when its first one is gone.</summary>
+    public static HintFile Masters { get; } = new(Path.Combine("node", "masters"));
+
+    /// <summary>The shared flags of the last start, for backups: a single machine has no machine.json.</summary>
+    public static HintFile Flags { get; } = new("flags");
+
+    public string PathIn(string directory) => Path.Combine(directory, Name);
+
+    public string[] Read(string directory)
+    {
+        try
+        {
+            return File.Exists(PathIn(directory)) ? File.ReadAllLines(PathIn(directory)) : [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    public IEnumerable<IPEndPoint> ReadEndPoints(string directory) => Read(directory)
+        .Select(static line => IPText.TryParseEndPoint(line, out IPEndPoint? server) ? server : null)
+        .OfType<IPEndPoint>();
+
+    public void Write(string directory, IEnumerable<string> lines) =>
+        PrivateFiles.Write(PathIn(directory), string.Concat(lines.Select(static line => $"{line}\n")));
+
+    /// <summary>For a start, which has to go on with a full disk.</summary>
+    public void TryWrite(string directory, IEnumerable<string> lines, Action<string> warn)
+    {
+        try
+        {
+            Write(directory, lines);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            warn($"{PathIn(directory)} was not updated: {exception.Message}");
+        }
+    }
+}

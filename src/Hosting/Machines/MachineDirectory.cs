@@ -1,0 +1,67 @@
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Machines;
+
+/// <summary>The data directory of a machine as a whole.</summary>
+internal static class MachineDirectory
+{
+    public const string LockFile = "machine.lock";
+
+    /// <summary>Null for a single-machine cluster.</summary>
+    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    public static MachineFile? Read(string directory) => MachineFile.Find(directory)
+        ?? (Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"))
+            ? null
+            : throw new IOException(
+                $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
+                + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
+
+    /// <summary>The shared flags of the last start. An unreadable file is an error: a backup would lack them.</summary>
+    public static IReadOnlyList<string> ReadFlags(string directory) => File.Exists(HintFile.Flags.PathIn(directory))
+        ? File.ReadAllLines(HintFile.Flags.PathIn(directory))
+        : MachineFile.Find(directory)?.Flags ?? [];
+
+    /// <summary>Locks the directory until disposed; null if another process has the lock.</summary>
+    public static FileStream? TryHold(string directory, string lockFile = LockFile)
+    {
+        const int WouldBlock = 11;
+        PrivateFiles.CreateDirectory(directory);
+        try
+        {
+            return new FileStream(
+                Path.Combine(directory, lockFile), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException exception) when (exception.HResult == WouldBlock)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="IOException">Another process is in it.</exception>
+    public static FileStream Hold(string directory) => TryHold(directory)
+        ?? throw new IOException($"{directory} is in use by another keelson: stop that, or name another --data-dir");
+
+    /// <summary>
+    /// Removes keys, certificates and the member's data. The folder <c>node</c> has volumes, and stays.
+    /// </summary>
+    public static void Forget(string directory)
+    {
+        foreach (string folder in (string[])["store", "pki"])
+        {
+            if (Directory.Exists(Path.Combine(directory, folder)))
+            {
+                Directory.Delete(Path.Combine(directory, folder), recursive: true);
+            }
+        }
+
+        string[] files =
+        [
+            .. Directory.GetFiles(directory, "*.kubeconfig*"), HintFile.Masters.PathIn(directory),
+            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), HintFile.Runtime.PathIn(directory),
+            SpareSpace.PathIn(directory),
+        ];
+        Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
+        // Last, so that an attempt that was cut short can be repeated.
+        File.Delete(MachineFile.PathIn(directory));
+    }
+}

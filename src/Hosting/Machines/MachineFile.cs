@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Machines;
+
+/// <summary>What a data directory knows of its cluster of several machines: <c>machine.json</c>.</summary>
+internal sealed record MachineFile
+{
+    /// <summary>Otherwise it is only a node.</summary>
+    public required bool IsMaster { get; init; }
+
+    /// <summary>Set up by <c>keelson join</c>; otherwise it founded its cluster with <c>keelson up</c>.</summary>
+    public required bool HasJoined { get; init; }
+
+    /// <summary>Of its node, and of its member of the store.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The IP address by which the others reach it.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>
+    /// The address that the machine was given, if it has had it itself. It uses another one while it lacks this one.
+    /// Null behind NAT, where the address is never its own.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PreferredAddress { get; init; }
+
+    /// <summary>API servers as HOST:PORT: a master's own, or those that a node was given.</summary>
+    public required IReadOnlyList<string> Servers { get; init; }
+
+    /// <summary>The store members that a joining master asks to add its own member, as ADDRESS:PORT.</summary>
+    public required IReadOnlyList<string> Introducers { get; init; }
+
+    /// <summary>The flags that all machines have in common, as NAME=VALUE.</summary>
+    public required IReadOnlyList<string> Flags { get; init; }
+
+    /// <summary>
+    /// Digests of the compared flags at the master that created the token; null once this master has run, and
+    /// on nodes.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? Digests { get; init; }
+
+    public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
+
+    /// <summary>Null for a standalone machine, and for an empty directory.</summary>
+    /// <exception cref="IOException">The file is damaged.</exception>
+    public static MachineFile? Find(string directory)
+    {
+        string path = PathIn(directory);
+        try
+        {
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize(File.ReadAllText(path), MachineJson.Default.MachineFile)
+                    ?? throw new JsonException("it is null")
+                : null;
+        }
+        catch (JsonException exception)
+        {
+            throw new IOException($"{path} is damaged: {exception.Message}", exception);
+        }
+    }
+
+    public void Write(string directory) =>
+        PrivateFiles.Write(PathIn(directory), JsonSerializer.Serialize(this, MachineJson.Default.MachineFile) + "\n");
+}

@@ -1,0 +1,143 @@
+using System.Net;
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Objects.CoreV1;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Membership;
+
+/// <summary>
+/// Prepares a data directory for a machine that joins a cluster. It changes nothing in the cluster: the node and the
+/// member come when the machine runs.
+/// </summary>
+/// <param name="Servers">Masters as HOST:PORT.</param>
+/// <param name="Token">Authenticates this machine.</param>
+/// <param name="Hash">Authenticates the master.</param>
+/// <param name="Key">Decrypts the <see cref="MasterSecrets"/>; null for a node.</param>
+internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, string Hash, byte[]? Key)
+{
+    public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
+
+    /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
+    private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
+
+    /// <param name="directory">Has not joined yet.</param>
+    /// <param name="name">The machine's.</param>
+    /// <param name="address">The machine's; null for the one from which it reaches the master.</param>
+    /// <exception cref="IOException">The cluster does not answer, or refuses.</exception>
+    public async Task<MachineFile> RunAsync(
+        string directory, string name, string? address, SharedFlags shared, TimeProvider time)
+    {
+        JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
+        var machine = new MachineFile
+        {
+            IsMaster = Key is not null,
+            HasJoined = true,
+            Name = name,
+            Address = address ?? $"{master.Own}",
+            Servers = Servers,
+            Introducers = [],
+            Flags = shared.ForNodes(master.Info.NodeFlags),
+        };
+        RequireFreeName(await RetryAsync(time, () => master.Client.FindAsync<Node>("", name)), machine);
+        MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key);
+        PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
+        if (secrets is null)
+        {
+            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.ServingCAFile), master.Info.ServingCA);
+            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.NodeClientCAFile), master.Info.NodeClientCA);
+            PrivateFiles.Write(
+                Path.Combine(directory, BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
+        }
+        else
+        {
+            machine = machine with
+            {
+                Flags = secrets.Install(shared, directory),
+                Introducers = secrets.Members,
+                Digests = secrets.Digests,
+            };
+        }
+
+        // Last: with this file the directory counts as joined.
+        machine.Write(directory);
+        return machine;
+    }
+
+    /// <summary>
+    /// Gives a joined node other masters or a new token, which it needs only if its certificate has expired. No master
+    /// is contacted, so that its original join command can start it at any time.
+    /// </summary>
+    public static MachineFile Renew(string directory, MachineFile node, IReadOnlyList<string> servers, string? token)
+    {
+        if (token is not null)
+        {
+            PrivateFiles.Write(
+                Path.Combine(directory, BootstrapKubeconfig),
+                ClusterInfo.Read(directory).KubeconfigFor(servers[0], token));
+        }
+
+        node = node with { Servers = servers };
+        node.Write(directory);
+        return node;
+    }
+
+    /// <summary>
+    /// Two machines with the same name would run each other's pods. One at the same address is its successor.
+    /// </summary>
+    private static void RequireFreeName(Node? node, MachineFile machine)
+    {
+        string[] addresses =
+            [.. (node?.Status.Addresses ?? []).Where(one => one.Type == "InternalIP").Select(one => one.Address)];
+        if (node is not null && NodeDrain.IsReady(node) && !addresses.Contains(machine.Address))
+        {
+            throw new IOException(
+                $"a node named {machine.Name} runs at {string.Join(", ", addresses)}: choose another name with "
+                + $"--hostname-override, or type `keelson leave {machine.Name}` on a master");
+        }
+    }
+
+    private async Task<byte[]> ReadSecretsAsync(JoinConnection master, TimeProvider time)
+    {
+        try
+        {
+            Secret secret =
+                await RetryAsync(
+                    time,
+                    () => master.Client.GetAsync<Secret>(JoinTokens.SystemNamespace, JoinTokens.SecretsNameOf(Token)));
+            return secret.Data?.GetValueOrDefault(JoinTokens.SecretsKey) ?? [];
+        }
+        catch (ApiException exception) when (exception.IsNotFound || exception.Code == (int)HttpStatusCode.Forbidden)
+        {
+            throw new IOException(
+                "this token is for nodes: `keelson token create --master` prints the line for a master", exception);
+        }
+    }
+
+    private static async Task<T> RetryAsync<T>(TimeProvider time, Func<Task<T>> call)
+    {
+        long started = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
+            {
+                throw new IOException(
+                    "the cluster does not know this token, or it has run out: `keelson token create` on a master "
+                    + "prints a new line",
+                    exception);
+            }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden
+                && time.GetElapsedTime(started) < RbacTimeout)
+            {
+                await Task.Delay(RetryDelays.UntilReady, time);
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Membership;
+
+/// <summary>What a master that has joined does with the flags of its cluster.</summary>
+internal static class InheritedFlags
+{
+    public const string Without = "--without";
+
+    /// <summary>
+    /// Drops flags permanently. Flags that are already gone are ignored, so the same command line works for a restart.
+    /// </summary>
+    /// <param name="master">As it is.</param>
+    /// <param name="names">Without their dashes.</param>
+    /// <exception cref="IOException">One of them may not be dropped by one master alone.</exception>
+    public static MachineFile Drop(SharedFlags shared, MachineFile master, IReadOnlyList<string> names)
+    {
+        string[] flags = [.. names.Select(static name => $"--{name.TrimStart('-')}")];
+        if (Array.Find(flags, flag => shared.Find(flag) is not { IsOptional: true }) is { } other)
+        {
+            throw new IOException(
+                $"{Without} takes flags for identity, audit, admission, encryption and limits, such as "
+                + $"oidc-issuer-url, and not {other}");
+        }
+
+        return master with
+        {
+            Flags = [.. master.Flags.Where(flag => !flags.Contains(FlagLine.NameOf(flag)))],
+            Digests = master.Digests?.Where(one => !flags.Contains(one.Key)).ToDictionary(),
+        };
+    }
+
+    /// <summary>
+    /// Runs before the master's member is added to the store: if a second master exited after that, the store would
+    /// lose its quorum.
+    /// </summary>
+    /// <param name="directory">The master's.</param>
+    /// <param name="master">What that says.</param>
+    /// <param name="line">The command line that would run it.</param>
+    /// <exception cref="IOException">A file is missing, or at the first start has other contents.</exception>
+    public static void RequireFiles(
+        SharedFlags shared, string directory, MachineFile master, IReadOnlyList<string> line)
+    {
+        string[] faults =
+        [
+            .. from flag in shared.All.Where(static flag => flag.NeedsLocalFile).Select(static flag => flag.Name)
+               let usual = FlagLine.FindAll(master.Flags, flag)
+               let own = FlagLine.FindAll(line, flag)
+               where usual.Count > 0
+               let fault = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
+                   ? $"this user finds no file {missing}"
+                   : master.Digests?.GetValueOrDefault(flag) is { } digest
+                       && digest != shared.Digest(directory, [.. own.Select(path => $"{flag}={path}")])[flag]
+                       ? $"{string.Join(", ", own)} here is not what theirs was when the token was made"
+                   : null
+               where fault is not null
+               select $"the masters have {flag}={string.Join(", ", usual)}, and {fault}",
+        ];
+        if (faults.Length > 0)
+        {
+            throw new IOException(
+                $"{string.Join('\n', faults)}\nCopy each from a master, and type this line again. The flag names "
+                + $"another path; `{Without} NAME` gives up that of the cluster");
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Client;
+using Keelson.Client.Connections;
+using Keelson.Hosting.Machines;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Json;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Membership;
+
+/// <summary>
+/// The first contact of a machine with a master. The token is sent only once the master is authenticated.
+/// </summary>
+/// <param name="Server">HOST:PORT of the master that answered.</param>
+/// <param name="Own">The address of this machine from which it is reached.</param>
+/// <param name="Info">What the master says of its cluster.</param>
+/// <param name="Client">Of the token's user.</param>
+internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo Info, ApiClient Client)
+{
+    /// <summary>For two handshakes and two responses of a master that may be busy.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Asks the servers in turn.</summary>
+    /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>
+    public static async Task<JoinConnection> OpenAsync(
+        IReadOnlyList<string> servers, string hash, string token, TimeProvider time)
+    {
+        List<string> faults = [];
+        foreach (string server in servers)
+        {
+            try
+            {
+                return await OpenAsync(server, hash, token, time);
+            }
+            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+            {
+                string reason = exception is HttpRequestException ? exception.GetBaseException().Message : "no answer";
+                faults.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
+            }
+            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
+            {
+                faults.Add($"{server} lets no client in without credentials, and the token is sent only to a master "
+                    + "that is proved: allow anonymous clients the path "
+                    + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
+                    + "--authentication-config");
+            }
+            catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
+                or ObjectFormatException or InvalidDataException)
+            {
+                faults.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its line");
+            }
+        }
+
+        throw new IOException(string.Join('\n', faults));
+    }
+
+    private static async Task<JoinConnection> OpenAsync(string server, string hash, string token, TimeProvider time)
+    {
+        using var deadline = new CancellationTokenSource(ConnectTimeout, time);
+        IPAddress own = IPAddress.None;
+        async Task<ClusterInfo> ReadAsync(string? ca)
+        {
+            using SocketsHttpHandler handler = HandlerOf(ca, address => own = address);
+            ConfigMap map = await ClientOf(server, handler, token: null, time)
+                .GetAsync<ConfigMap>(ClusterInfo.PublicNamespace, ClusterInfo.Name, deadline.Token);
+            return ClusterInfo.Find(map, hash)
+                ?? throw new InvalidDataException($"it is a master of another cluster: its authority is not {hash}");
+        }
+
+        // Anyone can replay the CA certificate. Trust the rest only from a server whose certificate it signed.
+        ClusterInfo info = await ReadAsync((await ReadAsync(ca: null)).ServingCA);
+        return new JoinConnection(server, own, info, ClientOf(server, HandlerOf(info.ServingCA, null), token, time));
+    }
+
+    private static ApiClient ClientOf(string server, HttpMessageHandler handler, string? token, TimeProvider time) =>
+        new(HttpConnection.Over(new Bearer(token, handler), new Uri($"https://{server}"), "keelson/join", time));
+
+    private static SocketsHttpHandler HandlerOf(string? ca, Action<IPAddress>? connected)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = ConnectTimeout,
+            ConnectCallback = (context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation),
+        };
+        if (ca is null)
+        {
+            ClientTls.AcceptAny(handler.SslOptions);
+            return handler;
+        }
+
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509Certificate2.CreateFromPem(ca) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        return handler;
+    }
+
+    private static async ValueTask<Stream> DialAsync(
+        DnsEndPoint server, Action<IPAddress>? connected, CancellationToken cancellation)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(server, cancellation);
+            IPAddress own = ((IPEndPoint)socket.LocalEndPoint!).Address;
+            connected?.Invoke(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private sealed class Bearer(string? token, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            // .NET expects this name in the certificate.
+            request.Headers.Host = ClusterInfo.ServerName;
+            request.Headers.Authorization = token is null ? null : new("Bearer", token);
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}

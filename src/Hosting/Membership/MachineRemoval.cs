@@ -1,0 +1,109 @@
+using Keelson.Base;
+using Keelson.Etcd;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Hosting.Membership;
+
+/// <summary>Takes a machine out of its cluster, whether it runs or is lost.</summary>
+internal sealed class MachineRemoval(HostContext context)
+{
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+
+    public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout)
+    {
+        name ??= master.Machine.Name;
+        bool isOwn = name == master.Machine.Name;
+        IReadOnlyList<Member> members = await master.ListMembersAsync();
+        // A master that was added and never ran has only its address.
+        Member? member = members.FirstOrDefault(
+            one => one.Name == name || (one.Name.Length == 0 && new Uri(one.PeerURLs[0]).IdnHost == name));
+        if (member is not null && members.Count > 1 && await RemoveIfCorruptAsync(master, member))
+        {
+            return;
+        }
+
+        Node? node = await master.Admin.FindAsync<Node>("", name);
+        if (member is not null && members.Count == 1)
+        {
+            throw new IOException(
+                $"{name} is the only master, and the cluster would end with it: let another one join first");
+        }
+
+        if (member is null && node is null && !isOwn)
+        {
+            throw new IOException(
+                $"there is no node or master named {name}: `keelson status` shows those that there are");
+        }
+
+        if (node is not null)
+        {
+            await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
+        }
+
+        if (member is not null)
+        {
+            using var store = new StoreMembers(master.Directory, context.Time);
+            await store.RemoveAsync(member);
+        }
+
+        await context.Output.WriteLineAsync($"{name} has left the cluster");
+        if (isOwn && member is not null)
+        {
+            await WaitForEndAsync(master.Directory);
+            await ClearAsync(master.Directory, name: null);
+        }
+        else if (isOwn || member is not null)
+        {
+            await context.Output.WriteLineAsync(
+                "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them.");
+        }
+    }
+
+    public async Task ClearAsync(string directory, string? name)
+    {
+        MachineFile machine = MachineFile.Find(directory)
+            ?? throw new IOException($"{directory} is not that of a machine in a cluster: name it with --data-dir");
+        if (name is not null && name != machine.Name)
+        {
+            throw new IOException($"--force clears this machine, {machine.Name}: leave it out to remove {name}");
+        }
+
+        await using FileStream held = MachineDirectory.Hold(directory);
+        MachineDirectory.Forget(directory);
+        await context.Output.WriteLineAsync($"{directory} is cleared, but for the files of pods, and can join again");
+    }
+
+    /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>
+    private async Task<bool> RemoveIfCorruptAsync(LocalMaster master, Member member)
+    {
+        using StoreConnection contact = StoreConnection.Open(master.Directory, [], StopTimeout)[0];
+        if ((await contact.ReadStatusAsync()).Value?.Errors.Contains($"memberID:{member.ID} alarm:CORRUPT ") != true)
+        {
+            return false;
+        }
+
+        using var store = new StoreMembers(master.Directory, context.Time);
+        await store.RemoveAsync(member);
+        await context.Output.WriteLineAsync(
+            $"{member.Name} has left the store, which ends the alarm. Its pods go on: type `keelson leave --force` "
+            + "there, and join it again.");
+        return true;
+    }
+
+    private async Task WaitForEndAsync(string directory)
+    {
+        for (TimeSpan waited = default; waited < StopTimeout; waited += RetryDelays.UntilReady)
+        {
+            await using FileStream? held = MachineDirectory.TryHold(directory);
+            if (held is not null)
+            {
+                return;
+            }
+
+            await Task.Delay(RetryDelays.UntilReady, context.Time);
+        }
+    }
+}

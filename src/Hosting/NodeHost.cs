@@ -1,0 +1,83 @@
+using Keelson.Client;
+using Keelson.Client.Caches;
+using Keelson.Client.Failover;
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent;
+using Keelson.Objects.CoreV1;
+using Keelson.StoreServer.Logging;
+
+namespace Keelson.Hosting;
+
+/// <summary>Runs this machine as a node of a cluster whose control plane is elsewhere.</summary>
+internal sealed class NodeHost(NodeHostOptions options, HostContext context)
+{
+    private readonly MachineNodeOptions _node = options.Node;
+    private readonly ClientOptions _access =
+        options.Access with { Time = context.Time, Logger = context.LoggerOf("Node") };
+
+    /// <summary>Waits for the API server and the runtime as needed. Returns when the node has left.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await using var monitor = AddressMonitor.Start(options.AddressTracking, context);
+        _access.Servers.Learn(HintFile.Masters.ReadEndPoints(_node.DataDirectory).Where(master => master.Port > 0));
+        await (CreateCredentials()?.PrepareAsync(stop) ?? Task.CompletedTask);
+        await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
+        if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
+        {
+            MachineDirectory.Forget(_node.DataDirectory);
+        }
+
+        await context.Output.WriteLineAsync("this node has left its cluster");
+    }
+
+    private static ApiClient Connect(ClientOptions access) =>
+        ApiClient.Connect(access).WithFieldManager(Components.NodeAgent);
+
+    private NodeCredentials? CreateCredentials() =>
+        _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
+
+    private async Task RunSessionAsync(ClusterSession session, CancellationToken stop)
+    {
+        await new RuntimeCheck(_node, context.Time).RunAsync(stop);
+        (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
+            _node.Network, session, () => Connect(_access with { ActsAs = MachineNetwork.User }));
+        await using SharedInformers network = Components.CreateInformers(reader, context.Time, session.Logger);
+        await using MachineNode node = await MachineNode.StartAsync(
+            _node with { Network = features },
+            new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
+            context);
+        ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
+        session.Informers.Start();
+        network.Start();
+        await context.Output.WriteLineAsync($"node {_node.Name} is registered");
+
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] loops =
+        [
+            StayConnectedAsync(session.Client, reader, linked.Token),
+            node.StopWhenRemovedAsync(session.Client, _node.Name, linked.Token),
+        ];
+        Task first = await Task.WhenAny(loops);
+        await linked.CancelAsync();
+        await Task.WhenAll(loops).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await first;
+    }
+
+    /// <summary>Follows the masters and renews the certificate, until it is cancelled.</summary>
+    private async Task StayConnectedAsync(ApiClient client, ApiClient watcher, CancellationToken stop)
+    {
+        var follower = new ServerFollower(_access, client) { Watcher = watcher, Changed = SaveMasters };
+        NodeCredentials? credentials = options.RotatesCertificates ? CreateCredentials() : null;
+        await await Task.WhenAny(
+            follower.RunAsync(stop),
+            credentials?.RenewAsync(client, stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, context.Time, stop));
+    }
+
+    private void SaveMasters() => HintFile.Masters.TryWrite(
+        _node.DataDirectory,
+        _access.Servers.Learned.Select(static master => $"{master}"),
+        warning => _access.Logger.LogWarnings([warning]));
+}

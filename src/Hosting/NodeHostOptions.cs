@@ -1,0 +1,16 @@
+using Keelson.Client;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+
+namespace Keelson.Hosting;
+
+/// <summary>A node whose control plane runs elsewhere.</summary>
+internal sealed record NodeHostOptions(MachineNodeOptions Node, ClientOptions Access)
+{
+    /// <summary>Has a token with which the node requests its certificate; null for none.</summary>
+    public string? BootstrapKubeconfig { get; init; }
+
+    public bool RotatesCertificates { get; init; } = true;
+
+    public AddressTracking? AddressTracking { get; init; }
+}

@@ -1,0 +1,167 @@
+using System.Net;
+using Keelson.ApiServer;
+using Keelson.Base.Codec;
+using Keelson.Client;
+using Keelson.Hosting.Machines;
+using Keelson.NodeAgent;
+using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Probes;
+using Keelson.NodeAgent.Runtime;
+using Keelson.StoreServer.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.Nodes;
+
+/// <summary>This machine as a node: its pods are real containers.</summary>
+internal sealed class MachineNode : IAsyncDisposable
+{
+    private const int ImageLowPercent = 80;
+
+    private readonly CriRuntime _runtime;
+    private readonly NetworkProber _prober;
+    private readonly ILogger _logger;
+    private readonly HostContext _context;
+    private NodeNetwork? _network;
+    private NodeAgentHost? _agent;
+    private bool _hasEnded;
+
+    private MachineNode(string socket, HostContext context)
+    {
+        _context = context;
+        _logger = context.LoggerOf("Node");
+        _runtime = new CriRuntime(socket, context.Time);
+        _prober = new NetworkProber(_runtime, context.Time);
+    }
+
+    /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
+    public bool EndsPods { get => field && !_context.IsRestarting(); private set; }
+
+    /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
+    public static async Task<MachineNode> StartAsync(
+        MachineNodeOptions options, NodeClients clients, HostContext context)
+    {
+        var node = new MachineNode(ContainerRuntimes.PathOf(options.RuntimeEndpoint), context)
+        {
+            EndsPods = options.EndsPods,
+        };
+        string address = options.Address ?? AddressChoice.FindDefault();
+        try
+        {
+            node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, clients) : null;
+            node._agent = await NodeAgentHost.StartAsync(new NodeAgentOptions
+            {
+                NodeName = options.Name,
+                Client = clients.Client,
+                Pods = new NodePods(clients.Pods),
+                Services = clients.Services.Lister,
+                WaitForServices = cancellation => clients.Services.WaitForVersionAsync(0, cancellation),
+                IsolatePod = (pod, addresses, cancellation) =>
+                    node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
+                Runtime = node._runtime,
+                Prober = node._prober,
+                Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },
+                Settings = SettingsOf(options, node._network?.NameServer),
+                ReadManifest = static text => ManifestReader.ReadValidPod(text),
+                Server = options.Server?.Invoke(IPText.Parse(address)),
+                Time = context.Time,
+                Logger = node._logger,
+            });
+            return node;
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Waits until the node has left its cluster, and then ends its pods and its network.</summary>
+    public async Task StopWhenRemovedAsync(ApiClient client, string name, CancellationToken cancellation)
+    {
+        await NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation);
+        EndsPods = true;
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_hasEnded)
+        {
+            return;
+        }
+
+        _hasEnded = true;
+        if (_agent is not null)
+        {
+            await (EndsPods ? EndPodsAsync(_agent) : Task.CompletedTask);
+            await _agent.DisposeAsync();
+        }
+
+        if (_network is not null)
+        {
+            await (EndsPods ? _network.RemoveAsync() : Task.CompletedTask);
+            await _network.DisposeAsync();
+        }
+
+        _prober.Dispose();
+        _runtime.Dispose();
+    }
+
+    private static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
+    {
+        string directory = options.DataDirectory.Length > 0
+            ? Path.GetFullPath(options.NodeDirectory) : "";
+        // Log collectors and tools that watch containers read these directories, which only root can write.
+        bool isRoot = Environment.IsPrivilegedProcess && directory.Length > 0;
+        string logs = options.LogDirectory.Length > 0 ? Path.GetFullPath(options.LogDirectory)
+            : isRoot ? "/var/log/pods"
+            : directory.Length > 0 ? Path.Combine(directory, "logs")
+            : "";
+        return new NodeSettings
+        {
+            DataDirectory = directory,
+            LogDirectory = logs,
+            LogLinkDirectory = isRoot ? "/var/log/containers" : "",
+            CgroupRoot = isRoot ? "/kubepods" : "",
+            ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
+            ClusterDns = nameServer is null ? options.Network.ClusterDns : [$"{nameServer}"],
+            ClusterDomain = options.Network.ClusterDomain,
+            AllowedUnsafeSysctls = options.AllowedUnsafeSysctls,
+            StaticPodDirectory = options.StaticPodDirectory,
+            EvictionHard = options.EvictionHard,
+            ImageHighPercent = options.ImageHighPercent,
+            ImageLowPercent = Math.Min(options.ImageHighPercent, ImageLowPercent),
+        };
+    }
+
+    private async Task<NodeNetwork> StartNetworkAsync(MachineNodeOptions options, NodeClients clients) =>
+        await MachineNetwork.StartAsync(
+            new NodeNetworkOptions
+            {
+                NodeName = options.Name,
+                Informers = clients.Network,
+                Services = clients.Services,
+                OwnPods = clients.Pods,
+                CniFolders = await _runtime.ReadCniFoldersAsync(CancellationToken.None),
+                DataDirectory = options.NodeDirectory,
+                ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
+                Time = _context.Time,
+                Logger = _logger,
+            },
+            options.Network,
+            clients.Client);
+
+    private async Task EndPodsAsync(NodeAgentHost agent)
+    {
+        try
+        {
+            await agent.EndPodsAsync();
+        }
+        catch (Exception exception) when (exception is RuntimeException or IOException)
+        {
+            // When the machine goes down, the runtime may end first. The store still has to stop in order.
+            _logger.LogWarnings([$"pods of this node may go on: {exception.Message}"]);
+        }
+    }
+}

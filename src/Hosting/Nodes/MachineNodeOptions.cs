@@ -1,0 +1,50 @@
+using System.Net;
+using Keelson.NodeAgent;
+
+namespace Keelson.Hosting.Nodes;
+
+/// <summary>How this machine is a node.</summary>
+/// <param name="Name">Of the node.</param>
+/// <param name="RuntimeEndpoint">The socket of its container runtime.</param>
+internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
+{
+    public NetworkFeatures Network { get; init; } = new();
+
+    /// <summary>Whether to start even if the runtime has another node's pods, and remove them.</summary>
+    public bool TakesOverRuntime { get; init; }
+
+    /// <summary>The address by which the other nodes reach it; null for the machine's first one.</summary>
+    public string? Address { get; init; }
+
+    /// <inheritdoc cref="NodeDescription.Cloud"/>
+    public CloudMembership? Cloud { get; init; }
+
+    /// <summary>For the files of pods.</summary>
+    public string DataDirectory { get; init; } = "";
+
+    public string NodeDirectory => Path.Combine(DataDirectory, "node");
+
+    /// <summary>For the logs of containers; empty for the default directory.</summary>
+    public string LogDirectory { get; init; } = "";
+
+    /// <summary>The node's name servers; empty for the default file.</summary>
+    public string ResolverFile { get; init; } = "";
+
+    /// <inheritdoc cref="NodeSettings.AllowedUnsafeSysctls"/>
+    public IReadOnlyList<string> AllowedUnsafeSysctls { get; init; } = [];
+
+    /// <summary>For manifests of static pods; empty for none.</summary>
+    public string StaticPodDirectory { get; init; } = "";
+
+    /// <inheritdoc cref="NodeSettings.EvictionHard"/>
+    public string EvictionHard { get; init; } = "";
+
+    /// <inheritdoc cref="NodeSettings.ImageHighPercent"/>
+    public int ImageHighPercent { get; init; }
+
+    /// <summary>By the node's address: where the API server can ask for logs. Null if it cannot.</summary>
+    public Func<IPAddress, NodeServerOptions>? Server { get; init; }
+
+    /// <inheritdoc cref="MachineNode.EndsPods"/>
+    public bool EndsPods { get; init; }
+}

@@ -1,0 +1,34 @@
+using System.Net;
+
+namespace Keelson.Hosting.Nodes;
+
+/// <summary>Which parts of the network a machine provides.</summary>
+internal sealed record NetworkFeatures
+{
+    public const string NoPodNetwork = "none";
+
+    public string PodNetwork { get; init; } = NoPodNetwork;
+
+    /// <summary>Empty for the runtime's.</summary>
+    public string CniConfiguration { get; init; } = "";
+
+    /// <inheritdoc cref="CniConfiguration"/>
+    public string CniPrograms { get; init; } = "";
+
+    public bool HasServices { get; init; }
+
+    public bool HasPolicies { get; init; }
+
+    public bool HasDns { get; init; }
+
+    /// <summary>Name servers of the user's, which pods get instead of the node's.</summary>
+    public IReadOnlyList<string> ClusterDns { get; init; } = [];
+
+    public string ClusterDomain { get; init; } = "cluster.local";
+
+    public IPEndPoint? HealthAddress { get; init; }
+
+    public IPEndPoint? MetricsAddress { get; init; }
+
+    public bool HasAny => PodNetwork != NoPodNetwork || HasServices || HasPolicies || HasDns;
+}

@@ -1,0 +1,135 @@
+using System.Net;
+using System.Text;
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.PolicyV1;
+
+namespace Keelson.Hosting.Nodes;
+
+/// <summary>
+/// How a node leaves: it is drained, marked and deleted, and its agent ends when it sees that. The mark alone does
+/// nothing, as many may change a node and few may delete one.
+/// </summary>
+/// <param name="client">An administrator's.</param>
+/// <param name="name">The node's.</param>
+/// <param name="progress">Receives a report of the pods that are waited for.</param>
+internal sealed class NodeDrain(ApiClient client, string name, TextWriter progress, TimeProvider time)
+{
+    private const string LeavingKey = "keelson/leaving";
+    private const string MirrorKey = "kubernetes.io/config.mirror";
+
+    public static bool IsReady(Node node) =>
+        node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+
+    /// <summary>Completes when this node has left the cluster, so that its agent can exit.</summary>
+    public static async Task WaitForRemovalAsync(
+        ApiClient own, string name, TimeProvider time, CancellationToken cancellation)
+    {
+        var selection = new ListOptions { FieldSelector = $"metadata.name={name}" };
+        while (true)
+        {
+            try
+            {
+                await foreach (WatchEvent<Node> change in own.WatchAsync<Node>("", selection, cancellation))
+                {
+                    ObjectMeta metadata = change.Object.Metadata;
+                    if (change.Type == WatchEventType.Deleted && metadata.Annotations?.ContainsKey(LeavingKey) == true)
+                    {
+                        return;
+                    }
+
+                    selection.ResourceVersion = metadata.ResourceVersion;
+                }
+            }
+            catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
+            {
+                selection.ResourceVersion =
+                    exception is ApiException { IsExpired: true } ? "" : selection.ResourceVersion;
+            }
+
+            await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
+        }
+    }
+
+    /// <summary>Pods of a node that is not ready are not waited for: nobody would report their end.</summary>
+    /// <param name="node">As it was read.</param>
+    /// <param name="timeout">For pods that their budgets keep, or that end slowly.</param>
+    /// <exception cref="IOException">Pods are left after that time.</exception>
+    public async Task RunAsync(Node node, TimeSpan timeout)
+    {
+        await PatchAsync(node, """{"spec":{"unschedulable":true}}""");
+        long started = time.GetTimestamp();
+        string printed = "";
+        while (await client.FindAsync<Node>("", name) is { } now && IsReady(now)
+            && await EvictAsync() is { Length: > 0 } left)
+        {
+            if (time.GetElapsedTime(started) > timeout)
+            {
+                throw new IOException(
+                    $"{name} still has {left}. It takes no new pods: try again with a longer --timeout, or keep it "
+                    + $"with `kubectl uncordon {name}`");
+            }
+
+            await (left == printed ? Task.CompletedTask : progress.WriteLineAsync($"waiting for {printed = left}"));
+            await Task.Delay(RetryDelays.UntilOthersAct, time);
+        }
+
+        await PatchAsync(node, $$$$"""{"metadata":{"annotations":{"{{{{LeavingKey}}}}":"true"}}}""");
+        await client.DeleteAsync(node);
+    }
+
+    /// <summary>DaemonSet pods and static pods are not evicted; they end with the node.</summary>
+    private static bool CanMove(Pod pod) => pod.Status.Phase is not ("Succeeded" or "Failed")
+        && pod.Metadata.Annotations?.ContainsKey(MirrorKey) != true
+        && pod.Metadata.OwnerReferences?.Exists(static one => one is { Controller: true, Kind: "DaemonSet" }) != true;
+
+    private async Task PatchAsync(Node node, string patch) =>
+        await client.PatchAsync(node, Encoding.UTF8.GetBytes(patch), PatchType.Merge);
+
+    /// <summary>Returns which pods are left; empty for none.</summary>
+    private async Task<string> EvictAsync()
+    {
+        const int NamedMax = 3;
+        var selection = new ListOptions { FieldSelector = $"spec.nodeName={name}" };
+        Pod[] pods = [.. (await client.ListAsync<Pod>("", selection)).Items.Where(CanMove)];
+        string[] left = await Task.WhenAll(pods.Select(EvictAsync));
+        return string.Join(", ", left.Take(NamedMax))
+            + (left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "");
+    }
+
+    private async Task<string> EvictAsync(Pod pod)
+    {
+        ObjectMeta metadata = pod.Metadata;
+        string podKey = $"{metadata.Namespace}/{metadata.Name}";
+        var request = new ApiRequest(ApiVerb.Create, Pod.Definition)
+        {
+            Namespace = metadata.Namespace,
+            Name = metadata.Name,
+            Subresource = "eviction",
+            Body = new Eviction
+            {
+                Metadata = new() { Namespace = metadata.Namespace, Name = metadata.Name },
+                DeleteOptions = new() { Preconditions = new() { Uid = metadata.Uid } },
+            },
+        };
+        try
+        {
+            if (metadata.DeletionTimestamp is null)
+            {
+                await client.Connection.SendAsync(request, default);
+            }
+
+            return podKey;
+        }
+        catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.TooManyRequests)
+        {
+            return $"{podKey} (kept by its disruption budget)";
+        }
+        catch (ApiException exception) when (exception.IsNotFound || exception.IsConflict)
+        {
+            return podKey;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Certificates;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>
+/// Reads the certificates that a machine depends on. Files that only other flags need are left out: nothing renews
+/// them.
+/// </summary>
+internal static class CertificateSurvey
+{
+    /// <summary>The certificate of a node that has joined, with its key.</summary>
+    public const string OfNode = "node.kubeconfig.pem";
+
+    private const string Restart = "a master renews it while it runs, and at each start: restart this one (delete a "
+        + "damaged certificate and its key first)";
+
+    private const string RestoreCA = "if it is damaged, copy it from another master or a backup; a cluster cannot "
+        + "renew its authorities";
+
+    public static IReadOnlyList<CertificateFacts> Read(
+        string directory, MachineFile? machine, IReadOnlyList<string> flags)
+    {
+        CertificateFacts Of(string file, string renewal) => Read(Path.Combine(directory, file), file, renewal);
+
+        if (machine is { IsMaster: false })
+        {
+            return
+            [
+                Of(ClusterInfo.ServingCAFile, RestoreCA),
+                Of(OfNode, "the node gets a new one while it runs and reaches a master. If the old one is of no use, "
+                    + "start it with a new join command from a master"),
+            ];
+        }
+
+        string[] own = machine is not null && StoreConnection.FindEndpoints(flags) is null
+            ? ["serving", "admin", "store-peer"]
+            : ["serving", "admin"];
+        return
+        [
+            .. from file in CertificateFiles.SharedFiles
+               where file.EndsWith(".crt", StringComparison.Ordinal)
+               select Of($"pki/{file}", RestoreCA),
+            .. own.Select(name => Of($"pki/{name}.crt", Restart)),
+            .. from path in (string?[])[FlagLine.Find(flags, "--etcd-certfile")]
+               where path is not null
+               select Of(path, "put a new one from the store's authority in its place, on every master"),
+        ];
+    }
+
+    private static CertificateFacts Read(string path, string name, string renewal)
+    {
+        var facts = new CertificateFacts(name, renewal);
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(path));
+            return facts with
+            {
+                NotBefore = certificate.NotBefore.ToUniversalTime(),
+                End = certificate.NotAfter.ToUniversalTime(),
+            };
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
+            or CryptographicException)
+        {
+            return facts with
+            {
+                Fault = exception is CryptographicException ? "it is no certificate"
+                    : File.Exists(path) ? exception.Message
+                    : "it does not exist",
+            };
+        }
+    }
+}

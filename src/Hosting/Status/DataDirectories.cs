@@ -1,0 +1,24 @@
+namespace Keelson.Hosting.Status;
+
+/// <summary>Finds this machine's data directory, which advice printed on another machine cannot name.</summary>
+internal static class DataDirectories
+{
+    private const string Unit = "/etc/systemd/system/keelson.service";
+    private const string Condition = "ConditionPathExists=";
+
+    /// <summary>The given one; else the default if it exists, the installed one, or that of the only process.</summary>
+    public static string Choose(string path, bool isDefault)
+    {
+        string named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        return !isDefault || Directory.Exists(Path.Combine(named, "pki"))
+            ? named
+            : FindInstalled() ?? (ProcessSurvey.ListDirectories() is [var only] ? only : named);
+    }
+
+    /// <summary>The directory of the service that <c>keelson install</c> made; null if there is none.</summary>
+    public static string? FindInstalled() =>
+        (from line in File.Exists(Unit) ? File.ReadAllLines(Unit) : []
+         where line.StartsWith(Condition, StringComparison.Ordinal)
+         select Path.GetDirectoryName(line[Condition.Length..].Replace("%%", "%", StringComparison.Ordinal)))
+        .FirstOrDefault();
+}

@@ -1,0 +1,46 @@
+namespace Keelson.Hosting.Status;
+
+/// <summary>A line of <c>keelson status</c>.</summary>
+/// <param name="Severity">How bad it is.</param>
+/// <param name="Topic">What it is about.</param>
+/// <param name="Text">What was found.</param>
+/// <param name="Advice">The next thing to do; empty if the severity is Ok.</param>
+internal sealed record Finding(FindingSeverity Severity, string Topic, string Text, string Advice)
+{
+    private const int NamedMax = 5;
+
+    public static Finding Ok(string topic, string text) => new(FindingSeverity.Ok, topic, text, "");
+
+    public static Finding Warn(string topic, string text, string advice) =>
+        new(FindingSeverity.Warning, topic, text, advice);
+
+    public static Finding Fault(string topic, string text, string advice) =>
+        new(FindingSeverity.Fault, topic, text, advice);
+
+    /// <summary>The first few, and how many more there are.</summary>
+    public static string List(IEnumerable<string> names)
+    {
+        string[] all = [.. names];
+        return string.Join(", ", all.Take(NamedMax))
+            + (all.Length > NamedMax ? $" and {all.Length - NamedMax} more" : "");
+    }
+
+    public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    public override string ToString()
+    {
+        string mark = Severity == FindingSeverity.Ok ? "ok" : Severity == FindingSeverity.Warning ? "WARN" : "FAULT";
+        return $"{mark,-7}{Topic,-14}{Text.ReplaceLineEndings(" ")}"
+            + (Advice.Length > 0 ? $"\n{"",-21}-> {Advice}" : "");
+    }
+}
+
+internal enum FindingSeverity
+{
+    Ok,
+
+    /// <summary>Everything works, but somebody should act.</summary>
+    Warning,
+
+    Fault,
+}

@@ -1,0 +1,210 @@
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Text;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Derives findings from the facts about a machine. Causes come before their effects.</summary>
+internal static class MachineDiagnosis
+{
+    /// <summary>The store keeps a reserve of 256 MiB, and stores no new objects in it.</summary>
+    private const long DiskFreeMin = 512 << 20;
+
+    /// <summary>Warn in the last twelfth of a lifetime: nodes renew at the latest when a tenth is left.</summary>
+    private const int ExpiryWarningDivisor = 12;
+
+    /// <summary>The time in a lease is by another machine's clock.</summary>
+    private static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
+
+    public static IReadOnlyList<Finding> Of(MachineFacts facts) =>
+    [
+        .. OfMachine(facts),
+        .. facts.Store is { } store ? StoreDiagnosis.Of(store, facts) : [],
+        .. OfServers(facts),
+        .. facts.Differences.Select(static text => Finding.Fault("rules", text, RuleComparison.Advice)),
+        .. facts.Unknown is { } reason
+            ? [Finding.Warn("nodes", $"not known: {reason}", "mend the other faults, and ask again")]
+            : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(OfNodes(facts)),
+        .. OfVersions(facts),
+        .. OfCertificates(facts),
+    ];
+
+    /// <summary>Whether load alone could explain a fault: a timeout, or an election.</summary>
+    public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
+        && (facts.Store is { Leader: null or "" }
+            || facts.Servers.Any(one => one is { IsReady: false, Error: null, Reason: null })
+            || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
+            || Of(facts).Any(static one => one.Text.Contains("silent for", StringComparison.Ordinal)));
+
+    public static string Summarize(IReadOnlyList<Finding> findings)
+    {
+        int faults = findings.Count(static one => one.Severity == FindingSeverity.Fault);
+        int warnings = findings.Count(static one => one.Severity == FindingSeverity.Warning);
+        return faults + warnings == 0
+            ? "All is well."
+            : $"{Finding.Count(faults, "fault")}, {Finding.Count(warnings, "warning")}.";
+    }
+
+    private static IEnumerable<Finding> OfMachine(MachineFacts facts)
+    {
+        const string Topic = "this machine";
+        string who = facts.Machine is { } machine
+            ? $"the {(machine.IsMaster ? "master" : "node")} {machine.Name} at {machine.Address}"
+            : "a cluster of one machine";
+        yield return facts.Process switch
+        {
+            null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
+            null => Finding.Fault(Topic, $"{who} does not run", facts.Start()),
+            { IsPaused: true } process => Finding.Fault(
+                Topic, $"{who} is paused", $"`kill -CONT {process.Id}` lets it go on"),
+            { IsReplaced: true } => Finding.Warn(
+                Topic, $"{who} runs a program whose file was replaced", "restart it, one master after the other"),
+            var process => Finding.Ok(Topic, $"{who} runs as process {process.Id}"),
+        };
+        if (facts.NewAddress is { } address)
+        {
+            yield return Finding.Fault(
+                Topic,
+                $"it no longer has the address {facts.Machine!.Address}, but {address}",
+                "it adapts within seconds, unless --advertise-address, --bind-address or --node-ip names the old one: "
+                    + "start it without that flag");
+        }
+
+        if (facts.RuntimeError is { } error)
+        {
+            yield return Finding.Fault(
+                Topic, $"the container runtime is down: {error}", "start it; the node then goes on by itself");
+        }
+
+        if (facts.DiskFreeBytes < DiskFreeMin)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"the disk of {facts.Directory} has only {HumanBytes.Format(facts.DiskFreeBytes)} left",
+                "make room on it, before pods are evicted and the store is full");
+        }
+    }
+
+    private static IEnumerable<Finding> OfServers(MachineFacts facts)
+    {
+        const string Topic = "API servers";
+        string[] ready = [.. facts.Servers.Where(static one => one.IsReady).Select(static one => one.Address)];
+        if (ready.Length > 0)
+        {
+            yield return Finding.Ok(Topic, $"{ready.Length} of {facts.Servers.Count} ready: {Finding.List(ready)}");
+        }
+
+        foreach (ServerFacts server in facts.Servers.Where(static one => !one.IsReady))
+        {
+            yield return server switch
+            {
+                { Error: { } error } =>
+                    Finding.Fault(Topic, $"{server.Address} does not answer: {error}", AdviceFor(server, facts)),
+                { Reason: { } reason } => Finding.Fault(
+                    Topic, $"{server.Address} is not ready: {reason}", "mend that; the server then recovers by itself"),
+                _ => Finding.Fault(
+                    Topic,
+                    $"{server.Address} answers, but its store does not",
+                    facts.IsNode ? "`keelson status` on that master tells why" : "mend the store first"),
+            };
+        }
+    }
+
+    private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
+        facts.IsNode && !facts.Servers.Any(static one => one.Error is null)
+            ? "pods go on meanwhile. `keelson status` on that master tells why, and what to type here if it has moved"
+        : !server.IsOwn ? "`keelson status` on that master tells why"
+        : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
+        : $"it starts when the store has a majority; if that is well, {facts.ReadLog()}";
+
+    private static Finding OfLease(LeaseFacts lease, DateTimeOffset now) =>
+        lease.Holder.Length == 0
+            ? Finding.Fault(
+                lease.Work, "nobody holds the lease", "a master takes it within seconds: ask again, then read the logs")
+        : now > lease.End + SkewMax
+            ? Finding.Fault(
+                lease.Work,
+                $"the lease of {lease.Holder} ran out {(long)(now - lease.End).TotalSeconds} s ago, and nobody took it",
+                "compare the clocks of the masters; if they agree, read their logs")
+        : Finding.Ok(lease.Work, $"{lease.Holder} leads");
+
+    private static IEnumerable<Finding> OfNodes(MachineFacts facts)
+    {
+        const string Topic = "nodes";
+        NodeFacts[] ready = [.. facts.Nodes.Where(static one => one.Fault is null)];
+        string cordoned = Finding.List(ready.Where(static one => one.IsCordoned).Select(static one => one.Name));
+        if (facts.IsNode && facts.Nodes.Count == 0)
+        {
+            yield return Finding.Fault(
+                Topic,
+                $"the cluster has no node {facts.Machine!.Name}",
+                $"a restart registers it; if it has left, stop it, and {facts.Command("leave", "--force")} clears it");
+        }
+        else if (ready.Length > 0 || facts.Nodes.Count == 0)
+        {
+            string text = facts.IsNode ? "this one is ready"
+                : ready.Length == 0 ? "none"
+                : $"{ready.Length} of {facts.Nodes.Count} ready";
+            yield return Finding.Ok(Topic, text + (cordoned.Length > 0 ? $"; cordoned: {cordoned}" : ""));
+        }
+
+        // Many nodes fail for one reason, and then share a line.
+        foreach (IGrouping<string?, NodeFacts> same in facts.Nodes.Except(ready).GroupBy(static one => one.Fault))
+        {
+            yield return Finding.Fault(
+                Topic,
+                $"not ready: {Finding.List(same.Select(static one => one.Name))} ({same.Key})",
+                same.All(one => one.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
+                    : $"`keelson status` there tells why{facts.Reconnect()}; if it is lost, "
+                        + facts.Command("leave", same.First(one => one.Name != facts.Machine.Name).Name));
+        }
+
+        foreach (IGrouping<string, string> same in
+            from node in ready from pressure in node.Pressures group node.Name by pressure)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"{same.Key}: {Finding.List(same)}",
+                $"{facts.Kubectl("describe", "node", same.First())} tells more");
+        }
+    }
+
+    /// <summary>Kubelets have versions of their own, which no upgrade of Keelson makes equal.</summary>
+    private static IEnumerable<Finding> OfVersions(MachineFacts facts)
+    {
+        const string Topic = "versions";
+        IGrouping<string, string>[] all =
+        [
+            .. facts.Servers.Select(static one => (one.Version, Name: one.Address))
+                .Concat(facts.Nodes.Select(static one => (one.Version, one.Name)))
+                .Where(static one => one.Version.Length > 0)
+                .GroupBy(static one => one.Version, static one => one.Name),
+        ];
+        string text = all is [var only]
+            ? only.Key
+            : string.Join("; ", all.Select(static same => $"{same.Key} on {Finding.List(same)}"));
+        return all.Length == 0 ? []
+            : all.Count(static same => same.Key.Contains("keelson", StringComparison.Ordinal)) > 1
+                ? [Finding.Warn(Topic, text, "finish the upgrade: masters first, one after the other, then nodes")]
+            : [Finding.Ok(Topic, text)];
+    }
+
+    private static Finding[] OfCertificates(MachineFacts facts)
+    {
+        Finding[] bad = [.. facts.Certificates.Select(one => OfCertificate(one, facts.Now)).OfType<Finding>()];
+        return bad.Length == 0 && facts.Certificates.MinBy(static one => one.End) is { } first
+            ? [Finding.Ok("certificates", $"the first runs out on {first.End:yyyy-MM-dd}")]
+            : bad;
+    }
+
+    private static Finding? OfCertificate(CertificateFacts one, DateTimeOffset now)
+    {
+        const string Topic = "certificates";
+        return one.Fault is not null ? Finding.Fault(Topic, $"{one.Name} cannot be read: {one.Fault}", one.Renewal)
+            : now < one.NotBefore ? Finding.Fault(
+                Topic, $"{one.Name} is valid only from {one.NotBefore:u} on", "set the clocks of the machines")
+            : now >= one.End ? Finding.Fault(Topic, $"{one.Name} ran out on {one.End:yyyy-MM-dd}", one.Renewal)
+            : one.End - now < (one.End - one.NotBefore) / ExpiryWarningDivisor
+                ? Finding.Warn(Topic, $"{one.Name} runs out on {one.End:yyyy-MM-dd}", one.Renewal)
+            : null;
+    }
+}

@@ -1,0 +1,144 @@
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>All that <c>keelson status</c> has found out on a machine, before it is diagnosed.</summary>
+internal sealed record MachineFacts
+{
+    public required string Directory { get; init; }
+
+    /// <summary>Null for a single-machine cluster.</summary>
+    public required MachineFile? Machine { get; init; }
+
+    public required DateTimeOffset Now { get; init; }
+
+    /// <summary>Null if none was found.</summary>
+    public ProcessFacts? Process { get; init; }
+
+    public long DiskFreeBytes { get; init; } = long.MaxValue;
+
+    /// <summary>Whether systemd runs this directory.</summary>
+    public bool IsInstalled { get; init; }
+
+    /// <summary>The arguments of the last start; empty if they are not known.</summary>
+    public IReadOnlyList<string> StartArguments { get; init; } = [];
+
+    /// <summary>The address that the machine has instead of its recorded one; null if it has that.</summary>
+    public string? NewAddress { get; init; }
+
+    /// <summary>Why the container runtime cannot be used; null if it can.</summary>
+    public string? RuntimeError { get; init; }
+
+    public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
+
+    /// <summary>Differences between the compared flags of the running masters.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
+    /// <summary>Null on a node.</summary>
+    public StoreFacts? Store { get; init; }
+
+    /// <summary>The election leases that should have a holder.</summary>
+    public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];
+
+    /// <summary>A node sees only itself.</summary>
+    public IReadOnlyList<NodeFacts> Nodes { get; init; } = [];
+
+    /// <summary>Why leases and nodes are not known; null if they are.</summary>
+    public string? Unknown { get; init; }
+
+    public IReadOnlyList<CertificateFacts> Certificates { get; init; } = [];
+
+    public bool IsNode => Machine is { IsMaster: false };
+
+    /// <summary>From inside a container the process may not be visible.</summary>
+    public bool Runs => Process is not null || Servers.Any(static one => one is { IsOwn: true, Error: null });
+}
+
+/// <param name="Id">The kernel's.</param>
+/// <param name="IsPaused">By a signal or a debugger.</param>
+/// <param name="IsReplaced">Its executable has been replaced.</param>
+internal sealed record ProcessFacts(int Id, bool IsPaused = false, bool IsReplaced = false);
+
+/// <summary>An API server.</summary>
+/// <param name="Address">HOST:PORT.</param>
+internal sealed record ServerFacts(string Address)
+{
+    public bool IsOwn { get; init; }
+
+    /// <summary>Why there was no response; null if there was one.</summary>
+    public string? Error { get; init; }
+
+    public bool IsReady { get; init; }
+
+    /// <summary>Why it is not ready, if it says so.</summary>
+    public string? Reason { get; init; }
+
+    public string Version { get; init; } = "";
+}
+
+/// <param name="Members">Empty if no member list could be read. For an external store, its endpoints.</param>
+internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
+{
+    /// <summary>
+    /// The store is external: its endpoints need not be members, so nothing can be said about a quorum.
+    /// </summary>
+    public bool IsExternal { get; init; }
+
+    /// <summary>A name; empty if there is none, and null if no member that would know was reached.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>In etcd's words.</summary>
+    public IReadOnlyList<string> Alarms { get; init; } = [];
+
+    /// <summary>The members for which an alarm or a warning contains a word.</summary>
+    public IReadOnlyList<string> NamesWith(string word) =>
+    [
+        .. from member in Members
+           where Alarms.Any(alarm => alarm.StartsWith($"memberID:{member.Id} ", StringComparison.Ordinal)
+               && alarm.Contains(word, StringComparison.Ordinal))
+           select member.Name,
+    ];
+
+    public long UsedBytes { get; init; }
+
+    /// <summary>0 if it is not known.</summary>
+    public long QuotaBytes { get; init; }
+}
+
+/// <param name="Name">Its address, if no name is known.</param>
+/// <param name="Error">Why there was no response; null if there was one.</param>
+/// <param name="IsLearner">It does not vote yet.</param>
+internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
+{
+    public ulong? Id { get; init; }
+}
+
+/// <param name="Work">"controllers" or "scheduler".</param>
+/// <param name="Holder">A machine's name; empty for none.</param>
+/// <param name="End">By the holder's clock.</param>
+internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End);
+
+/// <param name="Name">The node's.</param>
+/// <param name="Version">Of its agent.</param>
+internal sealed record NodeFacts(string Name, string Version)
+{
+    /// <summary>Why it is not ready; null if it is.</summary>
+    public string? Fault { get; init; }
+
+    /// <summary>Conditions such as DiskPressure.</summary>
+    public IReadOnlyList<string> Pressures { get; init; } = [];
+
+    public bool IsCordoned { get; init; }
+}
+
+/// <param name="Name">A file, or who presents it.</param>
+/// <param name="Renewal">What to do for a new one.</param>
+internal sealed record CertificateFacts(string Name, string Renewal)
+{
+    public DateTimeOffset NotBefore { get; init; }
+
+    public DateTimeOffset End { get; init; }
+
+    /// <summary>Why it cannot be read; null if it can.</summary>
+    public string? Fault { get; init; }
+}

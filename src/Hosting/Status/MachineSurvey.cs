@@ -1,0 +1,180 @@
+using System.Text.RegularExpressions;
+using Keelson.Client;
+using Keelson.Client.Failover;
+using Keelson.Hosting.Clients;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.Objects.CoordinationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no fault stops it.</summary>
+/// <param name="directory">The machine's.</param>
+/// <param name="timeout">For each query; independent ones run concurrently.</param>
+internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, TimeProvider time)
+{
+    private const int PageItems = 500;
+
+    private readonly ServerSurvey _servers = new(directory, timeout, time);
+
+    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    public async Task<MachineFacts> RunAsync()
+    {
+        MachineFile? machine = MachineDirectory.Read(directory);
+        IReadOnlyList<string> flags = MachineDirectory.ReadFlags(directory);
+        var facts = new MachineFacts
+        {
+            Directory = directory,
+            Machine = machine,
+            Now = time.GetUtcNow(),
+            Process = ProcessSurvey.Find(directory),
+            DiskFreeBytes = new DriveInfo(directory).AvailableFreeSpace,
+            IsInstalled = DataDirectories.FindInstalled() == directory,
+            StartArguments = HintFile.Command.Read(directory),
+            NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)
+                ? null
+                : AddressChoice.FindByRoute(machine, directory) ?? "none",
+            RuntimeError = HintFile.Runtime.Read(directory) is [{ Length: > 0 } socket]
+                ? await ContainerRuntimes.FindErrorAsync(socket, timeout, time, CancellationToken.None)
+                : null,
+            Certificates = CertificateSurvey.Read(directory, machine, flags),
+        };
+        facts = facts.IsNode
+            ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
+            : await QueryAsMasterAsync(facts, flags);
+        if (facts.Servers.OrderBy(static one => !one.IsReady).FirstOrDefault(MayServe) is not { } ready)
+        {
+            return facts with { Unknown = "no API server is ready" };
+        }
+
+        (MachineFacts? whole, string? error) = await _servers.ReadAsync(
+            ready.Address,
+            UserOf(facts),
+            async (client, deadline) => facts with
+            {
+                Servers = facts.IsNode ? await DropFormerAsync(client, facts.Servers, deadline) : facts.Servers,
+                Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
+                Leases =
+                    await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, deadline))),
+            });
+        return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
+    }
+
+    /// <summary>One without its KMS plugin may still show nodes and leases.</summary>
+    private static bool MayServe(ServerFacts server) => server.IsReady || server.Reason is not null;
+
+    private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
+        facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key");
+
+    private Task<ServerFacts[]> QueryAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
+        Task.WhenAll(servers.Select(server => _servers.QueryAsync(server, UserOf(facts))));
+
+    private static IEnumerable<(string Work, string Lease)> ElectionsOf(
+        MachineFacts facts, IReadOnlyList<string> flags) =>
+        from election in
+            ((string Work, string Lease)[])
+            [
+                ("controllers", Elections.ControllersLease), ("scheduler", Elections.SchedulerLease),
+            ]
+        where facts.Machine is { IsMaster: true } || StoreConnection.FindEndpoints(flags) is not null
+        where !FlagLine.IsTrue(flags, $"--disable-{election.Work}")
+        select election;
+
+    /// <summary>A node also remembers masters that have moved or left.</summary>
+    private static async Task<ServerFacts[]> DropFormerAsync(
+        ApiClient client, IReadOnlyList<ServerFacts> servers, CancellationToken deadline)
+    {
+        Endpoints? endpoints = await client.FindAsync<Endpoints>("default", "kubernetes", deadline);
+        string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static one => $"{one}")];
+        return [.. servers.Where(one => one.Error is null || live.Contains(one.Address))];
+    }
+
+    private static async Task<LeaseFacts> ReadLeaseAsync(
+        ApiClient client, (string Work, string Lease) election, CancellationToken deadline)
+    {
+        LeaseSpec? spec = (await client.FindAsync<Lease>("kube-system", election.Lease, deadline))?.Spec;
+        return new LeaseFacts(
+            election.Work,
+            (spec?.HolderIdentity ?? "").Split('_')[0],
+            (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
+    }
+
+    private static async Task<List<NodeFacts>> ReadNodesAsync(
+        ApiClient client, string selector, CancellationToken deadline)
+    {
+        List<NodeFacts> nodes = [];
+        string next = "";
+        do
+        {
+            var page = new ListOptions { FieldSelector = selector, Limit = PageItems, Continue = next };
+            ObjectList<Node> list = await client.ListAsync<Node>("", page, deadline);
+            nodes.AddRange(list.Items.Select(FactsOf));
+            next = list.Metadata.Continue;
+        }
+        while (next.Length > 0);
+
+        return nodes;
+    }
+
+    private static NodeFacts FactsOf(Node node)
+    {
+        List<NodeCondition> conditions = node.Status.Conditions ?? [];
+        return new NodeFacts(node.Metadata.Name, node.Status.NodeInfo.KubeletVersion)
+        {
+            Fault = conditions.Find(static one => one.Type == "Ready") switch
+            {
+                null => "it has never reported",
+                { Status: "True" } => null,
+                { Status: "Unknown" } => "no longer reporting",
+                var ready => ready.Message.Length > 0 ? ready.Message : ready.Reason,
+            },
+            Pressures =
+            [
+                .. from one in conditions
+                   where one is { Status: "True", Type: "MemoryPressure" or "DiskPressure" or "PIDPressure" }
+                       or { Status: "True", Type: "NetworkUnavailable" }
+                   select one.Type,
+            ],
+            IsCordoned = node.Spec.Unschedulable,
+        };
+    }
+
+    /// <summary>
+    /// Prefers the masters that the node has discovered to the configured one, which may have left long ago.
+    /// </summary>
+    private IReadOnlyList<string> MastersOf(MachineFile node) =>
+        HintFile.Masters.Read(directory) is { Length: > 0 } masters ? masters : node.Servers;
+
+    private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
+    {
+        string kubeconfig = Path.Combine(directory, "admin.kubeconfig");
+        // A master that has joined writes that file only once it has run.
+        string own = File.Exists(kubeconfig)
+            && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
+            ? match.Groups[1].Value
+            : $"{facts.Machine?.Address ?? "127.0.0.1"}:{FlagLine.Find(flags, "--api-port") ?? "6443"}";
+        Task<ServerFacts> query = _servers.QueryAsync(own, UserOf(facts));
+        var survey = new StoreSurvey(directory, facts.Machine, flags, timeout, time);
+        StoreFacts store = await survey.RunAsync();
+        // A dead server's key expires within seconds, but its store member remains.
+        string HostOf(string server) => server[..server.LastIndexOf(':')];
+        string[] live = facts.Machine is null ? [] : [.. survey.Servers];
+        IEnumerable<string> others = live
+            .Concat(survey.Hosts.Except(live.Select(HostOf)).Select(host => host + own[own.LastIndexOf(':')..]))
+            .Except([own]).Order(StringComparer.Ordinal);
+        ServerFacts[] rest = await QueryAllAsync(others, facts);
+        return facts with
+        {
+            Store = store,
+            Servers = [await query with { IsOwn = true }, .. rest],
+            Differences = survey.Differences,
+        };
+    }
+
+    [GeneratedRegex(@"server: *https://(\S+:\d+)")]
+    private static partial Regex Server();
+}

@@ -1,0 +1,36 @@
+using Keelson.Hosting.Text;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>The commands in advice. Each works as it is printed.</summary>
+internal static class Remedies
+{
+    public static string Command(this MachineFacts facts, params string[] words) =>
+        Quote(["keelson", .. words, "--data-dir", facts.Directory]);
+
+    public static string Kubectl(this MachineFacts facts, params string[] words) => Quote(
+    [
+        "kubectl", "--kubeconfig", Path.Combine(facts.Directory, facts.IsNode ? "node.kubeconfig" : "admin.kubeconfig"),
+        .. words,
+    ]);
+
+    public static string Start(this MachineFacts facts) =>
+        facts.IsInstalled ? "`systemctl start keelson`"
+        : facts.StartArguments.Count > 0 ? Quote(["keelson", .. facts.StartArguments])
+        : $"{facts.Command(facts.Machine?.HasJoined == true ? "join" : "up")} with its usual flags";
+
+    public static string ReadLog(this MachineFacts facts) =>
+        facts.IsInstalled ? "read its log: `journalctl -u keelson`" : "read its log";
+
+    /// <summary>For a master's advice about other machines; empty if they cannot reach it.</summary>
+    public static string Reconnect(this MachineFacts facts) =>
+        facts is { Machine: { IsMaster: true } machine } && facts.Servers.FirstOrDefault(one => one.IsOwn) is { } own
+            ? "; if all masters have new addresses, type "
+                + $"{Quote(["keelson", "reconnect", WithHost(own.Address, facts.NewAddress ?? machine.Address)])} there"
+            : "";
+
+    private static string WithHost(string server, string host) =>
+        (host.Contains(':') ? $"[{host}]" : host) + server[server.LastIndexOf(':')..];
+
+    private static string Quote(string[] words) => $"`{ShellLine.Of(words)}`";
+}

@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.Security;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Keelson.Client;
+using Keelson.Client.Connections;
+using Keelson.Hosting.Machines;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Checks an API server's health. It tries without credentials, which may be what is broken.</summary>
+/// <param name="directory">Has the CA that verifies servers.</param>
+/// <param name="timeout">For each server.</param>
+internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvider time)
+{
+    /// <param name="address">Of the server.</param>
+    /// <param name="user">Its files in the directory, for a server that refuses clients without credentials.</param>
+    public async Task<ServerFacts> QueryAsync(string address, (string Certificate, string Key) user)
+    {
+        var server = new ServerFacts(address);
+        async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken deadline)
+        {
+            HttpResponseMessage response = await anonymous.GetAsync(UrlOf(address, path), deadline);
+            if (response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden))
+            {
+                return response;
+            }
+
+            response.Dispose();
+            using var known = new HttpClient(Connect(user));
+            return await known.GetAsync(UrlOf(address, path), deadline);
+        }
+
+        // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
+        (_, string? error) = await TimedQuery.RunAsync(timeout, time, async deadline =>
+        {
+            using var http = new HttpClient(Connect(certificate: null, key: null));
+            using HttpResponseMessage named = (await GetAsync(http, "version", deadline)).EnsureSuccessStatusCode();
+            using var version = JsonDocument.Parse(await named.Content.ReadAsStringAsync(deadline));
+            server = server with
+            {
+                Version =
+                    version.RootElement.TryGetProperty("gitVersion", out JsonElement text) ? $"{text}" : "unknown",
+            };
+            using HttpResponseMessage ready = await GetAsync(http, "readyz", deadline);
+            return server = server with
+            {
+                IsReady = ready.IsSuccessStatusCode,
+                Reason = ReasonIn(await ready.Content.ReadAsStringAsync(deadline)),
+            };
+        });
+        return server with { Error = server.Version.Length > 0 ? null : error };
+    }
+
+    /// <summary>Reads objects as the holder of a certificate.</summary>
+    /// <param name="address">Of a server that is ready.</param>
+    /// <param name="user">The files in the directory with the certificate and its key.</param>
+    /// <param name="read">Makes the requests.</param>
+    public Task<(T? Answer, string? Error)> ReadAsync<T>(
+        string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
+        TimedQuery.RunAsync(timeout, time, async deadline =>
+        {
+            using var http = new HttpMessageInvoker(Connect(user));
+            return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
+        });
+
+    /// <param name="body">Of /readyz: its failed checks, or the Status of a server that refuses all requests.</param>
+    private static string? ReasonIn(string body) =>
+        body.StartsWith('{') ? $"{JsonNode.Parse(body)?["message"]}"
+        : body.Contains("[-]kms", StringComparison.Ordinal) ? "its KMS plugin is down"
+        : null;
+
+    private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");
+
+    private SocketsHttpHandler Connect((string Certificate, string Key) user) =>
+        Connect(Path.Combine(directory, user.Certificate), Path.Combine(directory, user.Key));
+
+    private SocketsHttpHandler Connect(string? certificate, string? key)
+    {
+        SslClientAuthenticationOptions tls =
+            ClientTls.Read(Path.Combine(directory, ClusterInfo.ServingCAFile), certificate, key);
+        tls.TargetHost = ClusterInfo.ServerName;
+        return new SocketsHttpHandler { SslOptions = tls, UseProxy = false, AllowAutoRedirect = false };
+    }
+}

@@ -1,0 +1,143 @@
+using Keelson.Hosting.Text;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Diagnoses the store: which members are missing, whether the rest is a majority, and its space.</summary>
+internal static class StoreDiagnosis
+{
+    private const string Topic = "store";
+    private const int FullPercent = 80;
+    private const string ExternalAlarm = "this store is not run by the masters: its operator has to clear the alarm";
+
+    public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
+        (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
+        .Concat(OfCorruption(store, facts)).Concat(OfSpace(store));
+
+    private static Finding Unknown(MachineFacts facts) => Finding.Fault(
+        Topic,
+        "does not answer here",
+        facts.Process is { IsPaused: false }
+            ? $"if it has just started, ask again; otherwise {facts.ReadLog()}"
+            : "that is this machine: see above");
+
+    private static IEnumerable<Finding> OfEndpoints(StoreFacts store)
+    {
+        const string Advice = "this store is not run by the masters: look at its members and their logs";
+        int up = store.Members.Count(static one => one.Error is null);
+        string text = $"elsewhere; {up} of {Finding.Count(store.Members.Count, "endpoint")} answering";
+        yield return up == 0 ? Finding.Fault(Topic, text, Advice)
+            : store.Leader is "" ? Finding.Fault(Topic, $"{text}, and no leader: nothing can be written", Advice)
+            : Finding.Ok(Topic, $"{text}, {store.Leader} leads");
+        foreach (MemberFacts down in store.Members.Where(static one => one.Error is not null))
+        {
+            yield return Finding.Fault(
+                Topic, $"{down.Name} does not answer: {down.Error}", "start it, or correct --store-endpoints");
+        }
+    }
+
+    private static IEnumerable<Finding> OfMembers(StoreFacts store, MachineFacts facts)
+    {
+        MemberFacts[] voters = [.. store.Members.Where(static one => !one.IsLearner)];
+        int up = voters.Count(static one => one.Error is null);
+        int spare = up - ((voters.Length / 2) + 1);
+        // A member that has a leader has a quorum, whichever members are reachable from here.
+        bool hasMajority = spare >= 0 || store.Leader is { Length: > 0 };
+        yield return hasMajority ? OfMajority(store, facts, voters.Length, up) : Finding.Fault(
+            Topic,
+            $"no majority: {up} of {Finding.Count(voters.Length, "member")} running, {up - spare} needed; "
+                + "nothing can be written",
+            $"start {Finding.List(voters.Where(static one => one.Error is not null).Select(static one => one.Name))}"
+                // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
+                + $", or mend the network{facts.Reconnect()}. If they are lost, see "
+                + "\"When a master fails\" in the manual");
+        foreach (MemberFacts member in store.Members)
+        {
+            if (member.Error is not null)
+            {
+                yield return Finding.Fault(
+                    Topic,
+                    $"{member.Name} does not answer: {member.Error}",
+                    member.Name == facts.Machine?.Name ? "that is this machine: see above"
+                    : hasMajority
+                        ? $"start it; if it is lost, {facts.Command("leave", member.Name)} and join another master"
+                    : "start it, or mend the network between the masters");
+            }
+            else if (member.IsLearner)
+            {
+                yield return Finding.Warn(
+                    Topic, $"{member.Name} is catching up, and does not vote yet", "wait; it is promoted by itself");
+            }
+        }
+    }
+
+    private static Finding OfMajority(StoreFacts store, MachineFacts facts, int voters, int up)
+    {
+        int spare = up - ((voters / 2) + 1);
+        string text = $"{up} of {Finding.Count(voters, "member")} running";
+        if (store.Leader is "")
+        {
+            return Finding.Fault(
+                Topic,
+                $"{text}, but this one knows no leader",
+                "an election takes seconds: ask again. If it stays, the masters cannot reach each other's --peer-port");
+        }
+
+        text += store.Leader is null ? "" : $", {store.Leader} leads";
+        return voters == 1 ? Finding.Ok(Topic, "1 member; only a backup outlives the loss of this machine")
+            : voters == 2 ? Finding.Warn(
+                Topic,
+                $"{text}; two masters are worse than one, as the loss of either stops the cluster",
+                $"join a third: {facts.Command("token", "create", "--master")} prints its line")
+            : spare > 0 ? Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more")
+            : Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
+    }
+
+    private static bool HasAlarm(StoreFacts store, string kind) =>
+        store.Alarms.Any(alarm => alarm.Contains(kind, StringComparison.Ordinal));
+
+    private static IEnumerable<Finding> OfCorruption(StoreFacts store, MachineFacts facts)
+    {
+        if (!HasAlarm(store, "CORRUPT"))
+        {
+            yield break;
+        }
+
+        yield return store.Members.Count > 1 && store.NamesWith("CORRUPT") is [var first, ..] names
+            ? Finding.Fault(
+                Topic,
+                $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
+                $"{facts.Command("leave", first)} ends the alarm; then join a master with a sound disk")
+            : Finding.Fault(
+                Topic,
+                "alarm CORRUPT: the data is damaged, or differs between the members",
+                store.IsExternal ? ExternalAlarm : "restore a backup");
+    }
+
+    private static IEnumerable<Finding> OfSpace(StoreFacts store)
+    {
+        const string Space = "store space";
+        const string Delete = "delete objects that are not needed, or raise --quota-backend-bytes";
+        string used = $"{HumanBytes.Format(store.UsedBytes)} used"
+            + (store.QuotaBytes > 0 ? $" of {HumanBytes.Format(store.QuotaBytes)}" : "");
+        bool isNearQuota = store.QuotaBytes > 0 && store.UsedBytes >= store.QuotaBytes / 100 * FullPercent;
+        string low = Finding.List(store.NamesWith("disk:LOW"));
+        if (low.Length > 0)
+        {
+            yield return Finding.Fault(Space, $"the disk is nearly full on {low}", "free space there");
+        }
+
+        if (HasAlarm(store, "NOSPACE"))
+        {
+            yield return store.IsExternal
+                ? Finding.Fault(Space, $"alarm NOSPACE: writes are refused; {used}", ExternalAlarm)
+                : Finding.Fault(
+                    Space,
+                    $"alarm NOSPACE: new objects are refused; {used}",
+                    $"{(low.Length > 0 && !isNearQuota ? "free disk space" : Delete)}; the alarm then ends by itself");
+        }
+        else if (store.UsedBytes > 0)
+        {
+            yield return isNearQuota ? Finding.Warn(Space, used, Delete) : Finding.Ok(Space, used);
+        }
+    }
+}

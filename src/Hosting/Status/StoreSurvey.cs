@@ -1,0 +1,179 @@
+using Keelson.Etcd;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+using Keelson.Rpc;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Queries the store for its status, and each member for whether it runs.</summary>
+/// <param name="directory">A master's.</param>
+/// <param name="machine">Null for a single-machine cluster.</param>
+/// <param name="flags">The cluster's.</param>
+/// <param name="timeout">For each query.</param>
+internal sealed class StoreSurvey(
+    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout, TimeProvider time)
+{
+    private readonly Dictionary<string, Task<(MemberListResponse? Answer, string? Error)>> _queries = [];
+
+    /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
+    public IReadOnlyList<string> Servers { get; private set; } = [];
+
+    /// <inheritdoc cref="MachineFacts.Differences"/>
+    public IReadOnlyList<string> Differences { get; private set; } = [];
+
+    /// <summary>The addresses of the masters that have a member.</summary>
+    public IReadOnlyList<string> Hosts { get; private set; } = [];
+
+    public async Task<StoreFacts> RunAsync()
+    {
+        (StoreConnection[]? contacts, string? fault) = await TimedQuery.RunAsync(
+            timeout, time, _ => Task.FromResult(StoreConnection.Open(directory, flags, timeout)));
+        string? endpoints = StoreConnection.FindEndpoints(flags);
+        try
+        {
+            return contacts is null ? new StoreFacts([new(endpoints ?? directory, fault)]) { IsExternal = true }
+                : endpoints is null ? await QueryOwnAsync(contacts[0])
+                : await QueryExternalAsync(contacts);
+        }
+        finally
+        {
+            Array.ForEach(contacts ?? [], static contact => contact.Dispose());
+        }
+    }
+
+    private static StoreFacts FactsOf(IReadOnlyList<MemberFacts> members, StatusResponse? status, string? leader) =>
+        new(members)
+        {
+            Leader = status is null ? null : status.Leader == 0 ? "" : leader ?? $"member {status.Leader:x}",
+            Alarms = [.. status?.Errors ?? []],
+            UsedBytes = status?.DbSizeInUse ?? 0,
+            QuotaBytes = status?.DbSizeQuota ?? 0,
+        };
+
+    private static string HostOf(Member member) =>
+        Uri.TryCreate(member.PeerURLs.FirstOrDefault(), UriKind.Absolute, out Uri? url) ? url.Host : "";
+
+    private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : HostOf(member).Trim('[', ']');
+
+    private async Task<StoreFacts> QueryExternalAsync(StoreConnection[] contacts)
+    {
+        RpcResult<StatusResponse>[] answers =
+            await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
+        (StoreConnection Contact, StatusResponse Status)[] up =
+        [
+            .. contacts.Zip(answers).Where(static one => one.Second.IsOK)
+                .Select(static one => (one.First, Status: one.Second.Value!))
+                .OrderByDescending(static one => (one.Status.Leader != 0, one.Status.RaftTerm)),
+        ];
+        StatusResponse? status = up.FirstOrDefault().Status;
+        await (status is null ? Task.CompletedTask : ReadServersAsync(up[0].Contact));
+        return FactsOf(
+            [
+                .. contacts.Zip(answers, static (contact, answer) =>
+                    new MemberFacts(contact.Address, answer.IsOK ? null : $"{answer.Status.Message}")),
+            ],
+            status,
+            up.FirstOrDefault(one => one.Status.Header.MemberId == status!.Leader).Contact?.Address) with
+        {
+            IsExternal = true,
+        };
+    }
+
+    private async Task<StoreFacts> QueryOwnAsync(StoreConnection own)
+    {
+        Task<RpcResult<StatusResponse>> asking = own.ReadStatusAsync();
+        Task<RpcResult<MemberListResponse>> listing = own.ListMembersAsync();
+        await Task.WhenAll(asking, listing, ReadServersAsync(own));
+        StatusResponse? status = (await asking).Value;
+        MemberListResponse? list = (await listing).Value ?? await QueryPeersAsync();
+        if (list is null)
+        {
+            return new StoreFacts([]);
+        }
+
+        Hosts = machine is null ? [] : [.. list.Members.Where(one => one.ID != status?.Header.MemberId).Select(HostOf)];
+        MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
+            NameOf(member),
+            member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
+            member.IsLearner)
+        { Id = member.ID }));
+        return FactsOf(
+            [.. members.OrderBy(static one => one.Name, StringComparer.Ordinal)],
+            status,
+            list.Members.Where(one => one.ID == status?.Leader).Select(NameOf).FirstOrDefault());
+    }
+
+    private async Task ReadServersAsync(StoreConnection contact)
+    {
+        RpcResult<RangeResponse>[] answers = await Task.WhenAll(
+            contact.ListKeysAsync(StoreConnection.ServersPrefix, needsMajority: false),
+            contact.ListKeysAsync(RuleComparison.Prefix, needsMajority: false, hasValues: true));
+        Servers =
+        [
+            .. from key in answers[0].Value?.Kvs ?? []
+               select key.Key.ToStringUtf8()[StoreConnection.ServersPrefix.Length..],
+        ];
+        Differences = RuleComparison.FindDifferences(
+            RuleComparison.Read(from one in answers[1].Value?.Kvs ?? [] select (one.Key.Memory, one.Value.Memory)));
+    }
+
+    /// <summary>
+    /// A member that is down or waits for a quorum has no socket. Its directory lists the other members, which may know
+    /// more: a member without a quorum since a crash may lack names, or some members.
+    /// </summary>
+    private async Task<MemberListResponse?> QueryPeersAsync()
+    {
+        if (machine is null)
+        {
+            return null;
+        }
+
+        string host = machine.Address.Contains(':') ? $"[{machine.Address}]" : machine.Address;
+        string port = FlagLine.Find(flags, "--peer-port") ?? $"{ControlPlaneOptions.DefaultPeerPort}";
+        Member[] known =
+        [
+            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
+            .. MemberProbe.ReadKnown(Path.Combine(directory, "store")),
+        ];
+        (MemberListResponse? Answer, string? Error)[] answers =
+            await Task.WhenAll(known.Select(one => QueryAsync(one.PeerURLs[0])));
+        return answers.Select(static one => one.Answer).FirstOrDefault(
+                list => list?.Members.Count >= known.Length && list.Members.Any(one => one.Name == machine.Name))
+            ?? new MemberListResponse
+            {
+                Header = answers[0].Answer?.Header ?? new ResponseHeader(),
+                Members = { known },
+            };
+    }
+
+    /// <param name="member">The member to query.</param>
+    /// <param name="cluster">Its id; 0 if that is not known.</param>
+    private async Task<string?> FindErrorAsync(Member member, ulong cluster)
+    {
+        (MemberListResponse? answer, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
+        return answer is null ? error
+            : cluster != 0 && answer.Header.ClusterId != cluster ? "a member of another cluster has its address"
+            : null;
+    }
+
+    /// <summary>Caches the result, so that no member is waited for twice.</summary>
+    private Task<(MemberListResponse? Answer, string? Error)> QueryAsync(string url)
+    {
+        string PathOf(string file) => Path.Combine(directory, "pki", file);
+
+        var files = new TransportSecurity
+        {
+            CertificateFile = PathOf("store-peer.crt"),
+            KeyFile = PathOf("store-peer.key"),
+            TrustedAuthorityFile = PathOf("store-ca.crt"),
+        };
+        return _queries.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
+            ? asked
+            : _queries[url] =
+                TimedQuery.RunAsync(timeout, time, deadline => new MemberProbe(files).ListMembersAsync(url, deadline));
+    }
+}

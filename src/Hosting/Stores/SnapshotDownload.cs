@@ -1,0 +1,82 @@
+using Grpc.Core;
+using Keelson.Base.Seams;
+using Keelson.Etcd;
+using Keelson.Etcd.Client;
+using Keelson.Rpc;
+using Keelson.Store.Backup;
+using Keelson.Store.Host.Snapshots;
+
+namespace Keelson.Hosting.Stores;
+
+/// <summary>
+/// Downloads a backup from any etcd server. The file gets its final name after it was verified and synced.
+/// </summary>
+internal static class SnapshotDownload
+{
+    private static readonly Method<SnapshotRequest, SnapshotResponse> Snapshot =
+        MessageMethod.Create<SnapshotRequest, SnapshotResponse>(
+            MethodType.ServerStreaming, "/etcdserverpb.Maintenance/Snapshot", SnapshotResponse.Parser);
+
+    private const string PartialSuffix = ".part";
+
+    /// <summary>Returns the server's storage version; may be empty.</summary>
+    /// <exception cref="IOException">The server refused, or the connection was lost.</exception>
+    /// <exception cref="Store.StoreDamageException">The downloaded data does not match its checksum.</exception>
+    public static async Task<string> RunAsync(
+        ServerConnection server, string file, IProgress<ulong> remaining, CancellationToken cancellationToken)
+    {
+        string partial = file + PartialSuffix;
+        // Fails while another download to the same file goes on, whose data must stay.
+        FileStream created = File.Create(partial);
+        try
+        {
+            string version;
+            await using (FileStream output = created)
+            {
+                version = await ReceiveAsync(server, output, remaining, cancellationToken);
+                MakeDurable(output);
+            }
+
+            using (IDiskFile written = SnapshotRestore.OpenSnapshot(partial))
+            {
+                new SnapshotReader(written, partial).VerifyTrailer(cancellationToken.ThrowIfCancellationRequested);
+            }
+
+            File.Move(partial, file, overwrite: true);
+            return version;
+        }
+        catch
+        {
+            File.Delete(partial);
+            throw;
+        }
+    }
+
+    // There is no asynchronous equivalent.
+    private static void MakeDurable(FileStream file) => file.Flush(flushToDisk: true);
+
+    private static async Task<string> ReceiveAsync(
+        ServerConnection server, FileStream output, IProgress<ulong> remaining, CancellationToken cancellationToken)
+    {
+        using AsyncServerStreamingCall<SnapshotResponse> call = server.Channel.AsyncServerStreamingCall(
+            Snapshot, null, server.Options.ToCallOptions(cancellationToken), new SnapshotRequest());
+        string version = "";
+        try
+        {
+            while (await call.ResponseStream.MoveNext(cancellationToken))
+            {
+                SnapshotResponse response = call.ResponseStream.Current;
+                version = response.Version.Length > 0 ? response.Version : version;
+                await output.WriteAsync(response.Blob.Memory, cancellationToken);
+                remaining.Report(response.RemainingBytes);
+            }
+
+            return version;
+        }
+        catch (RpcException exception)
+        {
+            RpcStatus end = CallStatus.Of(exception);
+            throw new IOException($"{end.Code}: {end.Message}", exception);
+        }
+    }
+}

@@ -1,0 +1,208 @@
+using System.Text.RegularExpressions;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
+
+namespace Keelson.Hosting.Tests.Status;
+
+/// <summary>Goal: each thing that can be wrong gets its line and the next thing to do, and nothing else does.</summary>
+internal sealed class DiagnosisTests
+{
+    private const string Refused = "Connection refused";
+    private const string Version = "v1.34.0+keelson.2.0.0";
+
+    private static readonly DateTimeOffset Now = new(2030, 6, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private static readonly MachineFile Master = new()
+    {
+        IsMaster = true,
+        HasJoined = false,
+        Name = "m1",
+        Address = "10.0.0.1",
+        Servers = ["10.0.0.1:6443"],
+        Introducers = [],
+        Flags = [],
+    };
+
+    private static readonly MachineFacts Well = new()
+    {
+        Directory = "/var/lib/my cluster",
+        Machine = Master,
+        Now = Now,
+        Process = new ProcessFacts(4711),
+        Servers = [Server(1) with { IsOwn = true }, Server(2), Server(3)],
+        Store = Store("+++"),
+        Leases = [new("controllers", "m2", Now), new("scheduler", "m3", Now.AddSeconds(-9))],
+        Nodes = [new("m1", Version), new("n1", Version) { IsCordoned = true }],
+        Certificates = [Certificate(daysLeft: 300), Certificate(daysLeft: 31)],
+    };
+
+    private static readonly MachineFacts Node = Well with
+    {
+        Machine = Master with { IsMaster = false, HasJoined = true, Name = "n1" },
+        Servers = [Server(1)],
+        Store = null,
+        Leases = [],
+        Nodes = [new("n1", Version)],
+    };
+
+    [Test]
+    public void ThreeMasters_ThatAreWell_FitOnAFewLines() => Assert.That(
+        $"{string.Join('\n', MachineDiagnosis.Of(Well))}\n{MachineDiagnosis.Summarize(MachineDiagnosis.Of(Well))}",
+        Is.EqualTo("""
+            ok     this machine  the master m1 at 10.0.0.1 runs as process 4711
+            ok     store         3 of 3 members running, m2 leads; the majority survives the loss of 1 more
+            ok     store space   5.0 MB used of 100 MB
+            ok     API servers   3 of 3 ready: 10.0.0.1:6443, 10.0.0.2:6443, 10.0.0.3:6443
+            ok     controllers   m2 leads
+            ok     scheduler     m3 leads
+            ok     nodes         2 of 2 ready; cordoned: n1
+            ok     versions      v1.34.0+keelson.2.0.0
+            ok     certificates  the first runs out on 2030-07-02
+            All is well.
+            """));
+
+    /// <param name="members">+ runs, - does not, l is a learner.</param>
+    /// <param name="leader">Null if this machine's member does not answer.</param>
+    /// <param name="expected">The lines that are not ok; * stands for any text.</param>
+    [TestCase("+", "m1")]
+    [TestCase("+++++", "m2")]
+    [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*")]
+    [TestCase("+l", "m1", "WARN*m2 is catching up*")]
+    [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not answer*`keelson leave m3 *")]
+    [TestCase("+++-", "m2", "WARN*3 of 4 members*the next loss*", "FAULT*m4 does not answer*")]
+    [TestCase("++++-", "m2", "FAULT*m5 does not answer*")]
+    [TestCase("-++", null, "WARN*2 of 3 members running; the next loss*", "FAULT*m1 does not*this machine*")]
+    [TestCase("+-", "", "FAULT*no majority: 1 of 2 members running, 2 needed*", "FAULT*m2 does not*network*")]
+    [TestCase("+--", null, "FAULT*no majority*start m2, m3*reconnect 10.0.0.1:6443`*", "FAULT*m2*", "FAULT*m3*")]
+    [TestCase("+-l", "", "FAULT*no majority: 1 of 2 members*", "FAULT*m2*", "WARN*m3 is catching up*")]
+    [TestCase("+--", "m2", "WARN*m2 leads; the next loss*", "FAULT*m2*", "FAULT*m3*")]
+    [TestCase("+++", "", "FAULT*knows no leader*--peer-port")]
+    [TestCase("", null, "FAULT*store*does not answer here*read its log*")]
+    public void Members_AreCounted(string members, string? leader, params string[] expected) =>
+        AssertLines(Well with { Store = Store(members) with { Leader = leader } }, expected);
+
+    [TestCase("++", "m1")]
+    [TestCase("+--", "m1", "FAULT*m2 does not answer*--store-endpoints", "FAULT*m3*")]
+    [TestCase("+", "", "FAULT*no leader*")]
+    [TestCase("-", null, "FAULT*0 of 1 endpoint answering*", "FAULT*m1 does not answer*")]
+    public void StoreElsewhere_HasOnlyEndpoints(string members, string? leader, params string[] expected) =>
+        AssertLines(Well with { Store = Store(members) with { Leader = leader, IsExternal = true } }, expected);
+
+    [TestCaseSource(nameof(OfMachines))]
+    [TestCaseSource(nameof(OfClusters))]
+    public void Facts_AreJudged(object facts, string[] expected) => AssertLines((MachineFacts)facts, expected);
+
+    [Test]
+    public void Faults_ThatLoadCouldExplain_GetASecondLook()
+    {
+        MachineFacts[] busy =
+        [
+            Well with { Servers = [Server(1), Silent(2) with { Error = "silent for 3 s" }] },
+            Well with { Servers = [Server(1) with { IsReady = false }] },
+            Well with { Store = Store("+++") with { Leader = "" } },
+            Well with { Leases = [new("scheduler", "", Now)] },
+        ];
+        MachineFacts[] certain =
+            [Well, Node, Well with { Store = Store("++-") }, busy[0] with { Process = new(7, IsPaused: true) }];
+        Assert.That(busy.Select(MachineDiagnosis.MayBeBusy), Has.All.True);
+        Assert.That(certain.Select(MachineDiagnosis.MayBeBusy), Has.All.False);
+    }
+
+    private static IEnumerable<TestCaseData> OfMachines() =>
+    [
+        Case("down", Well with { Process = null, Servers = [Silent(1) with { IsOwn = true }, Server(2)] },
+            "FAULT*does not run*`keelson up --data-dir '/var/lib/my cluster'`*", "FAULT*10.0.0.1:6443*this machine*"),
+        Case("installed", Node with { Process = null, IsInstalled = true }, "FAULT*-> `systemctl start keelson`"),
+        Case("by hand", Node with { Process = null, StartArguments = ["join", "a b"] }, "FAULT*`keelson join 'a b'`"),
+        Case("moved", Well with { NewAddress = "10.0.0.9" }, "FAULT*no longer has the address 10.0.0.1, but 10.0.0.9*"),
+        Case("runtime", Well with { RuntimeError = Refused }, "FAULT*runtime is down: Connection refused*"),
+        Case("unseen", Well with { Process = null }),
+        Case("paused", Well with { Process = new(7, IsPaused: true) }, "FAULT*is paused*kill -CONT 7*"),
+        Case("replaced", Well with { Process = new(7, IsReplaced: true) }, "WARN*was replaced*restart*"),
+        Case("disk", Well with { DiskFreeBytes = 100_000_000 }, "WARN*only 100 MB left*"),
+        Case("soon", Well with { Certificates = [Certificate(30)] }, "WARN*a.crt runs out on 2030-07-01*-> renew"),
+        Case("over", Well with { Certificates = [Certificate(0)] }, "FAULT*a.crt ran out on 2030-06-01*-> renew"),
+        Case("early", Well with { Certificates = [Certificate(366)] }, "FAULT*valid only from*clocks*"),
+        Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Fault = "no" }] }, "FAULT*cannot be read*"),
+        Case("node", Node),
+        Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
+        Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
+        Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
+            "FAULT*Connection refused*pods go on*if it has moved", "WARN*not known: none is ready*"),
+    ];
+
+    private static IEnumerable<TestCaseData> OfClusters() =>
+    [
+        Case(
+            "waiting",
+            Well with { Servers = [Silent(1) with { IsOwn = true }] },
+            "FAULT*when the store has a majority*"),
+        Case("silent", Well with { Servers = [Server(1), Silent(2)] }, "FAULT*10.0.0.2:6443*on that master*"),
+        Case("unready", Well with { Servers = [Server(1) with { IsReady = false }] }, "FAULT*its store does not*"),
+        Case("filling", Well with { Store = Store("+") with { UsedBytes = 80_000_000 } }, "WARN*80 MB used of 100 MB*"),
+        Case("full", Well with { Store = Store("+") with { Alarms = ["memberID:1 alarm:NOSPACE "] } },
+            "FAULT*NOSPACE: new objects are refused*delete objects*by itself"),
+        Case("low disk", Well with { Store = Store("+++") with { Alarms = ["memberID:3 disk:LOW "] } },
+            "FAULT*the disk is nearly full on m3*"),
+        Case("damaged member", Well with { Store = Store("+++") with { Alarms = ["memberID:2 alarm:CORRUPT "] } },
+            "FAULT*the data of m2 is damaged*`keelson leave m2 --data-dir '/var/lib/my cluster'`*"),
+        Case("kms", Well with { Servers = [Server(1) with { IsReady = false, Reason = "no KMS" }] }, "FAULT*no KMS*"),
+        Case("corrupt", Well with { Store = Store("+") with { Alarms = ["memberID:1 alarm:CORRUPT "] } },
+            "FAULT*CORRUPT*"),
+        Case("free lease", Well with { Leases = [new("scheduler", "", Now)] }, "FAULT*scheduler*nobody holds*"),
+        Case(
+            "old lease",
+            Well with { Leases = [new("scheduler", "m2", Now.AddSeconds(-11))] },
+            "FAULT*11 s ago*clocks*"),
+        Case("no nodes", Well with { Nodes = [] }),
+        Case(
+            "many nodes",
+            Well with
+            {
+                Nodes = [.. Enumerable.Range(1, 9).Select(static n => Broken($"n{n}", n < 9 ? "gone" : "cni"))],
+            },
+            "FAULT*not ready: n1, n2, n3, n4, n5 and 3 more (gone)*`keelson leave n1 --data-dir*",
+            "FAULT*not ready: n9 (cni)*"),
+        Case("pressure", Well with { Nodes = [new("n1", Version) { Pressures = ["DiskPressure"] }] },
+            "WARN*DiskPressure: n1*describe node n1*"),
+        Case("upgrade", Well with { Nodes = [new("n1", "v1.34.0+keelson")] },
+            "WARN*keelson.2.0.0 on 10.0.0.1:6443, *; v1.34.0+keelson on n1*finish the upgrade*"),
+        Case("kubelet", Well with { Nodes = [new("n1", "v1.34.9")] }),
+    ];
+
+    private static TestCaseData Case(string name, MachineFacts facts, params string[] expected) =>
+        new TestCaseData(facts, expected).SetArgDisplayNames(name);
+
+    private static void AssertLines(MachineFacts facts, string[] expected)
+    {
+        IReadOnlyList<Finding> all = MachineDiagnosis.Of(facts);
+        Finding[] bad = [.. all.Where(static one => one.Severity != FindingSeverity.Ok)];
+        Assert.That(bad, Has.Length.EqualTo(expected.Length), string.Join('\n', all));
+        foreach ((Finding found, string pattern) in bad.Zip(expected))
+        {
+            Assert.That($"{found}", Does.Match($"(?s)^{string.Join(".*", pattern.Split('*').Select(Regex.Escape))}$"));
+            Assert.That(found.Advice, Is.Not.Empty.And.Not.Contain("etcdctl").And.Not.Contain("--force-new-cluster"));
+        }
+
+        Assert.That(MachineDiagnosis.Summarize(all) == "All is well.", Is.EqualTo(bad.Length == 0));
+    }
+
+    private static ServerFacts Server(int number) =>
+        new($"10.0.0.{number}:6443") { IsReady = true, Version = Version };
+
+    private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = Refused };
+
+    private static NodeFacts Broken(string name, string fault) => new(name, Version) { Fault = fault };
+
+    private static StoreFacts Store(string members) => new(
+        [.. members.Select(static (kind, at) => new MemberFacts(
+            $"m{at + 1}", kind == '-' ? Refused : null, IsLearner: kind == 'l') { Id = (ulong)at + 1 })])
+    {
+        Leader = "m2",
+        UsedBytes = 5_000_000,
+        QuotaBytes = 100_000_000,
+    };
+
+    private static CertificateFacts Certificate(int daysLeft) =>
+        new("a.crt", "renew") { NotBefore = Now.AddDays(daysLeft - 365), End = Now.AddDays(daysLeft) };
+}
