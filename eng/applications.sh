@@ -9,7 +9,7 @@ root=.state/applications/root
 # The image's one layer, from this machine's apt sources. The directory stays, for psql.
 if [ ! -f "$root.tar" ]; then
     command -v mmdebstrap >/dev/null || fail "the image is made by mmdebstrap: install that Debian package"
-    say "an image with nginx, PostgreSQL and Patroni (the first time takes a few minutes)"
+    say "building an image with nginx, PostgreSQL and Patroni (the first time takes a few minutes)"
     rm -rf --one-file-system "$root"
     mkdir -p "$root"
     mapfile -t sources < <(find /etc/apt -name 'sources.list' -o -name 'debian.sources')

@@ -7,13 +7,12 @@
 source "$(dirname "$0")/environment.sh"
 
 eng/build.sh
-say "build bench/Api (the first time takes a minute or two)"
-dotnet_with_progress build bench/Api -c "$configuration"
+build_without_analyzers bench/Api
 arguments=(--rounds "${ROUNDS:-1}")
 [ "${OWNERS:-}" != no ] || arguments+=(--without-owners)
 [ -z "${KUBE_APISERVER:-}" ] || arguments+=(--kube-apiserver "$KUBE_APISERVER")
 if [ "${STORE:-}" = etcd ] || [ -n "${KUBE_APISERVER:-}" ]; then
-    say "real peers"
+    say "downloading etcd"
     eng/peers.sh
     arguments+=(--etcd .peers/bin/etcd)
 fi

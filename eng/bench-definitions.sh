@@ -53,7 +53,7 @@ start() {
     "$program" up --data-dir "$work" --api-port 0 --token-auth-file "$work/tokens.csv" "$@" >"$work/up.log" 2>&1 &
     server=$!
     until grep -q 'Ctrl+C' "$work/up.log"; do
-        kill -0 "$server" 2>/dev/null || fail "keelson up has ended: $(cat "$work/up.log")"
+        kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
         sleep 0.2
     done
 }
@@ -81,4 +81,4 @@ time kubectl --cache-dir "$work/cache" api-resources >/dev/null
 # Any writes of this size fill the buffers of recent events and values, which have a limit. A start empties them.
 kill "$server" && wait "$server"
 start "${@:2}"
-echo "memory after a new start: $(memory) MB"
+echo "memory after a restart: $(memory) MB"

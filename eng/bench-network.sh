@@ -28,7 +28,7 @@ address_of() { echo "10.96.$((1 + $1 / 250)).$((1 + $1 % 250))"; }
 # $1: the number of a service, $2: a word of the answer that is awaited.
 await_answer() {
     until [[ $(curl -s --noproxy '*' --max-time 0.03 "http://$(address_of "$1")") == *"$2"* ]]; do
-        [ "$SECONDS" -lt 3600 ] || fail "service $1 never answered"
+        [ "$SECONDS" -lt 3600 ] || fail "service $1 never responded"
         sleep "${pause:-0.005}"
     done
 }

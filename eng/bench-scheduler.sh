@@ -2,6 +2,5 @@
 # How fast pods get nodes. usage: eng/bench-scheduler.sh [number of nodes] [names of cases]
 source "$(dirname "$0")/environment.sh"
 
-say "build bench/Scheduler (the first time takes a minute or two)"
-dotnet_with_progress build bench/Scheduler -c "$configuration"
+build_without_analyzers bench/Scheduler
 exec dotnet artifacts/bin/Keelson.Bench.Scheduler/release/Keelson.Bench.Scheduler.dll "$@"

@@ -51,7 +51,7 @@ start() {
     "$program" up --data-dir "$work" --api-port 0 --simulated-nodes "$1" >"$work/up.log" 2>&1 &
     server=$!
     until grep -q ^ready "$work/up.log"; do
-        kill -0 "$server" 2>/dev/null || fail "keelson up has ended: $(cat "$work/up.log")"
+        kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
         sleep 0.2
     done
 }

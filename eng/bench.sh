@@ -7,8 +7,7 @@ if [ "${1:-}" != raft ]; then
     eng/peers.sh
     eng/build.sh
 fi
-say "build bench/Load (the first time takes a minute or two)"
-dotnet_with_progress build bench/Load -c "$configuration"
+build_without_analyzers bench/Load
 
 rounds=${2:-5}
 seconds=${3:-5}
@@ -63,9 +62,8 @@ as_go_client() {
 # runtime, so that it is no comparison of compilers, and without code that counts for the JIT's profile.
 raft() {
     export DOTNET_TieredPGO=0
-    say "build src/Cli and bench/Consensus"
-    dotnet_with_progress build src/Cli -c "$configuration"
-    dotnet_with_progress build bench/Consensus -c "$configuration"
+    build_without_analyzers src/Cli
+    build_without_analyzers bench/Consensus
     local dotnext=dotnext=artifacts/bin/Keelson.Bench.Consensus/release/Keelson.Bench.Consensus
     local keelson=keelson=artifacts/bin/Keelson.Cli/release/keelson
     local fast="--heartbeat-interval 20 --election-timeout 200"
@@ -106,4 +104,4 @@ case "${1:-quick}" in
     *) fail "usage: eng/bench.sh quick|full|go|cluster|raft [rounds] [seconds] [word]" ;;
 esac
 [ "${#failed[@]}" = 0 ] || fail "${#failed[@]} parts failed:$(printf '\n    %s' "${failed[@]}")"
-say "benchmarks done; the lines are in bench/results"
+say "benchmarks done; the results are in bench/results"

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # Publishes the program to out/keelson: one native file that needs no .NET. Without a C compiler, which links it, the
 # program is built for the .NET runtime, which must then be on the machine.
-# usage: eng/build.sh [--built]     --built: from what the build of the solution has just compiled
 # PLATFORM=linux-arm64 or linux-x64 in the environment: for machines of another kind than this one, in out/PLATFORM
 source "$(dirname "$0")/environment.sh"
 
 rid=$(runtime_identifier)
 # Own lock files: a build for one platform must not change those that are checked in.
-options=(-r "$rid" -p:KeelsonLockFolder=out/artifacts/publish/locks)
+options=(-r "$rid" -p:KeelsonLockFolder=out/artifacts/publish/locks -p:RunAnalyzers=false)
 target=$(program_folder)
 linker=gcc
 if [ "$target" != out/keelson ]; then
@@ -22,12 +21,6 @@ if [ "$target" != out/keelson ]; then
     options+=("-p:CppCompilerAndLinker=$PWD/out/linker" "-p:ObjCopyName=$machine-linux-gnu-objcopy")
 fi
 
-if [ "${1:-}" != --built ]; then
-    # Own artifacts too, since the analyzers are left out: they check the same sources in the build of the solution,
-    # and would double the time here.
-    options+=(--artifacts-path out/artifacts/publish -p:RunAnalyzers=false)
-fi
-
 # $@: what makes this kind of program
 restore() {
     with_progress restore_quietly "$@"
@@ -38,7 +31,7 @@ restore_quietly() {
 }
 
 choose_kind() {
-    local without="building for the .NET runtime instead, with which it starts more slowly"
+    local without="building for the .NET runtime instead, which starts more slowly"
     if ! command -v clang >/dev/null && ! command -v "$linker" >/dev/null; then
         warn "no C compiler (clang or gcc) to link a native program: $without"
     elif restore -p:KeelsonNative=true; then
@@ -53,14 +46,16 @@ choose_kind() {
     restore || fail "the packages did not restore: $(cat out/restore.log)"
 }
 
-say "fetching the packages that are not here yet"
+sources=$(source_hash)
+say "restoring packages"
 mkdir -p out
 choose_kind
 say "publishing to $target (the first time takes up to ten minutes)"
-rm -rf "$target"
+rm -rf "$target" "$target.sources"
 dotnet_with_progress publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
     -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
     -p:NativeDebugSymbols=false -p:CopyOutputSymbolsToPublishDirectory=false -o "$target"
 # Those of the libraries come all the same, and a native program has no use for them.
 rm -f "$target"/*.pdb
+echo "$sources" >"$target.sources"
 say "$target/keelson is built ($(du -h "$target/keelson" | cut -f 1))"

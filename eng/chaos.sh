@@ -4,8 +4,7 @@
 source "$(dirname "$0")/environment.sh"
 
 [ -n "${3:-}" ] || eng/build.sh
-say "build jepsen-like (the first time takes a minute or two)"
-dotnet_with_progress build jepsen-like -c "$configuration"
+build_without_analyzers jepsen-like
 arguments=(--seconds "${1:-60}")
 [ -z "${2:-}" ] || arguments+=(--seed "$2")
 [ -z "${3:-}" ] || arguments+=(--server "$3")

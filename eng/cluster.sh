@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# Three members on loopback with their data in ./data/cluster, and a line that says how they are.
+# Three members on loopback with their data in ./data/cluster, and a status line.
 source "$(dirname "$0")/environment.sh"
 
-program=out/keelson/keelson
-[ -x "$program" ] || fail "there is no $program: run \`make build\`"
+prepare_program out/cluster
 members=""
 for number in 1 2 3; do
     members+="${members:+,}m$number=http://127.0.0.1:${number}2380"
@@ -38,7 +37,7 @@ say "try, in another terminal:"
 say "    etcdctl --endpoints $endpoints put greeting hello"
 say "    etcdctl --endpoints 127.0.0.1:22379 watch greeting"
 say "    kill -9 <pid of the leader below>: the others elect one within two seconds, and no put fails"
-say "end it with Ctrl+C; a member that ended is started again by the next \`make cluster\`"
+say "stop with Ctrl+C; a member that exited is restarted by the next \`make cluster\`"
 
 # The value of a metric in what a member says of itself; empty when it does not answer.
 metric() { sed -n "s/^$2 //p" <<<"$1" | head -1; }
@@ -69,7 +68,7 @@ while true; do
         newest=$((applied[number] > newest ? applied[number] : newest))
     done
 
-    [ "${#roles[@]}" -gt 0 ] || fail "all members ended: the end of data/cluster/m1.log says why"
+    [ "${#roles[@]}" -gt 0 ] || fail "all members exited: see data/cluster/m1.log"
     # The members first: a narrow terminal cuts off the end.
     line=""
     term=0 revision=0

@@ -120,6 +120,6 @@ if [ -n "$why" ]; then
     say "simulated nodes, because $why"
     runtime=none
 else
-    say "pods run in containers, by a containerd of its own in $home"
+    say "pods run in containers, using a private containerd in $home"
     runtime=$socket
 fi

@@ -34,8 +34,9 @@ tell_progress() {
         fi
         case $line in
             '  '*' -> '*.dll) line=${line%% -> *} && printf '%5d s  compiled %s\n' $((SECONDS - start)) "${line#  }" ;;
-            '  Generating native code') printf '%5d s  making native code, the longest step\n' $((SECONDS - start)) ;;
+            '  Generating native code') printf '%5d s  generating native code, the longest step\n' $((SECONDS - start)) ;;
             '' | '  '*' -> '*/ | '  Determining projects'* | '  Restored '* | *' up-to-date for restore.') ;;
+            'Build succeeded.' | '    0 Warning(s)' | '    0 Error(s)' | 'Time Elapsed '*) ;;
             *) printf '%s\n' "$line" ;;
         esac
         [ "$status" -eq 0 ] || return 0
@@ -46,6 +47,49 @@ tell_progress() {
 # dotnet build, publish or pack with their progress. $@: the verb and its arguments.
 dotnet_with_progress() {
     with_progress dotnet "$@" -v m -clp:NoSummary
+}
+
+# For processes that live for seconds or minutes, much of which goes into JIT compilation: no profiling, optimization
+# only after 1,024 calls (in hexadecimal) instead of 30, and no second mapping of code (W^X). Not for servers.
+tune_for_short_runs() {
+    export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
+}
+
+# $1: a project or solution. Analyzers take most of a build's time; the next build with them makes up for this one.
+build_without_analyzers() (
+    say "building $1"
+    tune_for_short_runs
+    dotnet_with_progress build "$1" -c "$configuration" -p:RunAnalyzers=false
+)
+
+build_with_analyzers() (
+    say "building all projects with analyzers"
+    tune_for_short_runs
+    dotnet_with_progress build Store.sln -c "$configuration"
+)
+
+# $1: a project's name.
+output_folder() { echo "artifacts/bin/$1/${configuration,,}"; }
+
+# Identifies what the program is built from. Timestamps would miss a deleted file, and change with every checkout.
+source_hash() {
+    find src eng/Kinds Directory.* global.json -type f ! -name '*.md' -print0 | LC_ALL=C sort -z |
+        xargs -0 sha256sum | sha256sum
+}
+
+# Sets program: the native executable if it was built from these sources, otherwise a build for the .NET runtime.
+# $1: a folder for that build, so that later builds do not replace the files of a running program.
+prepare_program() {
+    program=out/keelson/keelson
+    if [ ! -x "$program" ] || [ "$(cat out/keelson.sources 2>/dev/null)" != "$(source_hash)" ]; then
+        build_without_analyzers src/Cli
+        mkdir -p "$1"
+        cp -a --remove-destination "$(output_folder Keelson.Cli)/." "$1"
+        program=$1/keelson
+        # The launcher does not search PATH for .NET.
+        export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
+        say "running $program on the .NET runtime; \`make build\` builds the native executable"
+    fi
 }
 
 # Replaces the terminal's last line. One that is too long would wrap, and only its last row would be replaced.
@@ -68,7 +112,7 @@ runtime_identifier() {
         linux-x64 | linux-arm64) echo "$PLATFORM" ;;
         x86_64) echo linux-x64 ;;
         aarch64) echo linux-arm64 ;;
-        *) fail "no build is prepared for $(uname -m); use: dotnet publish src/Cli" ;;
+        *) fail "unsupported architecture $(uname -m); try: dotnet publish src/Cli" ;;
     esac
 }
 

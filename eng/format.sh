@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Rewrites the sources to the house format: what dotnet format knows, and comments that are too long.
+# Rewrites the sources to the standard format: what dotnet format knows, and comments that are too long.
 source "$(dirname "$0")/environment.sh"
 
 # Whitespace alone: the other rules are the build's, and a workspace without the generated kinds would take out usings.
@@ -11,4 +11,4 @@ while IFS= read -r file; do
     rm "$file.wrapped"
     wrapped=$((wrapped + 1))
 done < <(grep -rlE --include='*.cs' --exclude-dir=obj --exclude-dir=bin '^ *///? .{112,}' src tests bench samples eng)
-say "formatted; $wrapped files with long comments looked at"
+say "formatted; $wrapped files checked for long comments"

@@ -3,6 +3,5 @@
 # usage: eng/fuzz.sh [seconds, shared by the targets] [target or all] [seed: only this input]
 source "$(dirname "$0")/environment.sh"
 
-say "build tests/Fuzz (the first time takes a minute or two)"
-dotnet_with_progress build tests/Fuzz -c "$configuration"
+build_without_analyzers tests/Fuzz
 exec dotnet artifacts/bin/Keelson.Fuzz/release/Keelson.Fuzz.dll "${1:-60}" "${2:-all}" "${3:-}"

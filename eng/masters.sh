@@ -5,6 +5,5 @@ source "$(dirname "$0")/environment.sh"
 
 [ "$(id -u)" = 0 ] || fail "machines in network namespaces need root"
 eng/build.sh
-say "build jepsen-like (the first time takes a minute or two)"
-dotnet_with_progress build jepsen-like -c "$configuration"
+build_without_analyzers jepsen-like
 exec dotnet artifacts/bin/Keelson.Chaos/release/Keelson.Chaos.dll "$@"

@@ -20,10 +20,10 @@ stamp="$peers/complete-$suite-6"
 die() {
     echo "peers.sh: $*" >&2
     if [ "${KEELSON_WITHOUT_PEERS:-}" = 1 ]; then
-        echo "peers.sh: KEELSON_WITHOUT_PEERS=1: tests that need real peers will be ignored" >&2
+        echo "peers.sh: KEELSON_WITHOUT_PEERS=1: tests that need these programs will be skipped" >&2
         exit 0
     fi
-    echo "peers.sh: tests that need real peers fail without them; KEELSON_WITHOUT_PEERS=1 ignores them" >&2
+    echo "peers.sh: tests that need these programs fail without them; KEELSON_WITHOUT_PEERS=1 skips them" >&2
     exit 1
 }
 
@@ -179,7 +179,7 @@ if [ -f "$stamp" ]; then
     exit 0
 fi
 for tool in apt-get dpkg-deb sed; do
-    command -v "$tool" > /dev/null || die "$tool is missing: real peers come from Debian packages"
+    command -v "$tool" > /dev/null || die "$tool is missing: the programs come from Debian packages"
 done
 codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
 [ -n "$codename" ] || die "this system does not name its Debian suite"

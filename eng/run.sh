@@ -5,6 +5,7 @@
 # KEEP_PODS=1      containers go on after Ctrl+C, and the next start finds them
 source "$(dirname "$0")/environment.sh"
 
+prepare_program out/run
 data=$PWD/data
 runtime=${RUNTIME:-}
 containerd=''
@@ -24,16 +25,16 @@ arguments=(--data-dir "$data")
 [ -z "$runtime" ] || [ "$runtime" = none ] || arguments+=(--container-runtime-endpoint "$runtime")
 [ -z "${KEEP_PODS:-}" ] || arguments+=(--keep-pods)
 # The program ends its pods before it ends, and for that it needs containerd.
-trap 'kill -TERM "$program" 2>/dev/null' INT TERM
-out/keelson/keelson up "${arguments[@]}" &
-program=$!
+trap 'kill -TERM "$server" 2>/dev/null' INT TERM
+"$program" up "${arguments[@]}" &
+server=$!
 status=0
-while kill -0 "$program" 2>/dev/null; do
-    wait "$program" && status=0 || status=$?
+while kill -0 "$server" 2>/dev/null; do
+    wait "$server" && status=0 || status=$?
 done
 if [ -n "$containerd" ]; then
     kill "$containerd" 2>/dev/null || true
     wait "$containerd" 2>/dev/null || true
 fi
-[ "$status" -ne 1 ] || [ "$runtime" = none ] || warn "if the container runtime is the reason: make run RUNTIME=none"
+[ "$status" -ne 1 ] || [ "$runtime" = none ] || warn "if the container runtime failed, try: make run RUNTIME=none"
 exit "$status"

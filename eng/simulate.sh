@@ -3,6 +3,5 @@
 # usage: eng/simulate.sh [seconds] [kind or all] [seed: only this one, with its last events when it fails] [workers]
 source "$(dirname "$0")/environment.sh"
 
-say "build tests/Simulation (the first time takes a minute or two)"
-dotnet_with_progress build tests/Simulation -c "$configuration"
+build_without_analyzers tests/Simulation
 exec dotnet artifacts/bin/Keelson.Simulation/release/Keelson.Simulation.dll "${1:-60}" "${2:-all}" "${3:-}" "${4:-}"

@@ -3,7 +3,6 @@
 # Needs as many open files in each of two processes; see ulimit -Hn.
 source "$(dirname "$0")/environment.sh"
 
-say "build tests/Cli.Tests (the first time takes a minute or two)"
-dotnet_with_progress build tests/Cli.Tests -c "$configuration"
+build_without_analyzers tests/Cli.Tests
 KEELSON_CONNECTIONS=$1 KEELSON_STREAMS=$2 exec dotnet test tests/Cli.Tests --no-build -c "$configuration" -tl:off \
     --filter "FullyQualifiedName~ManyConnections" --logger "console;verbosity=detailed"

@@ -2,8 +2,9 @@
 # Runs the test projects of the solution, each in a host of its own, so that a crashed or hung one is seen and named.
 # Three run at a time that wait for servers, disks and leases for much of their time. One more, which only computes,
 # gets what they leave of the processors.
-# usage: eng/test.sh [--quick]     --quick: unit and architecture tests, none of the category Long, on what is built
+# usage: eng/test.sh [--quick]     --quick: unit and architecture tests except the category Long, no analyzers
 # The last line is "N passed, N failed, N skipped", summed over all suites.
+# KEELSON_STRICT_SKIPS=1: a skip that tests/expected-skips.txt does not list fails the run.
 source "$(dirname "$0")/environment.sh"
 
 quick=false
@@ -12,17 +13,14 @@ quick=false
 suite_seconds_max=1800
 declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
 logs=.state/test
-# What failed without being a test: the format, a host that crashed.
+# What failed without being a test: the format, a host that crashed, an unexpected skip.
 broken=0
 is_program_pending=false
 build_seconds=0 program_seconds=0
 trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
 rm -rf "$logs"
 mkdir -p "$logs"
-# Everything here lives for seconds or minutes, and much of that goes into compiling: code is not measured before it is
-# compiled for good, which happens after 1,024 calls (in hexadecimal) instead of 30. Nor is its memory mapped a second
-# time, which protects from attackers (W^X).
-export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400
+tune_for_short_runs
 
 # Simulation, Fuzz, Chaos and Package take minutes or need real peers: not in the quick gate.
 is_quick() {
@@ -56,7 +54,7 @@ lane() {
     esac
 }
 
-# $1: a project. The rules of the house take seconds and come first. Those that wait longest come next, as soon as the
+# $1: a project. The architecture tests take seconds and come first. Those that wait longest come next, as soon as the
 # program is there for them, and the short ones last, so that no long one is left to run alone at the end.
 rank() {
     case "$1" in
@@ -110,7 +108,7 @@ run_suite() {
     local name TIMEFORMAT='%0R %0U %0S' command=(timeout --kill-after=30 "$suite_seconds_max")
     name=$(basename "$1" .csproj)
     [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
-    command+=(dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll")
+    command+=(dotnet test "$(output_folder "$name")/$name.dll")
     ! $quick || command+=(--filter "$(quick_filter "$1")")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$PWD/$logs/$name.trx")
     # timeout makes a process group of its own, which Ctrl+C does not reach.
@@ -152,7 +150,7 @@ collect_suites() {
         ended=$((ended + 1))
         ((suites_now[$(lane "$project")]--))
         read -r seconds user system <"$logs/$name.time"
-        say "[$ended/${#projects[@]}] $name, $seconds s, $((user + system)) s of processors"
+        say "[$ended/${#projects[@]}] $name, $seconds s, $((user + system)) s of CPU"
         report_suite "$name" "$(<"$logs/$name.status")"
     done
     running=("${left[@]}")
@@ -172,14 +170,16 @@ report_suite() {
     #      Passed: 11
     #     Skipped: 1
     numbers=$(awk '/^Test Run (Successful|Failed)/ { ended = 1 } ended { count[$1] = $2 }
-        END { if (ended) print count["Failed:"] + 0, count["Passed:"] + 0, count["Skipped:"] + 0 }' "$log")
+        END { if (ended) print count["Failed:"] + 0, count["Passed:"] + 0 }' "$log")
     if [ -z "$numbers" ]; then
         warn "$1 printed no summary (exit $2): its host crashed or hung after these lines of $log:"
         tail -n 40 "$log" >&2
         broken=$((broken + 1))
         return
     fi
-    read -r suite_failed suite_passed suite_skipped <<<"$numbers"
+    read -r suite_failed suite_passed <<<"$numbers"
+    # That summary omits explicit and inconclusive tests.
+    suite_skipped=$(grep -c '<UnitTestResult .* outcome="NotExecuted"' "$logs/$1.trx") || suite_skipped=0
     passed=$((passed + suite_passed)) failed=$((failed + suite_failed)) skipped=$((skipped + suite_skipped))
     echo "$suite_passed passed, $suite_failed failed, $suite_skipped skipped"
     if [ "$2" -ne 0 ]; then
@@ -197,32 +197,27 @@ report_slowest() {
         sort -rn | head -n 10 | cut -c 1-120 || true
 }
 
+report_skips() {
+    say "skipped tests"
+    if ! awk -f eng/skips.awk tests/expected-skips.txt "$logs"/*.trx; then
+        warn "unexpected skips fail CI: provide what the tests need, or list the reason in tests/expected-skips.txt"
+        [ "${KEELSON_STRICT_SKIPS:-}" != 1 ] || broken=$((broken + 1))
+    fi
+}
+
+# Only the suites that will run, and what they reference, are built.
+write_solution_filter() {
+    local list
+    printf -v list '"%s",' "${projects[@]}"
+    printf '{"solution":{"path":"../../Store.sln","projects":[%s]}}\n' "${list%,}"
+}
+
 # Readers, and CI excerpts, see only the end of a long run.
 repeat_failures() {
-    say "the failed tests again; $logs has the rest"
+    say "failed tests (full logs in $logs)"
     failures_in "$logs"/*.log | awk '/^  Failed / { left = 6 } /^  Stack Trace:/ { left = 0 }
         NF && !/^  Error Message:/ && left-- > 0' | cut -c 1-400 | head -n 20 || true
 }
-
-if ! $quick; then
-    say "real peers, beside the builds"
-    run_beside peers eng/peers.sh
-    run_beside format format_whitespace --verify-no-changes
-    say "build"
-    dotnet_with_progress build Store.sln -c "$configuration"
-    build_seconds=$SECONDS
-    # What users get is what real clients are to meet. Compiling it takes minutes.
-    say "the program, beside the first suites"
-    run_beside program eng/build.sh --built
-    is_program_pending=true
-    export KEELSON_PROGRAM=$PWD/out/keelson/keelson
-    has_succeeded "$logs/peers.status" || fail "no real peers: $(<"$logs/peers.log")"
-    cat "$logs/peers.log"
-    # CI installs packages beside the build.
-    if [ -n "${KEELSON_INSTALLING:-}" ]; then
-        has_succeeded "$KEELSON_INSTALLING" || fail "packages were not installed"
-    fi
-fi
 
 projects=()
 for project in $(solution_projects); do
@@ -230,6 +225,28 @@ for project in $(solution_projects); do
         projects+=("$project")
     fi
 done
+
+if $quick; then
+    write_solution_filter >"$logs/quick.slnf"
+    build_without_analyzers "$logs/quick.slnf"
+else
+    say "downloading etcd, kubectl and client libraries in the background"
+    run_beside peers eng/peers.sh
+    run_beside format format_whitespace --verify-no-changes
+    build_with_analyzers
+    build_seconds=$SECONDS
+    # What users get is what real clients are to meet. Compiling it takes minutes.
+    say "building the native executable in the background"
+    run_beside program eng/build.sh
+    is_program_pending=true
+    export KEELSON_PROGRAM=$PWD/out/keelson/keelson
+    has_succeeded "$logs/peers.status" || fail "the download failed: $(<"$logs/peers.log")"
+    cat "$logs/peers.log"
+    # CI installs packages beside the build.
+    if [ -n "${KEELSON_INSTALLING:-}" ]; then
+        has_succeeded "$KEELSON_INSTALLING" || fail "packages were not installed"
+    fi
+fi
 
 passed=0 failed=0 skipped=0 ended=0
 running=()
@@ -244,12 +261,13 @@ done
 
 if ! $quick && ! has_succeeded "$logs/format.status"; then
     cat "$logs/format.log" >&2
-    warn "the format is not the house's: run make format"
+    warn "some files are not formatted: run make format"
     broken=$((broken + 1))
 fi
 
 report_slowest
 $quick || say "built after $build_seconds s, the program after $program_seconds s, everything after $SECONDS s"
+[ "$skipped" -eq 0 ] || report_skips
 [ "$failed" -eq 0 ] || repeat_failures
 failed=$((failed + broken))
 verdict=0

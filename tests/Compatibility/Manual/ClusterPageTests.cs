@@ -36,8 +36,12 @@ internal sealed partial class ClusterPageTests : PageFixture
         PageMachine machine = Boot();
         // A clone whose build is done. Its nodes are simulated, because no image can be pulled here.
         machine.Run(
-            $"cp -r '{PeerPrograms.Root}'/{{Makefile,eng}} .",
-            "echo '#!/bin/sh' >eng/build.sh && mkdir out && ln -s /opt/keelson out/keelson");
+            $"cp -r '{PeerPrograms.Root}'/{{Makefile,eng,Directory.*,global.json}} .",
+            "mkdir src out && ln -s /opt/keelson out/keelson",
+            "source eng/environment.sh && source_hash >out/keelson.sources");
+        const string IsCurrent = "source eng/environment.sh && source_hash | cmp - out/keelson.sources";
+        Assert.That(machine.Try("touch src/New.cs", IsCurrent).ExitCode, Is.EqualTo(1));
+        machine.Run("rm src/New.cs");
         machine.Replacements["make run"] = "make run RUNTIME=none";
         ManualPage readme = ManualPage.Read(Readme).Section("Run it");
         string output = machine.Start(readme.Commands.First(), Ready).Output + machine.Run(readme.Commands.Skip(1));
