@@ -10,9 +10,10 @@ public sealed partial record ManualPage(string Name, string Text)
 {
     private const string Prompt = "$ ";
 
-    private static readonly string Root = FindRoot();
-
     private static readonly string[] Tools = ["bench", "jepsen-like"];
+
+    /// <summary>The repository's folder.</summary>
+    public static string Root { get; } = FindRoot();
 
     /// <summary>README.md, CONTRIBUTING.md and everything in docs.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
