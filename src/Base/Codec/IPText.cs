@@ -66,6 +66,40 @@ public static class IPText
     public static IPEndPoint ParseEndPoint(string text) =>
         TryParseEndPoint(text, out IPEndPoint? endPoint) ? endPoint : throw Invalid("an IP address and a port", text);
 
+    /// <summary>
+    /// For flags, which also take the short forms of inet_aton(3), such as 0 and 127.1, but never octal. Writes the
+    /// IPv4 address in an address, endpoint, CIDR or URL as four decimal numbers, and leaves other text as it is.
+    /// </summary>
+    public static string Expand(string text)
+    {
+        int start = text.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + "://".Length : 0;
+        string authority = text[start..].Split('/', '?', '#')[0];
+        int user = authority.LastIndexOf('@') + 1;
+        // IPv6 has more colons, and the host of a unix URL is a file name.
+        return authority[user..].Split(':') is [var host, ..] and { Length: <= 2 }
+            && !text.StartsWith("unix", StringComparison.Ordinal)
+            ? text[..(start + user)] + ExpandHost(host) + text[(start + user + host.Length)..]
+            : text;
+    }
+
+    private static string ExpandHost(string host)
+    {
+        ulong?[] parts = Array.ConvertAll(host.Trim().Split('.'), ParseNumber);
+        if (parts.Contains(null))
+        {
+            return host;
+        }
+
+        // Even an invalid address loses its leading zeros: as octal, Uri would find 0377.0.0.1 valid.
+        string decimals = string.Join('.', parts);
+        return IPAddress.TryParse(decimals, out IPAddress? address) ? address.ToString() : decimals;
+    }
+
+    private static ulong? ParseNumber(string text) =>
+        (text is ['0', 'x' or 'X', .. var hex]
+            ? ulong.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong number)
+            : ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number)) ? number : null;
+
     private static FormatException Invalid(string expected, string text) =>
         new($"expected {expected}, found \"{text}\"");
 

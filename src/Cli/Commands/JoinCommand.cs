@@ -84,7 +84,7 @@ internal static class JoinCommand
     }
 
     private static string? FindAddress(string[] given, bool isMaster) =>
-        FlagLine.Find(given, isMaster ? "--advertise-address" : "--node-ip");
+        FlagLine.Find(given, isMaster ? "--advertise-address" : "--node-ip") is { } text ? IPText.Expand(text) : null;
 
     private static bool IsKey(string text) =>
         text.Length == 2 * MasterSecrets.KeyBytes && text.All(char.IsAsciiHexDigit);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;
@@ -33,11 +34,12 @@ internal static class NodeCommand
         options.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunHostAsync("Node", options, flags, (client, context) =>
         {
+            string? ip = flags.GetValue(address) is { } text ? IPText.Expand(text) : null;
             var node = new MachineNodeOptions(flags.GetRequiredValue(name), flags.GetRequiredValue(runtime))
             {
                 Network = network.Read(flags),
-                Address = flags.GetValue(address),
-                Cloud = CloudFlags.ReadMembership(flags, flags.GetValue(address)),
+                Address = ip,
+                Cloud = CloudFlags.ReadMembership(flags, ip),
                 DataDirectory = flags.GetRequiredValue(data),
                 Server = own => server.Read(flags, flags.GetRequiredValue(name), own),
             };

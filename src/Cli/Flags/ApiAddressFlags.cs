@@ -27,7 +27,7 @@ internal static class ApiAddressFlags
 
     public static ApiServerOptions WithTls(this ApiServerOptions options, ParseResult flags) => options with
     {
-        ExtraNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split)],
+        ExtraNames = [.. (flags.GetValue(Names) ?? []).SelectMany(Split).Select(IPText.Expand)],
         TrustsUnknownNodes = flags.GetValue(InsecureNodes),
     };
 
@@ -36,14 +36,9 @@ internal static class ApiAddressFlags
     public static IPAddress? ReadAdvertised(ParseResult flags) =>
         flags.GetValue(Advertised) is { } address ? Parse(address) : null;
 
-    public static bool IsAddress(string text) => IPText.TryParse(Expand(text), out _);
+    public static bool IsAddress(string text) => IPText.TryParse(IPText.Expand(text), out _);
 
-    public static IPAddress Parse(string text) => IPText.Parse(Expand(text));
-
-    /// <summary>People type 0 for 0.0.0.0, and 127.1 for 127.0.0.1.</summary>
-    private static string Expand(string text) => !text.Contains(':') && text.Split('.') is { Length: < 4 } parts
-        ? string.Join('.', parts[..^1].Concat(Enumerable.Repeat("0", 4 - parts.Length)).Append(parts[^1]))
-        : text;
+    public static IPAddress Parse(string text) => IPText.Parse(IPText.Expand(text));
 
     private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
 

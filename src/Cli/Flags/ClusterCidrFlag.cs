@@ -23,7 +23,7 @@ internal static class ClusterCidrFlag
         List<IPNetwork> ranges = [];
         foreach (string part in given.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries))
         {
-            if (!IPText.TryParseNetwork(part, out IPNetwork range)
+            if (!IPText.TryParseNetwork(IPText.Expand(part), out IPNetwork range)
                 || ranges.Exists(other => other.BaseAddress.AddressFamily == range.BaseAddress.AddressFamily))
             {
                 given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16, "

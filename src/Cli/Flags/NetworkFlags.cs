@@ -72,8 +72,8 @@ internal sealed class NetworkFlags
         HasDns = flags.GetValue(_dns) && flags.GetRequiredValue(_servers).Length == 0,
         ClusterDns = Split(flags.GetRequiredValue(_servers)),
         ClusterDomain = flags.GetRequiredValue(_domain).TrimEnd('.'),
-        HealthAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_health), out IPEndPoint? one) ? one : null,
-        MetricsAddress = IPText.TryParseEndPoint(flags.GetRequiredValue(_metrics), out IPEndPoint? at) ? at : null,
+        HealthAddress = ParseEndPoint(flags.GetRequiredValue(_health)),
+        MetricsAddress = ParseEndPoint(flags.GetRequiredValue(_metrics)),
     };
 
     private static Option<bool> Switch(string name, bool initial, string description) => new(name)
@@ -82,9 +82,10 @@ internal sealed class NetworkFlags
         DefaultValueFactory = _ => initial,
     };
 
-    private static string[] Split(string text) =>
-        text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    private static string[] Split(string text) => [.. FlagLists.Split([text]).Select(IPText.Expand)];
 
-    private static bool IsAddress(string text) =>
-        text.Length == 0 || (IPText.TryParseEndPoint(text, out IPEndPoint? address) && address.Port > 0);
+    private static bool IsAddress(string text) => text.Length == 0 || ParseEndPoint(text) is { Port: > 0 };
+
+    private static IPEndPoint? ParseEndPoint(string text) =>
+        IPText.TryParseEndPoint(IPText.Expand(text), out IPEndPoint? endPoint) ? endPoint : null;
 }

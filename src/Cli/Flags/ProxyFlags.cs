@@ -84,7 +84,7 @@ internal sealed class ProxyFlags
     private static IPEndPoint ReadAddress(string flag, string text)
     {
         int colon = text.LastIndexOf(':');
-        string host = text[..Math.Max(colon, 0)];
+        string host = IPText.Expand(text[..Math.Max(colon, 0)]);
         if (colon < 0 || host.Contains('/', StringComparison.Ordinal)
             || !ushort.TryParse(text[(colon + 1)..], NumberStyles.None, null, out ushort port))
         {

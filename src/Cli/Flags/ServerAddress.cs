@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Etcd.Mirroring;
@@ -24,7 +25,7 @@ internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuth
         string url = text.Contains("://", StringComparison.Ordinal) ? text
             : isSecure ? $"https://{text}"
             : $"http://{text}";
-        return Uri.TryCreate(url, UriKind.Absolute, out Uri? uri)
+        return Uri.TryCreate(IPText.Expand(url), UriKind.Absolute, out Uri? uri)
             && uri is { Scheme: "http" or "https" or "unix" or "unixs" }
             ? uri
             : throw new IOException($"\"{text}\" is not an address: write host:port, http://host:port or https://…");

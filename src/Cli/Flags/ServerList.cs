@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.Cli.Flags;
 
 /// <summary>API servers as people type them.</summary>
@@ -13,7 +15,7 @@ internal static class ServerList
     {
         // The scheme tcp has no default port, so an omitted port can be detected.
         string rest = text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text;
-        return Uri.TryCreate($"tcp://{rest}", UriKind.Absolute, out Uri? url)
+        return Uri.TryCreate($"tcp://{IPText.Expand(rest)}", UriKind.Absolute, out Uri? url)
             && url is { Host.Length: > 0, PathAndQuery: "/", UserInfo: "" }
             ? $"{url.Host}:{(url.Port < 0 ? DefaultPort : url.Port)}"
             : throw new FormatException(

@@ -58,7 +58,7 @@ internal static class ServiceAccountFlags
         Issuers = flags.GetValue(Issuers) is [_, ..] issuers ? issuers : Defaults.Issuers,
         Audiences = flags.ReadList(Audiences),
         KeyFiles = flags.GetValue(KeyFiles) ?? [],
-        KeysUrl = flags.GetValue(Keys) is { } url ? new Uri(url) : null,
+        KeysUrl = flags.GetValue(Keys) is { } url ? new Uri(IPText.Expand(url)) : null,
         LifetimeMax = flags.ReadDuration(LifetimeMax),
         ExtendsLifetime = flags.GetValue(Extends),
     };

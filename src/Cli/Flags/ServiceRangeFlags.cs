@@ -53,7 +53,7 @@ internal static class ServiceRangeFlags
         List<IPNetwork> networks = [];
         foreach (string part in text.Split(',', StringSplitOptions.TrimEntries))
         {
-            if (!IPText.TryParseNetwork(part, out IPNetwork network) || !IsUsable(network)
+            if (!IPText.TryParseNetwork(IPText.Expand(part), out IPNetwork network) || !IsUsable(network)
                 || networks.Exists(other => other.BaseAddress.AddressFamily == network.BaseAddress.AddressFamily))
             {
                 return null;

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 
 namespace Keelson.Client.Failover;
 
@@ -50,7 +51,7 @@ public sealed class ApiServers
             : address;
         bool hasPort = host.LastIndexOf(':') > host.LastIndexOf(']');
         string text = host.Contains('/') ? host : hasPort ? $"https://{host}" : $"https://{host}:{DefaultPort}";
-        return Uri.TryCreate(text, UriKind.Absolute, out Uri? server)
+        return Uri.TryCreate(IPText.Expand(text), UriKind.Absolute, out Uri? server)
             && server is { Scheme: "https", UserInfo: "", Port: > 0 }
             ? server
             : throw new FormatException($"expected HOST, HOST:PORT or https://HOST:PORT, found \"{address}\"");

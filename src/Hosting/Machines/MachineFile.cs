@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Keelson.Base.Codec;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Machines;
@@ -16,8 +17,8 @@ internal sealed record MachineFile
     /// <summary>Of its node, and of its member of the store.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The IP address by which the others reach it.</summary>
-    public required string Address { get; init; }
+    /// <summary>The IP address by which the others reach it. Release 3 stored it as it was typed.</summary>
+    public required string Address { get; init => field = IPText.Expand(value); }
 
     /// <summary>
     /// The address that the machine was given, if it has had it itself. It uses another one while it lacks this one.

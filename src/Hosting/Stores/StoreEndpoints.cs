@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.Hosting.Stores;
 
 /// <summary>Parses the endpoints of a store in kube-apiserver's syntax: URLs separated by commas.</summary>
@@ -10,7 +12,7 @@ internal static class StoreEndpoints
 
     /// <summary>Null for each invalid URL.</summary>
     public static IReadOnlyList<Uri?> Read(string text) =>
-        [.. text.Split(',').Select(static one => ReadOne(one.Trim()))];
+        [.. text.Split(',').Select(static one => ReadOne(IPText.Expand(one.Trim())))];
 
     private static Uri? ReadOne(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
         && (uri.Scheme is "http" or "https" ? uri.Host.Length > 0 && uri.PathAndQuery == "/"

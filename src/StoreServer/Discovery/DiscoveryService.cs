@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Text;
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
@@ -68,7 +69,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
     private static Uri ToUri(string endpoint)
     {
         string url = endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : $"http://{endpoint}";
-        return Uri.TryCreate(url, UriKind.Absolute, out Uri? uri)
+        return Uri.TryCreate(IPText.Expand(url), UriKind.Absolute, out Uri? uri)
             ? uri
             : throw new IOException($"--discovery-endpoints: \"{endpoint}\" is not an address");
     }

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Base.Codec;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
 using Keelson.Rpc.Traces;
@@ -41,7 +42,7 @@ internal sealed class CallTracer : IDisposable
         _logger = logger;
         _collector = new EtcdChannel(new EtcdChannelOptions
         {
-            Endpoints = [new Uri($"http://{options.TracingAddress}")],
+            Endpoints = [new Uri($"http://{IPText.Expand(options.TracingAddress)}")],
         });
     }
 

@@ -9,10 +9,14 @@ namespace Keelson.StoreServer.Options;
 /// </summary>
 public sealed record EndpointUrl
 {
+    /// <summary>Member IDs are hashes of the URLs as they were typed.</summary>
+    private readonly string _typedHost;
+
     private EndpointUrl(string scheme, string host, int port)
     {
         Scheme = scheme;
-        Host = host;
+        _typedHost = host;
+        Host = IsUnix ? host : IPText.Expand(host);
         Port = port;
     }
 
@@ -67,7 +71,7 @@ public sealed record EndpointUrl
             return $"{Scheme}://{Host}";
         }
 
-        string host = Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host;
+        string host = Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : _typedHost;
         return string.Create(CultureInfo.InvariantCulture, $"{Scheme}://{host}:{Port}");
     }
 

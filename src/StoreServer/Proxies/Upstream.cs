@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
@@ -72,6 +73,7 @@ internal sealed class Upstream(EtcdChannelOptions options) : IDisposable
             [
                 .. (list.Value?.Members ?? []).Where(static member => !member.IsLearner)
                     .SelectMany(static member => member.ClientURLs)
+                    .Select(IPText.Expand)
                     .Select(static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) ? uri : null)
                     .OfType<Uri>(),
             ];

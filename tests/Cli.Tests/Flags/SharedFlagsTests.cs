@@ -10,13 +10,6 @@ namespace Keelson.Cli.Tests.Flags;
 /// <summary>Goal: a master that joins gets the rules of the others, and the keys do not travel.</summary>
 internal sealed class SharedFlagsTests
 {
-    [TestCase("0", "0.0.0.0")]
-    [TestCase("127.1", "127.0.0.1")]
-    [TestCase("10.0.0.010", "10.0.0.10")]
-    [TestCase("::", "::")]
-    public void BindAddress_MayBeShort(string text, string address) =>
-        Assert.That($"{ApiAddressFlags.Parse(text)}", Is.EqualTo(address));
-
     [Test]
     public void Encryption_IsPassedToMasters_AsAPathAlone()
     {

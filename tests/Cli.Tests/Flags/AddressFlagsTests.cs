@@ -1,0 +1,68 @@
+using System.CommandLine;
+using Keelson.Base.Codec;
+using Keelson.Cli.Commands;
+using Keelson.Cli.Flags;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Cli.Tests.Flags;
+
+/// <summary>Goal: flags take short IPv4 addresses, as in release 3, and never read one as octal.</summary>
+internal sealed class AddressFlagsTests
+{
+    [TestCase("0", "0.0.0.0")]
+    [TestCase("127.1", "127.0.0.1")]
+    [TestCase("127.258", "127.0.1.2")]
+    [TestCase("0x7f.1", "127.0.0.1")]
+    [TestCase("010.0.0.010", "10.0.0.10")]
+    public void Address_MeansTheSameInEveryFlag(string text, string address)
+    {
+        ControlPlaneOptions up = ReadUp($"--bind-address={text} --advertise-address={text} --cluster-dns={text} "
+            + $"--healthz-bind-address={text}:1 --metrics-bind-address={text}:1 --container-runtime-endpoint=/none");
+        NetworkFeatures network = up.Node!.Network;
+        var proxy = new ProxyFlags();
+        ParseResult start = proxy.Create("gateway", "", new Command("start")).Parse($"start --listen-addr={text}:1");
+        object?[] found =
+        [
+            up.Listen.Address, up.Address ?? up.Listen.Address, network.ClusterDns[0], network.HealthAddress!.Address,
+            network.MetricsAddress!.Address, proxy.ReadListen(start).Address, ServerList.Parse(text)[0].Split(':')[0],
+            StoreEndpoints.Read($"http://{text}:1")[0]!.Host, ServerAddress.ReadEndpoint($"{text}:1", false).Host,
+            EndpointUrl.Parse($"http://{text}:1", out _)!.Host,
+        ];
+        Assert.That(found.Select(static value => $"{value}"), Is.All.EqualTo(address));
+    }
+
+    [Test]
+    public void Networks_MayBeShort() => Assert.That(
+        $"{ReadUp("--cluster-cidr=10.244.0/16 --service-cluster-ip-range=10.96.0/16").PodRanges[0]}",
+        Is.EqualTo("10.244.0.0/16"));
+
+    [Test]
+    public void StoreUrl_IsListenedOn_AndKeepsTheTextOfItsMemberId()
+    {
+        OptionsReading reading = OptionsReader.Read(
+            ["--listen-client-urls=http://0:1", "--advertise-client-urls=http://127.1:1"],
+            new Dictionary<string, string>(),
+            static _ => "");
+        Assert.That($"{((OptionsReading.Serve)reading).Options.AdvertiseClientUrls[0]}", Is.EqualTo("http://127.1:1"));
+    }
+
+    [TestCase("https://u:p@010.1:1/01?02", "https://u:p@10.0.0.1:1/01?02")]
+    [TestCase("http://0377.0.0.1", "http://377.0.0.1")]
+    [TestCase("", null)]
+    [TestCase("2001:db8::1", null)]
+    [TestCase("[::1]:1", null)]
+    [TestCase("01.example.com:1", null)]
+    [TestCase("unix://127.1:1", null)]
+    public void Expand_ChangesOnlyANumericHost(string text, string? expanded) =>
+        Assert.That(IPText.Expand(text), Is.EqualTo(expanded ?? text));
+
+    private static ControlPlaneOptions ReadUp(string line)
+    {
+        ParseResult flags = UpCommand.Create().Parse(line);
+        Assert.That(flags.Errors, Is.Empty);
+        return UpFlags.Read(flags);
+    }
+}
