@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Rpc.Server;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -12,28 +13,25 @@ namespace Keelson.StoreServer.Proxies;
 public sealed class TcpGateway : IAsyncDisposable
 {
     private const int ConnectionsMax = 10_000;
-    private const int PieceBytes = 16 << 10;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _slots = new(ConnectionsMax);
-    private readonly TcpListener _listener;
+    private readonly TcpForwarder _forwarder;
     private volatile TargetSelector _selector;
     private readonly TimeSpan _retryDelay;
     private readonly ILogger _logger;
-    private Task _accepting = Task.CompletedTask;
 
     private TcpGateway(IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)
     {
-        _listener = new TcpListener(listen);
         _selector = new TargetSelector(targets, retryDelay, TimeProvider.System);
         _retryDelay = retryDelay;
         _logger = logger;
+        _forwarder = new TcpForwarder(
+            listen, ConnectionsMax, (_, stopping) => ConnectAsync(stopping), TimeProvider.System, logger.AcceptFailed);
     }
 
     /// <summary>With the port that was chosen.</summary>
-    public IPEndPoint EndPoint => (IPEndPoint)_listener.LocalEndpoint;
+    public IPEndPoint EndPoint => _forwarder.EndPoint;
 
     /// <param name="listen">Where clients connect.</param>
     /// <param name="targets">The members.</param>
@@ -44,21 +42,17 @@ public sealed class TcpGateway : IAsyncDisposable
         IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)
     {
         await OwnAddress.RefuseAsync(listen, targets.Select(static target => target.Url));
-        var gateway = new TcpGateway(listen, targets, retryDelay, logger);
         try
         {
-            gateway._listener.Start();
+            var gateway = new TcpGateway(listen, targets, retryDelay, logger);
+            logger.ProxyReady($"{gateway.EndPoint}", targets.Select(static target => target.Url.Authority));
+            return gateway;
         }
         catch (SocketException exception)
         {
-            await gateway.DisposeAsync();
             throw new IOException(
                 $"cannot listen on {listen}: {exception.Message}; choose another --listen-addr", exception);
         }
-
-        gateway._accepting = gateway.AcceptAsync(gateway._stopping.Token);
-        logger.ProxyReady($"{gateway.EndPoint}", targets.Select(static target => target.Url.Authority));
-        return gateway;
     }
 
     /// <summary>Sends new connections to other targets; existing ones continue.</summary>
@@ -70,57 +64,7 @@ public sealed class TcpGateway : IAsyncDisposable
     }
 
     /// <summary>Closes all connections.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        await _stopping.CancelAsync();
-        await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _listener.Dispose();
-        for (int slot = 0; slot < ConnectionsMax; slot++)
-        {
-            await _slots.WaitAsync();
-        }
-
-        _slots.Dispose();
-        _stopping.Dispose();
-    }
-
-    private async Task AcceptAsync(CancellationToken stopping)
-    {
-        while (true)
-        {
-            await _slots.WaitAsync(stopping);
-            try
-            {
-                _ = ServeAsync(await _listener.AcceptSocketAsync(stopping), stopping);
-            }
-            catch (Exception exception) when (exception is SocketException or OperationCanceledException)
-            {
-                _slots.Release();
-                stopping.ThrowIfCancellationRequested();
-                // Without file descriptors accept fails at once, again and again.
-                _logger.AcceptFailed(exception.Message);
-                await Task.Delay(RetryDelays.AfterFailedAccept, stopping);
-            }
-        }
-    }
-
-    private async Task ServeAsync(Socket client, CancellationToken stopping)
-    {
-        try
-        {
-            using Socket? member = await ConnectAsync(stopping);
-            if (member is not null)
-            {
-                using var broken = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-                await Task.WhenAll(CopyAsync(client, member, broken), CopyAsync(member, client, broken));
-            }
-        }
-        finally
-        {
-            client.Dispose();
-            _slots.Release();
-        }
-    }
+    public ValueTask DisposeAsync() => _forwarder.DisposeAsync();
 
     private async Task<Socket?> ConnectAsync(CancellationToken stopping)
     {
@@ -145,27 +89,5 @@ public sealed class TcpGateway : IAsyncDisposable
         }
 
         return null;
-    }
-
-    /// <summary>A half-close is passed on and the other direction continues; an error ends both.</summary>
-    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource broken)
-    {
-        var piece = new byte[PieceBytes];
-        try
-        {
-            to.NoDelay = true;
-            to.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            await using var output = new NetworkStream(to);
-            for (int length; (length = await from.ReceiveAsync(piece, broken.Token)) > 0;)
-            {
-                await output.WriteAsync(piece.AsMemory(0, length), broken.Token);
-            }
-
-            to.Shutdown(SocketShutdown.Send);
-        }
-        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
-        {
-            await broken.CancelAsync();
-        }
     }
 }

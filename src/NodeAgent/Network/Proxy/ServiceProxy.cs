@@ -264,7 +264,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             _relayAddresses.Add(relay.Listen.Address);
         }
 
-        return Task.FromResult<IAsyncDisposable>(new TcpRelay(relay, Time));
+        return Task.FromResult(TcpRelay.Start(relay, Time));
     }
 
     private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PageServer.StartAsync(

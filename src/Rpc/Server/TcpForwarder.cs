@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Base;
+
+namespace Keelson.Rpc.Server;
+
+/// <summary>Accepts connections, and copies bytes between each and a connection that its owner opens.</summary>
+internal sealed class TcpForwarder : IAsyncDisposable
+{
+    private const int BufferBytes = 16 << 10;
+
+    private readonly TcpListener _listener;
+    private readonly int _connectionsMax;
+    private readonly SemaphoreSlim _slots;
+    private readonly Func<Socket, CancellationToken, Task<Socket?>> _connect;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _accepting;
+
+    /// <param name="connectionsMax">Further clients wait in the kernel's queue.</param>
+    /// <param name="connect">Given a client, connects to its server; null closes the client.</param>
+    /// <exception cref="SocketException">The address is in use.</exception>
+    public TcpForwarder(
+        IPEndPoint listen,
+        int connectionsMax,
+        Func<Socket, CancellationToken, Task<Socket?>> connect,
+        TimeProvider time,
+        Action<string>? acceptFailed = null)
+    {
+        (_connectionsMax, _slots, _connect) = (connectionsMax, new SemaphoreSlim(connectionsMax), connect);
+        _listener = new TcpListener(listen);
+        try
+        {
+            _listener.Start();
+        }
+        catch
+        {
+            _listener.Dispose();
+            throw;
+        }
+
+        _accepting = AcceptAsync(time, acceptFailed);
+    }
+
+    public IPEndPoint EndPoint => (IPEndPoint)_listener.LocalEndpoint;
+
+    /// <summary>Closes all connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAny(_accepting);
+        _listener.Dispose();
+        for (int slot = 0; slot < _connectionsMax; slot++)
+        {
+            await _slots.WaitAsync();
+        }
+
+        _slots.Dispose();
+        _stop.Dispose();
+    }
+
+    /// <summary>A half-close is passed on and the other direction continues; an error ends both.</summary>
+    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource broken)
+    {
+        var buffer = new byte[BufferBytes];
+        try
+        {
+            to.NoDelay = true;
+            to.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            await using var output = new NetworkStream(to);
+            for (int length; (length = await from.ReceiveAsync(buffer, broken.Token)) > 0;)
+            {
+                await output.WriteAsync(buffer.AsMemory(0, length), broken.Token);
+            }
+
+            to.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
+        {
+            await broken.CancelAsync();
+        }
+    }
+
+    private async Task AcceptAsync(TimeProvider time, Action<string>? failed)
+    {
+        while (true)
+        {
+            await _slots.WaitAsync(_stop.Token);
+            try
+            {
+                _ = ForwardAsync(await _listener.AcceptSocketAsync(_stop.Token));
+            }
+            catch (Exception exception) when (exception is SocketException or OperationCanceledException)
+            {
+                _slots.Release();
+                _stop.Token.ThrowIfCancellationRequested();
+                // Without file descriptors accept fails at once, again and again.
+                failed?.Invoke(exception.Message);
+                await Task.Delay(RetryDelays.AfterFailedAccept, time, _stop.Token);
+            }
+        }
+    }
+
+    private async Task ForwardAsync(Socket client)
+    {
+        try
+        {
+            using Socket? server = await _connect(client, _stop.Token);
+            if (server is not null)
+            {
+                using var broken = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+                await Task.WhenAll(CopyAsync(client, server, broken), CopyAsync(server, client, broken));
+            }
+        }
+        finally
+        {
+            client.Dispose();
+            _slots.Release();
+        }
+    }
+}
