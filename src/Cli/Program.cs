@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.StoreServer.Logging;
 
@@ -49,29 +51,33 @@ internal static class Program
         return code;
     }
 
-    public static RootCommand CreateCommands() =>
-        new("Keelson: a key-value store with etcd's API, and a Kubernetes cluster over it.")
+    public static RootCommand CreateCommands()
+    {
+        var root = new RootCommand("Keelson runs a Kubernetes cluster and an etcd-compatible key-value store")
         {
-            UpCommand.Create(),
-            TokenCommand.Create(),
-            JoinCommand.Create(RunAsync),
-            LeaveCommand.Create(),
-            ReconnectCommand.Create(),
-            StatusCommand.Create(),
-            BackupCommand.Create(),
-            RestoreCommand.Create(),
-            InstallCommand.Create(RunAsync),
-            StoreCommand.Create(),
-            GatewayCommand.Create(),
-            GrpcProxyCommand.Create(),
-            ImportCommand.Create(),
-            MirrorCommand.Create(),
-            ApiServerCommand.Create(),
-            ControllersCommand.Create(),
-            SchedulerCommand.Create(),
-            NodeCommand.Create(),
-            ProxyCommand.Create(),
+            UpCommand.Create().InGroup(HelpGroup.Cluster),
+            StatusCommand.Create().InGroup(HelpGroup.Cluster),
+            BackupCommand.Create().InGroup(HelpGroup.Cluster),
+            RestoreCommand.Create().InGroup(HelpGroup.Cluster),
+            InstallCommand.Create(RunAsync).InGroup(HelpGroup.Cluster),
+            TokenCommand.Create().InGroup(HelpGroup.Machines),
+            JoinCommand.Create(RunAsync).InGroup(HelpGroup.Machines),
+            LeaveCommand.Create().InGroup(HelpGroup.Machines),
+            ReconnectCommand.Create().InGroup(HelpGroup.Machines),
+            StoreCommand.Create().InGroup(HelpGroup.Store),
+            GatewayCommand.Create().InGroup(HelpGroup.Store),
+            GrpcProxyCommand.Create().InGroup(HelpGroup.Store),
+            ImportCommand.Create().InGroup(HelpGroup.Store),
+            MirrorCommand.Create().InGroup(HelpGroup.Store),
+            ApiServerCommand.Create().InGroup(HelpGroup.Components),
+            ControllersCommand.Create().InGroup(HelpGroup.Components),
+            SchedulerCommand.Create().InGroup(HelpGroup.Components),
+            NodeCommand.Create().InGroup(HelpGroup.Components),
+            ProxyCommand.Create().InGroup(HelpGroup.Components),
         };
+        root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
+        return root;
+    }
 
     private static async Task<int> RunAsync(string[] args)
     {

@@ -13,7 +13,7 @@ internal static class ApiServerCommand
 {
     public static Command Create()
     {
-        var command = new Command("apiserver", "The API server alone, over etcd or keelson store.");
+        var command = new Command("apiserver", "Run the API server on an external etcd or Keelson store");
         ApiServerFlags.AddTo(command);
         command.SetAction((flags, _) => RunAsync(flags));
         return command;

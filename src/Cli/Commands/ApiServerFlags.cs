@@ -3,29 +3,31 @@ using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 
 namespace Keelson.Cli.Commands;
 
 /// <summary>Flags of <c>keelson apiserver</c>, named like kube-apiserver's where it has the same.</summary>
 internal static class ApiServerFlags
 {
-    private static readonly Option<int> Port =
-        Define.Port<int>("--secure-port", "Its port there; 0 for a free one.").WithDefault(ApiFlags.DefaultPort);
+    private static readonly Option<int> Port = Define.Port<int>(
+        "--secure-port", "HTTPS port of the API server; 0 picks a free port.")
+        .WithDefault(ApiFlags.DefaultPort);
 
-    private static readonly Option<string> Directory = Define.Text(
-        "--data-dir", "./data", "Where certificates and admin.kubeconfig are kept; objects are in the store.");
+    private static readonly Option<string> Directory =
+        Define.Text("--data-dir", "./data", "Directory for certificates and admin.kubeconfig.");
 
     private static readonly Option<string> Level = Define.LogLevel();
 
     public static RemoteStoreFlags Store { get; } = new(Define.Text(
         "--etcd-servers",
         "http://127.0.0.1:2379",
-        "The store's members (etcd or keelson store), with commas between."));
+        "Comma-separated URLs of the etcd or Keelson store."));
 
     public static void AddTo(Command command)
     {
-        Store.AddTo(command);
-        Array.ForEach<Option>([Port, Directory, Level], command.Options.Add);
+        Store.AddTo(command, HelpGroup.Common);
+        command.AddFlags(HelpGroup.Common, Port, Directory, Level);
         ApiFlags.AddTo(command);
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
@@ -11,9 +12,9 @@ internal static class BackupCommand
 {
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "Where to save it; an earlier backup is replaced." };
+        var file = new Argument<string>("file") { Description = "File to write. An earlier backup is overwritten." };
         Option<string> directory = Define.DataDirectory();
-        var command = new Command("backup", "Saves the cluster's objects, keys and flags; on a master that runs.")
+        var command = new Command("backup", "Back up the cluster's objects, keys and flags (run on a master)")
         {
             file, directory,
         };
@@ -28,6 +29,9 @@ internal static class BackupCommand
                 """);
             return ExitCode.Success;
         }));
-        return command;
+        return command.WithExamples("""
+            # Back up the running cluster
+            keelson backup cluster.tar --data-dir /var/lib/keelson
+            """);
     }
 }

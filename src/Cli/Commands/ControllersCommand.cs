@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Client;
 using Keelson.Controllers;
 using Keelson.Controllers.Autoscalers;
@@ -19,7 +20,7 @@ namespace Keelson.Cli.Commands;
 internal static class ControllersCommand
 {
     public static Option<bool> WithoutProvisioner() => Define.Flag<bool>(
-        "--disable-provisioner", "Claims get no directories of the nodes, and the storage class standard is not made.")
+        "--disable-provisioner", "Disable the local volume provisioner and its StorageClass, standard.")
         .Shared(FlagSharing.Masters);
 
     public static Command Create()
@@ -27,22 +28,19 @@ internal static class ControllersCommand
         var options = new KubeconfigFlags(Components.Controllers);
         var evictions = new EvictionFlags();
         var signing = new SigningFlags();
-        var roots = Define.Flag<string?>(
-            "--root-ca-file", "Certificates, in PEM form, by which pods recognise the API server.");
+        var roots = Define.Flag<string?>("--root-ca-file", "CA bundle with which pods verify the API server.");
         Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
-            "The addresses of all pods, such as 10.244.0.0/16; for dual stack one network of each family, with a comma "
-            + "between. With it, each node gets a podCIDR.");
-        Option<BalancerAddresses?> pool = BalancerRangeFlag.Create("Without it, they are left to another balancer.");
+            "CIDR for pods, or one per IP family, comma-separated. If set, each node is assigned a podCIDR.");
+        Option<BalancerAddresses?> pool = BalancerRangeFlag.Create("If not set, none are assigned.");
         Option<bool> withoutProvisioner = WithoutProvisioner();
-        var command = new Command("controllers", "The controllers alone; several may run, and one of them works.")
+        var command = new Command("controllers", "Run the controllers, with leader election")
         {
             roots,
             range,
             pool,
-            CloudFlags.Config,
-            withoutProvisioner,
         };
         options.AddTo(command);
+        command.AddFlags(HelpGroup.Controllers, CloudFlags.Config, withoutProvisioner);
         evictions.AddTo(command);
         AutoscalerFlags.AddTo(command);
         signing.AddTo(command);

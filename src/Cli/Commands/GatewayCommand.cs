@@ -13,10 +13,10 @@ internal static class GatewayCommand
     {
         var shared = new ProxyFlags();
         var authorities =
-            Define.Flag<string?>("--trusted-ca-file", "Who signs the certificates of members that the DNS names.");
-        Option<string> retryDelay = ProxyFlags.Duration(
-            "--retry-delay", "1m", "How long a member that was not reached is tried only after the others.");
-        var start = new Command("start", "Runs the gateway.") { authorities, retryDelay };
+            Define.Flag<string?>("--trusted-ca-file", "CA bundle for verifying members discovered through DNS.");
+        Option<string> retryDelay =
+            ProxyFlags.Duration("--retry-delay", "1m", "How long an unreachable member is tried last.");
+        var start = new Command("start", "Start the gateway") { authorities, retryDelay };
         start.SetAction((flags, _) => ProxyFlags.RunAsync(isDebug: false, async (logger, stopping) =>
         {
             IReadOnlyList<ProxyTarget> targets =
@@ -26,6 +26,6 @@ internal static class GatewayCommand
                 : await TcpGateway.StartAsync(
                     shared.ReadListen(flags), targets, flags.ReadDuration(retryDelay), logger);
         }));
-        return shared.Create(Name, "One address for a store's members: passes connections on to them.", start);
+        return shared.Create(Name, "Forward TCP connections to a store's members", start);
     }
 }

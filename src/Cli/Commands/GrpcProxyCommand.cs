@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Security;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Etcd.Client;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Logging;
@@ -14,7 +15,7 @@ internal sealed class GrpcProxyCommand
 {
     public const string Name = "grpc-proxy";
 
-    private readonly Command _start = new("start", "Runs the proxy.");
+    private readonly Command _start = new("start", "Start the gRPC proxy");
     private readonly ProxyFlags _shared = new();
     private readonly ProxyServingFlags _serving = new();
 
@@ -22,28 +23,41 @@ internal sealed class GrpcProxyCommand
     {
         Option[] options =
         [
-            Define.Text("--namespace", "", "Put before every key; clients do not see it."),
-            Define.Text("--advertise-client-url", "127.0.0.1:23790", "In member lists; empty: the members."),
-            Define.Text("--resolver-prefix", "", "Where proxies register, so that each lists all of them."),
-            Define.Flag<long>("--resolver-ttl", "Seconds that a registration outlives its proxy.")
+            Define.Text("--namespace", "", "Prefix added to all keys, hidden from clients."),
+            Define.Text(
+                "--advertise-client-url",
+                "127.0.0.1:23790",
+                "Address to advertise in member lists. If empty, the members are listed."),
+            Define.Text("--resolver-prefix", "", "Key prefix under which proxies register to discover each other."),
+            Define.Flag<long>("--resolver-ttl", "TTL of the proxy's registration, in seconds.")
                 .Between(0, int.MaxValue, "seconds"),
-            Define.Flag<int?>("--max-recv-bytes", "The largest answer.").Between(1, int.MaxValue, "bytes"),
-            ProxyFlags.Duration("--endpoints-auto-sync-interval", "0s", "How often members are asked for addresses."),
-            ProxyFlags.Duration("--dial-keepalive-time", "0s", "How often members are pinged (0: every 30 s)."),
-            ProxyFlags.Duration("--dial-keepalive-timeout", "20s", "How long such a ping may stay unanswered."),
-            Define.Flag<string?>("--cacert", "Who signs the members' certificates."),
-            Define.Flag<string?>("--cert", "The certificate shown to members; without a common name."),
-            Define.Flag<string?>("--key", "Its key."),
-            Switch("--insecure-skip-tls-verify", "Take any certificate of a member."),
-            Switch("--experimental-serializable-ordering", "Serializable reads never go back in time."),
-            Switch("--experimental-enable-grpc-logging", "Log each call."),
-            Switch("--debug", "Log more."),
-            Switch("--permit-without-stream", "No effect: connections are pinged while they have calls."),
-            Switch("--enable-pprof", "No effect: only members serve profiles."),
-            Define.Text("--experimental-leasing-prefix", "", "Refused: no reads are served from leased keys.")
+            Define.Flag<int?>("--max-recv-bytes", "Maximum response size in bytes.").Between(1, int.MaxValue, "bytes"),
+        ];
+        Option[] connection =
+        [
+            ProxyFlags.Duration(
+                "--endpoints-auto-sync-interval", "0s", "Interval for refreshing the member list; 0 disables it."),
+            ProxyFlags.Duration("--dial-keepalive-time", "0s", "Interval between pings to members; 0 means 30s."),
+            ProxyFlags.Duration("--dial-keepalive-timeout", "20s", "Timeout for pings to members."),
+            Define.Flag<string?>("--cacert", "CA bundle for verifying members."),
+            Define.Flag<string?>("--cert", "Client certificate for members. Must have no common name."),
+            Define.Flag<string?>("--key", "Private key for --cert."),
+            Define.Flag<bool>("--insecure-skip-tls-verify", "Do not verify the members' certificates."),
+        ];
+        Option[] serving =
+        [
+            Define.Flag<bool>(
+                "--experimental-serializable-ordering", "Keep revisions of serializable reads monotonic."),
+            Define.Flag<bool>("--experimental-enable-grpc-logging", "Log every gRPC call."),
+            Define.Flag<bool>("--debug", "Enable debug logging."),
+            Define.Flag<bool>("--permit-without-stream", "Ignored: only connections with active calls are pinged."),
+            Define.Flag<bool>("--enable-pprof", "Ignored: only members serve profiles."),
+            Define.Text("--experimental-leasing-prefix", "", "Not supported; must be empty.")
                 .Accepting(static text => text.Length == 0, "no value, since this proxy leases no keys"),
         ];
-        Array.ForEach(options, _start.Add);
+        _start.AddFlags(HelpGroup.Common, options);
+        _start.AddFlags(HelpGroup.Connection, connection);
+        _start.AddFlags(HelpGroup.Serving, serving);
         _serving.AddTo(_start);
         _start.Validators.Add(static result =>
         {
@@ -62,10 +76,8 @@ internal sealed class GrpcProxyCommand
     {
         var proxy = new GrpcProxyCommand();
         return proxy._shared.Create(
-            Name, "Stands between clients and a store's members: shared watches, namespaces, TLS.", proxy._start);
+            Name, "Proxy the etcd API, with shared watches, namespaces and TLS", proxy._start);
     }
-
-    private static Option<bool> Switch(string name, string description) => Define.Flag<bool>(name, description);
 
     private async Task<IAsyncDisposable> StartAsync(ParseResult flags, ILogger logger, CancellationToken stopping)
     {

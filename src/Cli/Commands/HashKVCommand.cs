@@ -14,10 +14,10 @@ internal static class HashKVCommand
 {
     public static Command Create()
     {
-        var directory = new Argument<string>("data-dir") { Description = "The data directory; no server has it open." };
-        var revision = Define.Flag<long>("--rev", "The last revision to hash; 0 for the newest.")
+        var directory = new Argument<string>("data-dir") { Description = "Data directory of a stopped store." };
+        var revision = Define.Flag<long>("--rev", "Last revision to hash; 0 for the latest.")
             .Between(0, long.MaxValue, "a revision");
-        var command = new Command("hashkv", "Hashes the history as etcd's HashKV does.") { directory, revision };
+        var command = new Command("hashkv", "Print the hash of a stopped store's key history") { directory, revision };
         command.SetAction((result, _) => ToolRunner.RunAsync(
             () => RunAsync(result.GetRequiredValue(directory), new Revision(result.GetValue(revision)))));
         return command;

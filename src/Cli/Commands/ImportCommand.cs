@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Migration;
 using Keelson.Cli.Output;
 
@@ -14,13 +15,13 @@ internal static class ImportCommand
 {
     private static readonly Argument<string?> Source = new("source")
     {
-        Description = "A backup, or the data directory of a stopped etcd; without it, the server at --endpoints.",
+        Description = "Snapshot, or data directory of a stopped etcd. Defaults to the server at --endpoints.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string?> Endpoints = new("--endpoints")
     {
-        Description = "The running server to import.",
+        Description = "Comma-separated endpoints of the source server.",
         DefaultValueFactory = static _ => ServerFlags.EtcdctlVariable("endpoints"),
     };
 
@@ -28,17 +29,17 @@ internal static class ImportCommand
         Define.Flag<string?>("--data-dir", "Import into this new data directory, with all revisions.");
 
     private static readonly Option<string?> Target =
-        Define.Flag<string?>("--to", "Import into this running server: the newest value of each key, and the leases.");
+        Define.Flag<string?>("--to", "Import the latest values and the leases into this running server.");
 
     private static readonly Option<bool> SkipHashCheck =
-        Define.Flag<bool>("--skip-hash-check", "Also take a backup without checksum.");
+        Define.Flag<bool>("--skip-hash-check", "Accept a snapshot without a checksum.");
 
     public static Command Create()
     {
         var source = new ServerFlags("");
         var target = new ServerFlags("dest-");
         var keys = new MirrorFlags();
-        var command = new Command("import", "Takes over the keys and leases of an etcd.")
+        var command = new Command("import", "Import keys and leases from etcd")
         {
             Source, Endpoints, DataDirectory, Target, SkipHashCheck,
         };
@@ -58,7 +59,13 @@ internal static class ImportCommand
                 ? import.RestoreAsync(directory, stop)
                 : import.CopyAsync(target.Read(flags, flags.GetRequiredValue(Target)!), keys.Read(flags), stop);
         }));
-        return command;
+        return command.WithExamples("""
+            # Import a running etcd, with its history
+            keelson import --endpoints 127.0.0.1:2379 --data-dir data/store
+
+            # Copy a snapshot into a running server
+            keelson import snapshot.db --to 127.0.0.1:2379
+            """);
     }
 
     private static void Check(CommandResult result)

@@ -10,8 +10,8 @@ internal static class InspectCommand
 {
     public static Command Create()
     {
-        var directory = new Argument<string>("data-dir") { Description = "The data directory; no server has it open." };
-        var command = new Command("inspect", "Shows what a data directory consists of.") { directory };
+        var directory = new Argument<string>("data-dir") { Description = "Data directory of a stopped store." };
+        var command = new Command("inspect", "Show the files, sizes and revisions of a stopped store") { directory };
         command.SetAction((result, _) => ToolRunner.RunAsync(() => RunAsync(result.GetRequiredValue(directory))));
         return command;
     }

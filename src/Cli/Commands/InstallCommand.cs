@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Cli.Units;
 using Keelson.Hosting.Flags;
@@ -14,34 +15,34 @@ namespace Keelson.Cli.Commands;
 internal static class InstallCommand
 {
     private static readonly Argument<string> Role =
-        new Argument<string>("command") { Description = "What the service runs." }
+        new Argument<string>("command") { Description = "Command that the service runs." }
             .AcceptOnlyFromAmong([.. RoleLine.Roles]);
 
     private static readonly Argument<string[]> Args = new("flags")
     {
-        Description = "The rest of its command line.",
+        Description = "Arguments and flags of that command.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<bool> OnlyPrints = new("--print")
     {
-        Description = "Prints the unit, and changes nothing.",
+        Description = "Print the unit instead of installing it.",
         Arity = ArgumentArity.Zero,
     };
 
     private static readonly Option<bool> Removes = new("--remove")
     {
-        Description = "Removes the command's unit; its data stays.",
+        Description = "Remove the unit. Data is kept.",
         Arity = ArgumentArity.Zero,
     };
 
     private static readonly Option<string> Folder =
-        Define.Text("--unit-dir", UnitFolder.Default, "Where the unit is written.");
+        Define.Text("--unit-dir", UnitFolder.Default, "Directory for the unit file.");
 
     /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
     public static Command Create(Func<string[], Task<int>> run)
     {
-        var command = new Command("install", "Writes a systemd unit that runs a command: keelson install up ...")
+        var command = new Command("install", "Install a command as a systemd service")
         {
             Role, Args, OnlyPrints, Removes, Folder,
         };
@@ -57,7 +58,13 @@ internal static class InstallCommand
                 return ExitCode.Usage;
             }
         }));
-        return command;
+        return command.WithExamples("""
+            # Install a master as a service
+            keelson install up --data-dir /var/lib/keelson --bind-address 0.0.0.0
+
+            # Show the unit for a store
+            keelson install --print store --data-dir /var/lib/keelson-store
+            """);
     }
 
     private static UnitFolder FolderOf(ParseResult flags) => new(Path.GetFullPath(flags.GetRequiredValue(Folder)));

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
@@ -22,47 +23,47 @@ internal static class JoinCommand
 
     private static readonly Argument<string[]> Args = new("server-and-flags")
     {
-        Description = "A master as HOST:PORT, or several with commas between. "
-            + "Then any flags of `keelson node`, or for a master those of `keelson up`.",
+        Description = "Comma-separated masters (HOST:PORT), followed by any flags of `keelson node` or, for a "
+            + "master, of `keelson up`.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<string> Token = Define.Flag<string>(
-        "--token", "Proves this machine to the cluster.")
+        "--token", "Bootstrap token that authenticates this machine.")
         .Accepting(JoinTokens.IsToken, "a token such as abcdef.0123456789abcdef");
 
     private static readonly Option<string> Hash = new Option<string>("--ca-hash", "--discovery-token-ca-cert-hash")
     {
-        Description = "Proves the cluster to this machine.",
+        Description = "Hash of the CA's public key (sha256:HEX), used to verify the cluster.",
     }.Accepting(static text => text.Split(':') is ["sha256", var hex] && IsKey(hex), "sha256: and 64 hex digits");
 
     private static readonly Option<bool> AsMaster = new("--master", "--control-plane")
     {
-        Description = "Joins as a master: store, API server, controllers, scheduler, and a node if there is a runtime.",
+        Description = "Join as a master. It is also a node if the machine has a container runtime.",
         Arity = ArgumentArity.Zero,
     };
 
     private static readonly Option<string> Key = new Option<string>("--key", "--certificate-key")
     {
-        Description = "With --master: decrypts the cluster's authorities.",
+        Description = "Key that decrypts the cluster's CA keys. Requires --master.",
     }.Accepting(IsKey, "64 hex digits");
 
     private static readonly Option<string> DataDirectory = Define.DataDirectory();
 
     private static readonly Option<bool> OnlyPrepares = new("--prepare-only")
     {
-        Description = "Fetches what the machine needs and ends; `keelson join --data-dir` runs it later.",
+        Description = "Fetch credentials and exit. Start the machine later with `keelson join --data-dir`.",
         Arity = ArgumentArity.Zero,
     };
 
     private static readonly Option<string[]> Without = Define.Flag<string[]>(
         InheritedFlags.Without,
-        "For a master: flags of the cluster that it gives up, as oidc-issuer-url,oidc-client-id.");
+        "Cluster flags that this master does not inherit, such as oidc-issuer-url,oidc-client-id.");
 
     /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
     public static Command Create(Func<string[], Task<int>> run)
     {
-        var command = new Command("join", "This machine as a node or a master of a cluster that runs elsewhere.")
+        var command = new Command("join", "Join this machine to a cluster as a node or master, and run it")
         {
             Args, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares, Without,
         };
@@ -80,7 +81,13 @@ internal static class JoinCommand
                 line[0] == "node" ? MachineDirectory.TryHold(flags.GetRequiredValue(DataDirectory)) : null;
             return await run(line);
         });
-        return command;
+        return command.WithExamples("""
+            # Join as a node; `keelson token create` on a master prints this command
+            keelson join 192.168.1.5:6443 --token TOKEN --ca-hash HASH
+
+            # Start a machine that has already joined
+            keelson join --data-dir /var/lib/keelson
+            """);
     }
 
     private static string? FindAddress(string[] given, bool isMaster) =>

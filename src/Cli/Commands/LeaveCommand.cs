@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Membership;
 
@@ -12,18 +13,18 @@ internal static class LeaveCommand
     {
         var name = new Argument<string?>("name")
         {
-            Description = "The node or master; otherwise this machine.",
+            Description = "Node or master to remove. Defaults to this machine.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string> directory = Define.DataDirectory();
-        Option<string> timeout = Define.Duration("--timeout", "5m", "How long its pods may take to move.");
+        Option<string> timeout = Define.Duration("--timeout", "5m", "How long to wait for the drain.");
         var force = new Option<bool>("--force")
         {
             Description =
-                "Only clears the directory of this machine, which must be stopped: keys and the store's data.",
+                "Only delete this machine's keys and store data. The machine must be stopped.",
             Arity = ArgumentArity.Zero,
         };
-        var command = new Command("leave", "Takes a machine out of the cluster; on a master.")
+        var command = new Command("leave", "Drain a machine and remove it from the cluster (run on a master)")
         {
             name, directory, timeout, force,
         };
@@ -36,6 +37,12 @@ internal static class LeaveCommand
                 : removal.LeaveAsync(
                     LocalMaster.Open(own, TimeProvider.System), flags.GetValue(name), flags.ReadDuration(timeout));
         }));
-        return command;
+        return command.WithExamples("""
+            # Drain and remove the node worker-1
+            keelson leave worker-1
+
+            # Reset this stopped machine, so that it can join again
+            keelson leave --force
+            """);
     }
 }

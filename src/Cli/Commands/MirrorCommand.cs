@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Migration;
 using Keelson.Cli.Output;
 using Keelson.Etcd.Mirroring;
@@ -12,31 +13,31 @@ namespace Keelson.Cli.Commands;
 /// </summary>
 internal static class MirrorCommand
 {
-    private static readonly Argument<string> Destination = new("destination") { Description = "The server to change." };
+    private static readonly Argument<string> Destination = new("destination") { Description = "Endpoint to copy to." };
 
     private static readonly Option<string> Endpoints = new("--endpoints")
     {
-        Description = "The server to copy; its members with commas between them.",
+        Description = "Comma-separated endpoints of the source server.",
         DefaultValueFactory = static _ => ServerFlags.EtcdctlVariable("endpoints") ?? "127.0.0.1:2379",
     };
 
     private static readonly Option<long> Revision = Define.Flag<long>(
-        "--rev", "Copy only what happens from this revision on; the destination has everything before it.")
+        "--rev", "Revision to start from. The destination must have all earlier changes.")
         .Between(0, long.MaxValue, "a revision");
 
     private static readonly Option<bool> KeepsRevisions = Define.Flag<bool>(
-        "--keep-revisions", "Write each change by itself, with the source's revision, if the destination is a copy.")
+        "--keep-revisions", "Preserve the source's revisions if the destination is a copy of it.")
         .WithDefault(true);
 
-    private static readonly Option<bool> CopiesUsers =
-        Define.Flag<bool>("--users", "Also copy users and roles, but no passwords; the destination loses all others.");
+    private static readonly Option<bool> CopiesUsers = Define.Flag<bool>(
+        "--users", "Also mirror users and roles, without passwords. Deletes all others at the destination.");
 
     public static Command Create()
     {
         var source = new ServerFlags("");
         var target = new ServerFlags("dest-");
         var keys = new MirrorFlags();
-        var command = new Command("mirror", "Keeps a running server equal to another, until it is stopped (Ctrl-C).")
+        var command = new Command("mirror", "Continuously copy one store to another")
         {
             Destination, Endpoints, Revision, KeepsRevisions, CopiesUsers,
         };
@@ -52,7 +53,10 @@ internal static class MirrorCommand
                 KeepsRevisions = flags.GetValue(KeepsRevisions),
             },
             flags.GetValue(CopiesUsers))));
-        return command;
+        return command.WithExamples("""
+            # Mirror the keys under /app/ until Ctrl+C
+            keelson mirror --endpoints 10.0.0.1:2379 --prefix /app/ 10.0.0.2:2379
+            """);
     }
 
     private static async Task<int> RunAsync(

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Nodes;
@@ -18,16 +20,15 @@ internal static class NodeCommand
         var network = new NetworkFlags(hasAll: true, hasPages: true);
         Option<string> runtime = RuntimeEndpoint(ContainerRuntimes.DefaultSockets[0]);
         Option<string> name = Define.NodeName();
-        var address = Define.Flag<string?>("--node-ip", "The address by which other nodes reach it.");
-        Option<string> data =
-            Define.Text("--root-dir", "./node-data", "The directory for files of pods, such as their volumes.");
-        var command = new Command("node", "This machine as a node: runs the pods that are bound to it.")
+        var address = Define.Flag<string?>("--node-ip", "IP address of the node.");
+        Option<string> data = Define.Text("--root-dir", "./node-data", "Directory for volumes and other pod files.");
+        var command = new Command("node", "Run the node agent, in place of the kubelet")
         {
-            runtime, name, address, data, CloudFlags.Provider, CloudFlags.ProviderId,
-            AddressTrackingFlag.JoinedDirectory,
+            runtime, name, address, data, AddressTrackingFlag.JoinedDirectory,
         };
         var access = new NodeAccessFlags();
         access.AddTo(command);
+        command.AddFlags(HelpGroup.Node, CloudFlags.Provider, CloudFlags.ProviderId);
         server.AddTo(command);
         pods.AddTo(command);
         network.AddTo(command);
@@ -55,5 +56,5 @@ internal static class NodeCommand
     public static Option<string> RuntimeEndpoint(string initial) => Define.Text(
         "--container-runtime-endpoint",
         initial,
-        "The socket of a container runtime that speaks CRI, such as containerd.");
+        "Socket of the CRI container runtime, such as containerd, that runs pods on this machine.");
 }

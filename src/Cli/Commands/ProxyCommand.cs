@@ -15,11 +15,11 @@ internal static class ProxyCommand
         var options = new KubeconfigFlags(Components.Proxy);
         var network = new NetworkFlags(hasAll: false, hasPages: true);
         Option<string> name = Define.NodeName();
-        Option<string> data = Define.Text(
-            "--root-dir", "/var/lib/keelson", "The directory for the addresses of pods, with --pod-network.");
-        Option<string> resolver = Define.Text(
-            "--resolv-conf", "", "The file with the name servers for other domains; otherwise the machine's.");
-        var command = new Command("proxy", "Services on this machine, in kube-proxy's place; on request DNS and more.")
+        Option<string> data =
+            Define.Text("--root-dir", "/var/lib/keelson", "Directory for pod IP allocations, with --pod-network.");
+        Option<string> resolver =
+            Define.Text("--resolv-conf", "", "Resolver file with the upstream DNS servers. Defaults to the host's.");
+        var command = new Command("proxy", "Run the Service proxy, in place of kube-proxy")
         {
             name, data, resolver,
         };

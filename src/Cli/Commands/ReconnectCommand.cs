@@ -13,10 +13,10 @@ internal static class ReconnectCommand
     {
         var masters = new Argument<string>("master")
         {
-            Description = "A master's new address as IP:PORT, or several with commas between.",
+            Description = "Comma-separated new addresses of masters (IP:PORT).",
         };
         Option<string> directory = Define.DataDirectory();
-        var command = new Command("reconnect", "Tells this machine where a master is, after all of them have moved.")
+        var command = new Command("reconnect", "Point this machine at a master after all masters have changed address")
         {
             masters, directory,
         };

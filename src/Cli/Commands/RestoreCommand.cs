@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Nodes;
@@ -22,9 +23,9 @@ internal static class RestoreCommand
 
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "What `keelson backup` wrote." };
+        var file = new Argument<string>("file") { Description = "Backup written by `keelson backup`." };
         Option<string> directory = Define.DataDirectory();
-        var command = new Command("restore", "Puts a backup into a data directory, for `keelson up`.")
+        var command = new Command("restore", "Restore a cluster backup into a data directory")
         {
             file, directory,
         };
@@ -32,7 +33,10 @@ internal static class RestoreCommand
             Path.GetFullPath(flags.GetRequiredValue(file)),
             Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory))),
             stop)));
-        return command;
+        return command.WithExamples("""
+            # Restore a backup, and print the command that starts the cluster
+            keelson restore cluster.tar --data-dir /var/lib/keelson
+            """);
     }
 
     private static string DescribeFiles(string directory, string? replaced) =>

@@ -14,9 +14,9 @@ internal static class SchedulerCommand
     public static Command Create()
     {
         var options = new KubeconfigFlags(Components.Scheduler);
-        Option<string> name = Define.Text(
-            "--scheduler-name", DefaultName, "Places the pods that name it; another name makes it a second scheduler.");
-        var command = new Command("scheduler", "The scheduler alone; several may run, and one of them works.") { name };
+        Option<string> name =
+            Define.Text("--scheduler-name", DefaultName, "Schedule pods with this spec.schedulerName.");
+        var command = new Command("scheduler", "Run the scheduler, with leader election") { name };
         options.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Scheduler", options, flags, (session, stop) =>
         {

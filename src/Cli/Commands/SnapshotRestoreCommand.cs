@@ -18,42 +18,41 @@ internal static class SnapshotRestoreCommand
 {
     private const string DataDirectorySuffix = ".etcd";
 
-    private static readonly Argument<string> FileArgument = new("file") { Description = "The backup." };
+    private static readonly Argument<string> FileArgument = new("file") { Description = "Snapshot file." };
 
     private static readonly Option<string?> DataDirectory =
-        Define.Flag<string?>("--data-dir", "The new data directory; <name>.etcd when it is left out.");
+        Define.Flag<string?>("--data-dir", "Data directory to create. Defaults to <name>.etcd.");
 
     private static readonly Option<string?> WalDirectory =
-        Define.Flag<string?>("--wal-dir", "A directory of its own for the log.");
+        Define.Flag<string?>("--wal-dir", "Dedicated directory for the write-ahead log.");
 
     private static readonly Option<string> NameOption =
-        Define.Flag<string>("--name", "The member's name.").WithDefault("default");
+        Define.Flag<string>("--name", "Name of the member.").WithDefault("default");
 
     private static readonly Option<bool> SkipHashCheck =
-        Define.Flag<bool>("--skip-hash-check", "Also take a file without checksum: a copy of a data directory's db.");
+        Define.Flag<bool>("--skip-hash-check", "Accept a file without a checksum, such as a copied db file.");
 
     private static readonly Option<long> BumpRevision =
-        Define.Flag<long>("--bump-revision", "Raise the newest revision by this much.");
+        Define.Flag<long>("--bump-revision", "Increase the latest revision by this amount.");
 
     private static readonly Option<bool> MarkCompacted = Define.Flag<bool>(
-        "--mark-compacted",
-        "Make all before the raised revision compacted; required with --bump-revision, refused without.");
+        "--mark-compacted", "Mark all earlier revisions as compacted. Must be used together with --bump-revision.");
 
     private static readonly Option<string?>[] Cluster =
     [
-        new("--initial-cluster") { Description = "The members of the new cluster: name=url,name=url." },
-        new("--initial-cluster-token") { Description = "Makes the ids of clusters with the same URLs differ." },
-        new("--initial-advertise-peer-urls") { Description = "This member's peer URLs." },
+        new("--initial-cluster") { Description = "Members of the new cluster: name=url,name=url." },
+        new("--initial-cluster-token") { Description = "Token that makes the new cluster's ID unique." },
+        new("--initial-advertise-peer-urls") { Description = "Peer URLs of this member." },
     ];
 
     public static Command Create()
     {
-        var command = new Command("restore", "Makes a new data directory of a backup.")
+        var command = new Command("restore", "Restore a snapshot into a new data directory")
         {
             FileArgument, DataDirectory, WalDirectory, NameOption, SkipHashCheck, BumpRevision, MarkCompacted,
         };
         Array.ForEach(Cluster, command.Add);
-        command.Add(Define.Flag<string>("--initial-memory-map-size", "etcdutl's; has no effect."));
+        command.Add(Define.Flag<string>("--initial-memory-map-size", "Ignored; accepted for etcdutl scripts."));
         command.SetAction((result, _) => ToolRunner.RunAsync(stop => RunAsync(result, stop)));
         return command;
     }

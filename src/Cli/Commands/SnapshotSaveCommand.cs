@@ -9,18 +9,18 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson store snapshot save</c>: downloads a backup from a running server, which can be etcd.</summary>
 internal static class SnapshotSaveCommand
 {
-    private static readonly Argument<string> FileArgument = new("file") { Description = "Where to save it." };
+    private static readonly Argument<string> FileArgument = new("file") { Description = "File to write." };
 
     private static readonly Option<string> Endpoint = new("--endpoint", "--endpoints")
     {
-        Description = "The server.",
+        Description = "URL of the server.",
         DefaultValueFactory = static _ => "http://127.0.0.1:2379",
     };
 
     public static Command Create()
     {
         var server = new ServerFlags("");
-        var command = new Command("save", "Saves a backup of a running server.") { FileArgument, Endpoint };
+        var command = new Command("save", "Save a snapshot of a running server") { FileArgument, Endpoint };
         server.AddTo(command);
         command.SetAction((flags, _) => ToolRunner.RunAsync(stop => RunAsync(
             server.Read(flags, flags.GetRequiredValue(Endpoint)),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Keelson.Base.Seams;
 using Keelson.Cli.Output;
@@ -12,17 +13,17 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson store snapshot status</c>: metadata of a backup, in the format of etcdutl.</summary>
 internal static class SnapshotStatusCommand
 {
-    private static readonly Argument<string> FileArgument = new("file") { Description = "The backup." };
+    private static readonly Argument<string> FileArgument = new("file") { Description = "Snapshot file." };
 
     public static Command Create()
     {
         var form = new Option<string>("--write-out", "-w")
         {
-            Description = "The form of the answer.",
+            Description = "Output format.",
             DefaultValueFactory = static _ => "simple",
         };
         form.AcceptOnlyFromAmong("simple", "table", "json");
-        var command = new Command("status", "Tells hash, revision and sizes of a backup.") { FileArgument, form };
+        var command = new Command("status", "Show the hash, revision and size of a snapshot") { FileArgument, form };
         command.SetAction((result, _) => ToolRunner.RunAsync(
             () => RunAsync(result.GetRequiredValue(FileArgument), result.GetRequiredValue(form))));
         return command;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Status;
 
@@ -19,12 +20,12 @@ internal static class StatusCommand
     {
         Option<string> directory = Define.DataDirectory();
         Option<string> timeout = Define.Text(
-            "--timeout", "3s", "How long each server may take to answer. Without it, a slow one is asked again.")
+            "--timeout", "3s", "Timeout for each server. If not set, slow servers are queried again.")
             .Accepting(
                 static text => GoDuration.TryParse(text, out TimeSpan time)
                     && time is { Ticks: > 0, TotalHours: <= 1 },
                 "a time of up to an hour, such as 500ms or 10s");
-        var command = new Command("status", "What is well and what is not, and what to do; exits with 0 if all is.")
+        var command = new Command("status", "Show cluster health and suggest fixes; exit with 0 if healthy")
         {
             directory, timeout,
         };
@@ -38,7 +39,10 @@ internal static class StatusCommand
                 $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}");
             return findings.All(static one => one.Severity == FindingSeverity.Ok) ? ExitCode.Success : ExitCode.Failure;
         }));
-        return command;
+        return command.WithExamples("""
+            # Check the cluster from this machine
+            keelson status --data-dir /var/lib/keelson
+            """);
     }
 
     private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(string directory, TimeSpan timeout, bool mayRepeat)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
@@ -43,7 +44,7 @@ internal static class StoreCommand
 
     /// <summary>For the list of commands in the help text.</summary>
     public static Command Create() =>
-        new(Name, "The store as a server; takes etcd's flags (keelson store --help).")
+        new(Name, "Run the etcd-compatible store, or manage its data")
         {
             SnapshotCommand.Create(),
             HashKVCommand.Create(),
@@ -56,7 +57,7 @@ internal static class StoreCommand
         switch (OptionsReader.Read(arguments, ReadEnvironment(), TextFile.Read))
         {
             case OptionsReading.ShowHelp:
-                await Console.Out.WriteAsync(HelpText.Full());
+                await Console.Out.WriteAsync(HelpPage.Fit(HelpText.Full()));
                 return ExitCode.Success;
             case OptionsReading.ShowVersion:
                 await Console.Out.WriteLineAsync(ServedVersion.Text);

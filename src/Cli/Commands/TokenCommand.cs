@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Membership;
 using Keelson.NodeAgent.Simulated;
@@ -17,31 +18,37 @@ internal static class TokenCommand
     private static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
 
     public static Command Create() =>
-        new("token", "Tokens with which machines join; on a master.") { OfCreate(), OfList(), OfDelete() };
+        new("token", "Manage join tokens (run on a master)") { OfCreate(), OfList(), OfDelete() };
 
     private static Command OfCreate()
     {
         Option<string> directory = Define.DataDirectory();
-        var forMaster = Define.Flag<bool>("--master", "The line makes masters instead of nodes.");
+        var forMaster = Define.Flag<bool>("--master", "Create a token for masters instead of nodes.");
         var ttl = Define.Flag<string>(
-            "--ttl", "How long the line works; 0 for ever. Otherwise 24h, and 2h for masters.")
+            "--ttl", "Token lifetime; 0 never expires. Defaults to 24h, or 2h with --master.")
             .Accepting(
                 static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
                 "0 or a time such as 30m or 48h");
-        var command = new Command("create", "Prints the line for other machines.") { directory, forMaster, ttl };
+        var command = new Command("create", "Create a token and print the join command") { directory, forMaster, ttl };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => CreateAsync(
             Open(flags, directory),
             flags.GetValue(forMaster),
             flags.GetValue(ttl) is not null ? flags.ReadDuration(ttl)
                 : flags.GetValue(forMaster) ? MasterTtl
                 : NodeTtl)));
-        return command;
+        return command.WithExamples("""
+            # Print a join command for nodes
+            keelson token create
+
+            # Print one for masters, valid for 30 minutes
+            keelson token create --master --ttl 30m
+            """);
     }
 
     private static Command OfList()
     {
         Option<string> directory = Define.DataDirectory();
-        var command = new Command("list", "Shows the tokens, without their secret parts.") { directory };
+        var command = new Command("list", "List tokens, without their secrets") { directory };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(async () =>
         {
             await Console.Out.WriteLineAsync($"{"ID",-8}{"EXPIRES",-22}DESCRIPTION");
@@ -58,8 +65,8 @@ internal static class TokenCommand
     private static Command OfDelete()
     {
         Option<string> directory = Define.DataDirectory();
-        var token = new Argument<string>("token") { Description = "The token, or its id." };
-        var command = new Command("delete", "Ends a token; machines that joined with it stay.") { token, directory };
+        var token = new Argument<string>("token") { Description = "Token or token ID." };
+        var command = new Command("delete", "Delete a token; joined machines are not affected") { token, directory };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(
             () => new JoinTokens(Open(flags, directory).Admin).DeleteAsync(flags.GetRequiredValue(token))));
         return command;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Hosting;
@@ -14,10 +15,16 @@ internal static class UpCommand
 {
     public static Command Create()
     {
-        var command = new Command("up", "Everything in one process, data in --data-dir.");
+        var command = new Command("up", "Start a Kubernetes cluster in one process");
         UpFlags.AddTo(command);
         command.SetAction((flags, _) => RunAsync(flags));
-        return command;
+        return command.WithExamples("""
+            # Start a cluster with three simulated nodes
+            keelson up
+
+            # Run real containers, and let other machines join
+            keelson up --container-runtime-endpoint /run/containerd/containerd.sock --bind-address 0.0.0.0
+            """);
     }
 
     private static async Task<int> RunAsync(ParseResult flags)

@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Controllers.Balancers;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
+using Keelson.NodeAgent;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Commands;
@@ -17,7 +19,8 @@ internal static class UpFlags
     private const int SimulatedNodesMax = 5000;
 
     private static readonly Option<BalancerAddresses?> Balancers = BalancerRangeFlag.Create(
-        $"With a real node it is otherwise {BalancerRangeFlag.ForOneMachine}, which only nodes and pods reach.");
+        $"With a container runtime, defaults to {BalancerRangeFlag.ForOneMachine}, which only nodes and pods can "
+        + "reach.");
 
     private static readonly Option<bool> WithoutProvisioner = ControllersCommand.WithoutProvisioner();
 
@@ -27,36 +30,33 @@ internal static class UpFlags
     private static readonly Option<string> DataDirectory = Define.DataDirectory();
 
     private static readonly Option<int> Port = Define.Port<int>(
-        "--api-port", "The API server's port; 0 for a free one.")
+        "--api-port", "HTTPS port of the API server; 0 picks a free port.")
         .WithDefault(ApiFlags.DefaultPort)
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<int?> StorePort = Define.Port<int?>(
-        "--store-port",
-        "Where the store listens on 127.0.0.1 besides its socket; only for holders of pki/store-client.crt.");
+        "--store-port", "Also serve the store on this port of 127.0.0.1. Clients need pki/store-client.crt.");
 
     private static readonly Option<string> Level = Define.LogLevel();
     private static readonly Option<string> Runtime = NodeCommand.RuntimeEndpoint("");
 
     private static readonly Option<bool> KeepsPods =
-        Define.Flag<bool>("--keep-pods", "Containers go on when this program ends, and the next start finds them.");
+        Define.Flag<bool>("--keep-pods", "Leave pods running on exit. The next start adopts them.");
 
     private static readonly Option<int> Nodes = new Option<int>("--simulated-nodes")
     {
-        Description = "Nodes whose containers are simulated: pods are placed, start and end, but run nothing.",
+        Description = "Number of simulated nodes, whose pods run no containers. A runtime makes the default 0.",
         DefaultValueFactory = static result => result.GetValue(Runtime) is { Length: > 0 } ? 0 : SimulatedNodes,
     }.Between(0, SimulatedNodesMax, $"0 to {SimulatedNodesMax}");
 
-    private static readonly Option<bool> WithoutControllers = Define.Flag<bool>(
-        "--disable-controllers", "Objects are stored, but nothing acts on them.")
-        .Shared(FlagSharing.Masters);
+    private static readonly Option<bool> WithoutControllers =
+        Define.Flag<bool>("--disable-controllers", "Do not run the controllers.").Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> WithoutScheduler =
-        Define.Flag<bool>("--disable-scheduler", "Pods wait for another scheduler.").Shared(FlagSharing.Masters);
+        Define.Flag<bool>("--disable-scheduler", "Do not run the scheduler.").Shared(FlagSharing.Masters);
 
     private static readonly Option<IReadOnlyList<IPNetwork>?> Pods = ClusterCidrFlag.Create(
-        $"The addresses of all pods, otherwise {ControlPlaneOptions.DefaultPodRange}; for dual stack one network of "
-        + "each family.");
+        $"CIDR for pods, or one per IP family, comma-separated. Defaults to {ControlPlaneOptions.DefaultPodRange}.");
 
     private static readonly NetworkFlags Network = new(hasAll: true, hasPages: false);
     private static readonly NodePodFlags NodePods =
@@ -67,19 +67,18 @@ internal static class UpFlags
 
     public static void AddTo(Command command)
     {
-        Option[] all =
-        [
-            DataDirectory, Port, StorePort, Level, Runtime, KeepsPods, Nodes, WithoutControllers, WithoutScheduler,
-            Pods, Balancers, CloudFlags.Config, WithoutProvisioner, AddressTrackingFlag.JoinedDirectory,
-        ];
-        Array.ForEach(all, command.Options.Add);
+        command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
+        command.AddFlags(HelpGroup.Network, Pods, Balancers, AddressTrackingFlag.JoinedDirectory);
+        command.AddFlags(
+            HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
+        command.AddFlags(HelpGroup.Store, StorePort);
         ApiFlags.AddTo(command);
         Network.AddTo(command);
         NodePods.AddTo(command);
         MasterStoreFlags.AddTo(command);
         AutoscalerFlags.AddTo(command);
         MasterFlags.AddTo(command);
-        RemoteStore.AddTo(command);
+        RemoteStore.AddTo(command, HelpGroup.Store);
     }
 
     /// <exception cref="IOException">A certificate for the external store cannot be read.</exception>

@@ -10,8 +10,8 @@ internal static class VerifyCommand
 {
     public static Command Create()
     {
-        var directory = new Argument<string>("data-dir") { Description = "The data directory; no server has it open." };
-        var command = new Command("verify", "Checks trees, history and log; changes nothing.") { directory };
+        var directory = new Argument<string>("data-dir") { Description = "Data directory of a stopped store." };
+        var command = new Command("verify", "Check a stopped store for corruption, without changing it") { directory };
         command.SetAction((result, _) => ToolRunner.RunAsync(() => RunAsync(result.GetRequiredValue(directory))));
         return command;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer.Access.Options;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
@@ -8,61 +9,58 @@ namespace Keelson.Cli.Flags;
 internal static class AccessFlags
 {
     private static readonly Option<string?> Authentication = Define.Flag<string?>(
-        "--authentication-config",
-        "Issuers of ID tokens, in an AuthenticationConfiguration. Changes of the file count at once.")
+        "--authentication-config", "AuthenticationConfiguration file with JWT issuers. Reloaded on change.")
         .Shared(FlagSharing.ComparedFile, isReloaded: static _ => true);
 
     private static readonly Option<bool?> Anonymous = Define.Flag<bool?>(
-        "--anonymous-auth", "With false, clients without credentials may not even read health and version.")
+        "--anonymous-auth", "Set to false to reject anonymous requests, even for health and version.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string?> TokenWebhook = Define.Flag<string?>(
-        "--authentication-token-webhook-config-file",
-        "A kubeconfig that names a webhook, which gets a TokenReview for each unknown token.")
+        "--authentication-token-webhook-config-file", "Kubeconfig of a TokenReview webhook.")
         .Shared(FlagSharing.ComparedKubeconfig);
 
     private static readonly Option<string> TokenVersion =
         Version("--authentication-token-webhook-version").Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string> TokenTtl = Define.Duration(
-        "--authentication-token-webhook-cache-ttl", "2m0s", "How long its answers are remembered.")
+        "--authentication-token-webhook-cache-ttl", "2m0s", "How long to cache the token webhook's responses.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string?> Authorization = Define.Flag<string?>(
-        "--authorization-config",
-        "Who decides on requests, in an AuthorizationConfiguration. Changes of the file count at once.")
+        "--authorization-config", "AuthorizationConfiguration file. Reloaded on change.")
         .Shared(FlagSharing.ComparedFile, isReloaded: static _ => true);
 
     private static readonly Option<string[]> Modes = Define.Flag<string[]>(
         "--authorization-mode",
-        "Who decides, in turn: Node, RBAC, Webhook, AlwaysAllow or AlwaysDeny. Otherwise Node,RBAC.")
+        "Ordered list of authorizers: Node, RBAC, Webhook, AlwaysAllow, AlwaysDeny. Defaults to Node,RBAC.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string?> Webhook = Define.Flag<string?>(
-        "--authorization-webhook-config-file",
-        "A kubeconfig that names the webhook of that mode, which gets SubjectAccessReviews.")
+        "--authorization-webhook-config-file", "Kubeconfig of the SubjectAccessReview webhook for the Webhook mode.")
         .Shared(FlagSharing.ComparedKubeconfig);
 
     private static readonly Option<string> WebhookVersion =
         Version("--authorization-webhook-version").Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string> AllowedTtl = Define.Duration(
-        "--authorization-webhook-cache-authorized-ttl", "5m0s", "How long it is remembered that it allowed.")
+        "--authorization-webhook-cache-authorized-ttl", "5m0s", "How long to cache responses that allow a request.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string> DeniedTtl = Define.Duration(
-        "--authorization-webhook-cache-unauthorized-ttl", "30s", "How long its other answers are remembered.")
+        "--authorization-webhook-cache-unauthorized-ttl",
+        "30s",
+        "How long to cache responses that do not allow a request.")
         .Shared(FlagSharing.ComparedValue);
 
     public static void AddTo(Command command)
     {
         Option[] ofModes = [Modes, Webhook, WebhookVersion, AllowedTtl, DeniedTtl];
-        Option[] all =
-        [
-            Authentication, Authorization, Anonymous, .. OidcFlags.All, .. RequestHeaderFlags.All, TokenWebhook,
-            TokenVersion, TokenTtl, .. ofModes, .. ServiceAccountFlags.All,
-        ];
-        Array.ForEach(all, command.Options.Add);
+        command.AddFlags(HelpGroup.Access, Authentication, Authorization, Anonymous);
+        command.AddFlags(HelpGroup.Oidc, OidcFlags.All);
+        command.AddFlags(HelpGroup.RequestHeaders, RequestHeaderFlags.All);
+        command.AddFlags(HelpGroup.Access, [TokenWebhook, TokenVersion, TokenTtl, .. ofModes]);
+        command.AddFlags(HelpGroup.ServiceAccounts, ServiceAccountFlags.All);
         command.Validators.Add(flags =>
         {
             string? Conflict(Option file, Option[] others) =>
@@ -98,6 +96,6 @@ internal static class AccessFlags
     };
 
     private static Option<string> Version(string name) => Define.Text(
-        name, "v1beta1", "The version of its reviews: v1 or v1beta1.")
+        name, "v1beta1", "API version sent to the webhook: v1 or v1beta1.")
         .Accepting(static text => text is "v1" or "v1beta1", "v1 or v1beta1");
 }

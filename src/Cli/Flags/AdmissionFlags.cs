@@ -7,7 +7,7 @@ namespace Keelson.Cli.Flags;
 internal static class AdmissionFlags
 {
     public static Option<string?> Disabled { get; } = Define.Flag<string?>(
-        "--disable-admission-plugins", "For a cluster without a node controller: new nodes get pods at once.")
+        "--disable-admission-plugins", "Admission plugin to disable, for clusters without a node controller.")
         .AcceptOnlyFromAmong("TaintNodesByCondition")
         .Shared(FlagSharing.ComparedValue);
 

@@ -10,19 +10,17 @@ namespace Keelson.Cli.Flags;
 internal static class ApiAddressFlags
 {
     public static Option<string> Bound { get; } = Define.Text(
-        "--bind-address", "127.0.0.1", "Where the API server listens, with TLS; 0.0.0.0 or :: for every address.")
+        "--bind-address", "127.0.0.1", "IP address to listen on. Use 0.0.0.0 or :: to accept other machines.")
         .Accepting(IsAddress, "an IP address");
 
     public static Option<string> Advertised { get; } = Define.Flag<string>(
-        "--advertise-address",
-        "The IP address by which others reach it: its certificate and admin.kubeconfig name it.")
+        "--advertise-address", "IP address to advertise to clients and other machines.")
         .Accepting(IsAddress, "an IP address");
 
     public static Option<string[]> Names { get; } = CreateNames();
 
     public static Option<bool> InsecureNodes { get; } = Define.Flag<bool>(
-        "--kubelet-insecure-tls",
-        "For logs and exec, whoever answers at a kubelet's address is believed, as by kube-apiserver.")
+        "--kubelet-insecure-tls", "Do not verify kubelet certificates for logs and exec.")
         .Shared(FlagSharing.Masters);
 
     public static ApiServerOptions WithTls(this ApiServerOptions options, ParseResult flags) => options with
@@ -49,7 +47,7 @@ internal static class ApiAddressFlags
     private static Option<string[]> CreateNames()
     {
         var option = Define.Flag<string[]>(
-            "--tls-san", "Further DNS names and IP addresses for its certificate, with commas between.")
+            "--tls-san", "Extra DNS names and IP addresses for the serving certificate, comma-separated.")
             .Shared(FlagSharing.Masters);
         option.Validators.Add(result =>
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
@@ -10,22 +11,19 @@ internal static class ApiFlags
     public const int DefaultPort = 6443;
 
     private static readonly Option<string?> TokenFile = Define.Flag<string?>(
-        "--token-auth-file", "Users who are known by a token: token,user,uid,\"group1,group2\", a line each.")
+        "--token-auth-file", "CSV file of static tokens: token,user,uid,\"group1,group2\".")
         .Shared(FlagSharing.ComparedFile);
 
     public static void AddTo(Command command)
     {
-        Option[] all =
-        [
-            ApiAddressFlags.Bound, ApiAddressFlags.Advertised, ApiAddressFlags.Names, ApiAddressFlags.InsecureNodes,
-            ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts, TokenFile,
-        ];
-        Array.ForEach(all, command.Options.Add);
+        command.AddFlags(HelpGroup.Common, ApiAddressFlags.Bound, ApiAddressFlags.Advertised, ApiAddressFlags.Names);
+        command.AddFlags(HelpGroup.Network, ServiceRangeFlags.Addresses, ServiceRangeFlags.NodePorts);
+        command.AddFlags(HelpGroup.Access, TokenFile);
         AccessFlags.AddTo(command);
         FlowFlags.AddTo(command);
         RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
-        command.Add(AdmissionFlags.Disabled);
+        command.AddFlags(HelpGroup.Api, AdmissionFlags.Disabled, ApiAddressFlags.InsecureNodes);
         EncryptionFlags.AddTo(command);
     }
 

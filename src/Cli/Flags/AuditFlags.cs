@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer.Audit;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 using Keelson.StoreServer.Logging;
 
@@ -9,40 +10,38 @@ namespace Keelson.Cli.Flags;
 internal static class AuditFlags
 {
     private static readonly Option<string?> Policy = Define.Flag<string?>(
-        "--audit-policy-file", "Which requests are recorded, and how much of each: a Policy of audit.k8s.io/v1.")
+        "--audit-policy-file", "Audit policy file (audit.k8s.io/v1).")
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string?> LogPath = Define.Flag<string?>(
-        "--audit-log-path", "The file that gets a line for each audit event; - for standard output.")
+        "--audit-log-path", "Audit log file; - for standard output.")
         .Shared(FlagSharing.OptionalLog);
 
     private static readonly Option<int> Megabytes = Number(
-        "--audit-log-maxsize", 100, "At so many megabytes a new file begins; 0 stands for 100.")
+        "--audit-log-maxsize", 100, "Size in megabytes at which the log is rotated; 0 means 100.")
         .Shared(FlagSharing.Optional);
 
-    private static readonly Option<int> Days = Number(
-        "--audit-log-maxage", 0, "How many days former files are kept; 0 for ever.")
+    private static readonly Option<int> Days =
+        Number("--audit-log-maxage", 0, "Days to keep rotated logs; 0 for no limit.").Shared(FlagSharing.Optional);
+
+    private static readonly Option<int> Backups = Number(
+        "--audit-log-maxbackup", 0, "Number of rotated logs to keep; 0 for no limit.")
         .Shared(FlagSharing.Optional);
 
-    private static readonly Option<int> Backups =
-        Number("--audit-log-maxbackup", 0, "How many former files are kept; 0 for all.").Shared(FlagSharing.Optional);
-
-    private static readonly Option<bool> Compresses = Define.Flag<bool>(
-        "--audit-log-compress", "Former files are compressed with gzip.")
-        .Shared(FlagSharing.Optional);
+    private static readonly Option<bool> Compresses =
+        Define.Flag<bool>("--audit-log-compress", "Compress rotated logs with gzip.").Shared(FlagSharing.Optional);
 
     private static readonly Option<string?> Webhook = Define.Flag<string?>(
-        "--audit-webhook-config-file", "A kubeconfig that names a collector, which gets audit events in batches.")
+        "--audit-webhook-config-file", "Kubeconfig of a webhook that receives audit events.")
         .Shared(FlagSharing.ComparedKubeconfig);
 
     private static readonly Option<string> BatchWait = Define.Duration(
-        "--audit-webhook-batch-max-wait", "30s", "How long an event waits for others of its batch.")
+        "--audit-webhook-batch-max-wait", "30s", "Maximum wait before a partial batch is sent.")
         .Shared(FlagSharing.Optional);
 
     public static void AddTo(Command command)
     {
-        Array.ForEach<Option>(
-            [Policy, LogPath, Megabytes, Days, Backups, Compresses, Webhook, BatchWait], command.Options.Add);
+        command.AddFlags(HelpGroup.Audit, Policy, LogPath, Megabytes, Days, Backups, Compresses, Webhook, BatchWait);
         command.Validators.Add(static flags =>
         {
             // Here kube-apiserver would start and record nothing.

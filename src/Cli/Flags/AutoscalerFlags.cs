@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Hosting.Flags;
 
@@ -10,7 +11,7 @@ namespace Keelson.Cli.Flags;
 internal static class AutoscalerFlags
 {
     private static readonly Option<string> Interval = Define.Text(
-        "--horizontal-pod-autoscaler-sync-period", "15s", "How often each autoscaler reads its metrics.")
+        "--horizontal-pod-autoscaler-sync-period", "15s", "Interval at which autoscalers read their metrics.")
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan time)
                 && time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromDays(1),
@@ -18,27 +19,20 @@ internal static class AutoscalerFlags
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> Window = Define.Duration(
-        "--horizontal-pod-autoscaler-downscale-stabilization",
-        "5m",
-        "For how long the load must have been lower before pods go, unless an autoscaler says so itself.")
+        "--horizontal-pod-autoscaler-downscale-stabilization", "5m", "Default stabilization window for scaling down.")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> Tolerance = Define.Text(
         "--horizontal-pod-autoscaler-tolerance",
         "0.1",
-        "By which part of its target a metric may differ before pods come or go.")
+        "Fraction by which a metric may miss its target without scaling.")
         .Accepting(
             static text => double.TryParse(text, CultureInfo.InvariantCulture, out double part)
                 && part is >= 0 and < 1,
             "a number from 0 to less than 1")
         .Shared(FlagSharing.Masters);
 
-    public static void AddTo(Command command)
-    {
-        command.Add(Interval);
-        command.Add(Window);
-        command.Add(Tolerance);
-    }
+    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Controllers, Interval, Window, Tolerance);
 
     public static AutoscalerOptions Read(ParseResult flags) => new()
     {

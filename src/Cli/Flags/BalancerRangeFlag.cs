@@ -18,8 +18,8 @@ internal static class BalancerRangeFlag
     /// <param name="otherwise">A sentence on what happens then.</param>
     public static Option<BalancerAddresses?> Create(string otherwise) => new Option<BalancerAddresses?>(Name)
     {
-        Description = "The addresses for services of the type LoadBalancer: networks or ranges with commas between, "
-            + $"such as 192.168.1.240-192.168.1.249, or none. {otherwise}",
+        Description = "Addresses for LoadBalancer Services: comma-separated CIDRs or ranges, such as "
+            + $"192.168.1.240-192.168.1.249, or none. {otherwise}",
         Arity = ArgumentArity.ExactlyOne,
         CustomParser = Read,
     }.Shared(FlagSharing.Masters);

@@ -8,14 +8,14 @@ internal static class CloudFlags
 {
     public static Option<string?> Config { get; } = Define.Flag<string?>(
         "--cloud-config",
-        "A file with the zones and addresses of machines; this one can be their router and load balancer.");
+        "Configuration file of the local cloud provider: zones, addresses, routes and load balancing.");
 
     public static Option<string> Provider { get; } = Define.Text(
-        "--cloud-provider", "", "With external, the node takes no pods before its cloud has described it.")
+        "--cloud-provider", "", "Set to external to taint the node until a cloud provider initializes it.")
         .Accepting(static text => text is "" or "external", "external");
 
-    public static Option<string> ProviderId { get; } = Define.Text(
-        "--provider-id", "", "With --cloud-provider: the machine's name in its cloud, if that is not the node's.");
+    public static Option<string> ProviderId { get; } =
+        Define.Text("--provider-id", "", "ID of this machine at its cloud provider.");
 
     /// <param name="flags">The values.</param>
     /// <param name="address">Of <c>--node-ip</c>.</param>

@@ -22,11 +22,11 @@ internal static class Define
 
     public static Option<string> DataDirectory() => Text("--data-dir", "./data", "Data directory of this machine.");
 
-    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "The name of the node.");
+    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "Name of the node.");
 
     public static Option<string> LogLevel()
     {
-        Option<string> level = Text("--log-level", "warn", "debug, info, warn, error, panic or fatal.");
+        Option<string> level = Text("--log-level", "warn", "Log level: debug, info, warn, error, panic or fatal.");
         return level.Accepting(
             static text => LogLevels.TryParse(text, out _), "debug, info, warn, error, panic or fatal");
     }

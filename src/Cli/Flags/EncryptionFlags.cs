@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer.Encryption;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
@@ -11,16 +12,16 @@ internal static class EncryptionFlags
     public const string ReloadFlag = "--encryption-provider-config-automatic-reload";
 
     private static readonly Option<string?> File = Define.Flag<string?>(
-        FileFlag, "Which objects are encrypted in the store, and with which keys: an EncryptionConfiguration.")
+        FileFlag, "EncryptionConfiguration file for encryption at rest.")
         .Shared(FlagSharing.ComparedFile, isReloaded: static flags => FlagLine.IsTrue(flags, ReloadFlag));
 
     private static readonly Option<bool> Reloads = Define.Flag<bool>(
-        ReloadFlag, "Changes of that file take effect without a restart.")
+        ReloadFlag, "Reload the encryption configuration when it changes.")
         .Shared(FlagSharing.ComparedValue);
 
     public static void AddTo(Command command)
     {
-        Array.ForEach<Option>([File, Reloads], command.Options.Add);
+        command.AddFlags(HelpGroup.Store, File, Reloads);
         command.Validators.Add(static flags =>
         {
             if (flags.GetResult(File) is null && flags.GetResult(Reloads) is { Implicit: false } given

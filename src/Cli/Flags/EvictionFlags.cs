@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Cli.Help;
 using Keelson.Controllers.NodeLifecycle;
 
 namespace Keelson.Cli.Flags;
@@ -9,29 +10,23 @@ internal sealed class EvictionFlags
     private static readonly EvictionLimits Defaults = new();
 
     private readonly Option<double> _rate = Define.Flag<double>(
-        "--node-eviction-rate", "Nodes that may lose their pods in a second when they are not ready, in each zone.")
+        "--node-eviction-rate", "Failed nodes per second and zone whose pods are evicted.")
         .WithDefault(Defaults.NodeEvictionRate);
 
     private readonly Option<double> _secondaryRate = Define.Flag<double>(
-        "--secondary-node-eviction-rate", "The same in a large zone that is unhealthy; in a small one, pods stay.")
+        "--secondary-node-eviction-rate", "Eviction rate in a large unhealthy zone. Small ones evict nothing.")
         .WithDefault(Defaults.SecondaryNodeEvictionRate);
 
     private readonly Option<double> _threshold = Define.Flag<double>(
-        "--unhealthy-zone-threshold",
-        "The share of nodes that are not ready from which on a zone is unhealthy; at least three nodes.")
+        "--unhealthy-zone-threshold", "Fraction of NotReady nodes (at least 3) that makes a zone unhealthy.")
         .WithDefault(Defaults.UnhealthyZoneThreshold);
 
     private readonly Option<int> _large = Define.Flag<int>(
-        "--large-cluster-size-threshold", "A zone with more nodes is large.")
+        "--large-cluster-size-threshold", "Number of nodes above which a zone counts as large.")
         .WithDefault(Defaults.LargeClusterSizeThreshold);
 
-    public void AddTo(Command command)
-    {
-        command.Add(_rate);
-        command.Add(_secondaryRate);
-        command.Add(_threshold);
-        command.Add(_large);
-    }
+    public void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.Controllers, _rate, _secondaryRate, _threshold, _large);
 
     public EvictionLimits Read(ParseResult flags) => new()
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
@@ -8,18 +9,18 @@ namespace Keelson.Cli.Flags;
 internal static class FlowFlags
 {
     private static readonly Option<int> Reads =
-        Limit("--max-requests-inflight", 400, "that only read").Shared(FlagSharing.Optional);
+        Limit("--max-requests-inflight", 400, "read-only").Shared(FlagSharing.Optional);
 
     private static readonly Option<int> Writes =
-        Limit("--max-mutating-requests-inflight", 200, "that write").Shared(FlagSharing.Optional);
+        Limit("--max-mutating-requests-inflight", 200, "mutating").Shared(FlagSharing.Optional);
 
     private static readonly Option<bool> IsFair = Define.Flag<bool>(
         "--enable-priority-and-fairness",
-        "Priority levels share both limits, and requests wait in turn; with =false they are refused.")
+        "Queue requests by priority level. If false, requests over the in-flight limits are rejected.")
         .WithDefault(true)
         .Shared(FlagSharing.Optional);
 
-    public static void AddTo(Command command) => Array.ForEach<Option>([Reads, Writes, IsFair], command.Options.Add);
+    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Api, Reads, Writes, IsFair);
 
     public static ApiServerOptions WithFlowControl(this ApiServerOptions options, ParseResult flags) => options with
     {
@@ -29,7 +30,7 @@ internal static class FlowFlags
     };
 
     private static Option<int> Limit(string name, int initial, string which) => Define.Flag<int>(
-        name, $"How many requests {which} are worked on at a time.")
+        name, $"Maximum number of concurrent {which} requests.")
         .WithDefault(initial)
         .Between(1, int.MaxValue, "a number from 1 on");
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Cli.Help;
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Microsoft.Extensions.Logging;
@@ -9,23 +10,16 @@ namespace Keelson.Cli.Flags;
 /// <param name="manager">Names the command in managedFields.</param>
 internal sealed class KubeconfigFlags(string manager)
 {
-    private readonly Option<string?> _kubeconfig = Define.Flag<string?>(
-        "--kubeconfig", "The API server and the credentials for it; otherwise KUBECONFIG or ~/.kube/config.");
+    private readonly Option<string?> _kubeconfig =
+        Define.Flag<string?>("--kubeconfig", "Path to a kubeconfig. Defaults to $KUBECONFIG or ~/.kube/config.");
 
     private readonly Option<string> _servers = Define.Flag<string>(
-        "--server",
-        "The API servers, instead of the kubeconfig's: HOST:PORT, with commas between several. A name "
-        + "stands for each of its addresses. When one fails, the next is used.")
+        "--server", "Comma-separated API servers (HOST:PORT) to fail over between. Overrides the kubeconfig.")
         .Accepting(AreServers, "HOST, HOST:PORT or https://HOST:PORT, with commas between several");
 
     private readonly Option<string> _level = Define.LogLevel();
 
-    public void AddTo(Command command)
-    {
-        command.Add(_kubeconfig);
-        command.Add(_servers);
-        command.Add(_level);
-    }
+    public void AddTo(Command command) => command.AddFlags(HelpGroup.Common, _kubeconfig, _servers, _level);
 
     public string LogLevelOf(ParseResult flags) => flags.GetRequiredValue(_level);
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
@@ -16,19 +17,22 @@ internal static class MasterFlags
     private static readonly Option<string> Name = Define.NodeName();
 
     private static readonly Option<int> PeerPort = Define.Flag<int>(
-        "--peer-port", "Where the store listens for other masters, if --bind-address lets other machines in.")
+        "--peer-port", "Port for store traffic between masters.")
         .WithDefault(ControlPlaneOptions.DefaultPeerPort)
         .Between(1, IPEndPoint.MaxPort, $"1 to {IPEndPoint.MaxPort}")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> ForceNewCluster = Define.Flag<bool>(
-        "--force-new-cluster", "Goes on as the only master, once most others are lost for ever. For one start.");
+        "--force-new-cluster", "Continue as the only master after quorum is permanently lost. Use for one start only.");
 
     /// <summary>With this flag, <c>keelson join</c> signals that the cluster's flags are included.</summary>
     private static readonly Option<bool> HasJoined = new(Joined) { Hidden = true };
 
-    public static void AddTo(Command command) =>
-        Array.ForEach<Option>([Name, PeerPort, ForceNewCluster, HasJoined], command.Options.Add);
+    public static void AddTo(Command command)
+    {
+        command.AddFlags(HelpGroup.Node, Name);
+        command.AddFlags(HelpGroup.Store, PeerPort, ForceNewCluster, HasJoined);
+    }
 
     public static int ReadPeerPort(ParseResult flags) => flags.GetValue(PeerPort);
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 using Keelson.StoreServer.Options;
 
@@ -11,18 +12,18 @@ internal static class MasterStoreFlags
     private const long QuotaBytesMin = 64L << 20;
 
     private static readonly Option<string> MetricsUrls = Define.Text(
-        "--listen-metrics-urls", "", "Where the store serves /metrics and /health, without authentication.")
+        "--listen-metrics-urls", "", "URLs that serve the store's /metrics and /health, without authentication.")
         .Accepting(
             static text => ParseUrls(text).All(static url => url is { IsTls: false }),
             "URLs such as http://127.0.0.1:2381, with commas between");
 
     private static readonly Option<long> Quota = Define.Flag<long>(
-        "--quota-backend-bytes", "New objects are refused while the store is larger than this.")
+        "--quota-backend-bytes", "Store size in bytes above which new objects are rejected.")
         .WithDefault(StoreServerOptions.QuotaBytesDefault)
         .Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more")
         .Shared(FlagSharing.Masters);
 
-    public static void AddTo(Command command) => Array.ForEach<Option>([MetricsUrls, Quota], command.Options.Add);
+    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Store, MetricsUrls, Quota);
 
     /// <summary>One of these flags that is on the command line; null if none is.</summary>
     public static string? FindGiven(ParseResult flags) =>

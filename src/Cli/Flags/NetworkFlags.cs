@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 
@@ -15,25 +16,26 @@ internal sealed class NetworkFlags
 
     private readonly Option<string> _podNetwork;
     private readonly Option<bool> _services =
-        Switch("--service-proxy", true, "Carries connections to services.").Shared(FlagSharing.AllMachines);
+        Switch("--service-proxy", true, "Run the Service proxy.").Shared(FlagSharing.AllMachines);
+
     private readonly Option<bool> _policies;
     private readonly Option<bool> _dns;
     private readonly Option<string> _health;
     private readonly Option<string> _metrics;
 
-    private readonly Option<string> _configuration = Define.Text(
-        "--cni-conf-dir", "", "Where the container runtime looks for its network's file; otherwise it is asked.");
+    private readonly Option<string> _configuration =
+        Define.Text("--cni-conf-dir", "", "CNI configuration directory. Defaults to the runtime's.");
 
     private readonly Option<string> _programs =
-        Define.Text("--cni-bin-dir", "", "Where it looks for network plugins; otherwise it is asked.");
+        Define.Text("--cni-bin-dir", "", "CNI plugin directory. Defaults to the runtime's.");
 
     private readonly Option<string> _servers = Define.Text(
-        "--cluster-dns", "", "Name servers that pods get instead of the node's own, with commas between.")
+        "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
         .Accepting(static text => Split(text).All(static one => IPText.TryParse(one, out _)), "IP addresses")
         .Shared(FlagSharing.AllMachines);
 
     private readonly Option<string> _domain = Define.Text(
-        "--cluster-domain", "cluster.local", "The domain of services and pods.")
+        "--cluster-domain", "cluster.local", "DNS domain of the cluster.")
         .Accepting(static text => Uri.CheckHostName(text) == UriHostNameType.Dns, "a domain such as cluster.local")
         .Shared(FlagSharing.AllMachines);
 
@@ -44,23 +46,24 @@ internal sealed class NetworkFlags
         _podNetwork = Define.Text(
             "--pod-network",
             hasAll ? "auto" : NetworkFeatures.NoPodNetwork,
-            "How pods reach other nodes: routes, vxlan, auto for whichever fits, none if another plugin does it.")
+            "Pod network backend: auto, routes, vxlan, or none to use another CNI plugin.")
             .Accepting(static text => text is "auto" or "routes" or "vxlan" or "none", "auto, routes, vxlan or none")
             .Shared(FlagSharing.AllMachines);
-        _policies = Switch("--network-policy", hasAll, "Enforces network policies.").Shared(FlagSharing.AllMachines);
-        _dns = Switch("--dns", hasAll, "Answers DNS at the tenth address of the services' range.")
+        _policies = Switch("--network-policy", hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
+        _dns = Switch("--dns", hasAll, "Serve cluster DNS at the tenth address of the Service range.")
             .Shared(FlagSharing.AllMachines);
         _health = Define.Text(
-            "--healthz-bind-address", hasPages ? "0.0.0.0:10256" : "", "Where load balancers ask /healthz.")
+            "--healthz-bind-address", hasPages ? "0.0.0.0:10256" : "", "IP:PORT for the Service proxy's /healthz.")
             .Accepting(IsAddress, Address);
         _metrics = Define.Text(
-            "--metrics-bind-address", hasPages ? "127.0.0.1:10249" : "", "Where the network's /metrics is.")
+            "--metrics-bind-address", hasPages ? "127.0.0.1:10249" : "", "IP:PORT for the network's /metrics.")
             .Accepting(IsAddress, Address);
     }
 
-    public void AddTo(Command command) => Array.ForEach<Option>(
-        [_podNetwork, _configuration, _programs, _services, _policies, _dns, _servers, _domain, _health, _metrics],
-        command.Options.Add);
+    public void AddTo(Command command) =>
+        command.AddFlags(
+            HelpGroup.Network, _podNetwork, _configuration, _programs, _services, _policies, _dns, _servers, _domain,
+            _health, _metrics);
 
     public NetworkFeatures Read(ParseResult flags) => new()
     {
@@ -76,11 +79,9 @@ internal sealed class NetworkFlags
         MetricsAddress = ParseEndPoint(flags.GetRequiredValue(_metrics)),
     };
 
-    private static Option<bool> Switch(string name, bool initial, string description) => new(name)
-    {
-        Description = initial ? $"{description} Off with {name}=false." : description,
-        DefaultValueFactory = _ => initial,
-    };
+    private static Option<bool> Switch(string name, bool initial, string description) => Define.Flag<bool>(
+        name, initial ? $"{description} Disable with {name}=false." : description)
+        .WithDefault(initial);
 
     private static string[] Split(string text) => [.. FlagLists.Split([text]).Select(IPText.Expand)];
 

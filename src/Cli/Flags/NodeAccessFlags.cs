@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Cli.Help;
 using Keelson.Hosting;
 
 namespace Keelson.Cli.Flags;
@@ -9,19 +10,13 @@ internal sealed class NodeAccessFlags
     public const string Bootstrap = "--bootstrap-kubeconfig";
 
     private readonly Option<string?> _bootstrap = Define.Flag<string?>(
-        Bootstrap,
-        "A kubeconfig with a bootstrap token. If --kubeconfig is missing or its certificate has run out, "
-        + "the node asks for a certificate with it and writes that file.");
+        Bootstrap, "Kubeconfig with a bootstrap token, used to write --kubeconfig if that is missing or expired.");
 
     private readonly Option<bool> _rotates = Define.Flag<bool>(
-        "--rotate-certificates", "Renews a certificate that the node got that way before it runs out.")
+        "--rotate-certificates", "Renew the bootstrapped client certificate before it expires.")
         .WithDefault(true);
 
-    public void AddTo(Command command)
-    {
-        command.Add(_bootstrap);
-        command.Add(_rotates);
-    }
+    public void AddTo(Command command) => command.AddFlags(HelpGroup.Node, _bootstrap, _rotates);
 
     public NodeHostOptions Read(ParseResult flags, NodeHostOptions options) =>
         options.Access.Kubeconfig is null && flags.GetValue(_bootstrap) is not null

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 
@@ -10,17 +11,17 @@ internal sealed class NodePodFlags
 {
     public const string TakeOver = "--take-over-runtime";
 
-    private readonly Option<string> _logs = Define.Text(
-        "--pod-logs-dir", "", "The directory for logs of containers; otherwise /var/log/pods, if this runs as root.");
+    private readonly Option<string> _logs =
+        Define.Text("--pod-logs-dir", "", "Directory for container logs. Defaults to /var/log/pods for root.");
 
     private readonly Option<string> _resolver =
-        Define.Text("--resolv-conf", "", "The file with the name servers that pods get; otherwise the machine's.");
+        Define.Text("--resolv-conf", "", "Resolver file for pods. Defaults to the host's.");
 
     private readonly Option<string> _sysctls = Define.Text(
-        "--allowed-unsafe-sysctls", "", "Further kernel settings that pods may set: kernel.msg*,net.core.somaxconn");
+        "--allowed-unsafe-sysctls", "", "Unsafe sysctls that pods may set, such as kernel.msg*,net.core.somaxconn.");
 
     private readonly Option<string> _manifests =
-        Define.Text("--pod-manifest-path", "", "A directory with manifests of pods that run here in any case.");
+        Define.Text("--pod-manifest-path", "", "Directory of static pod manifests.");
 
     private readonly Option<string> _eviction;
     private readonly Option<int> _images;
@@ -33,22 +34,22 @@ internal sealed class NodePodFlags
     /// <param name="takesOver">The default of <see cref="TakeOver"/>.</param>
     public NodePodFlags(Func<SymbolResult, bool> isServer, bool takesOver)
     {
-        _eviction = Define.Text("--eviction-hard", "", "Pods are evicted when less is left; empty for never.")
+        _eviction = Define.Text(
+            "--eviction-hard", "", "Eviction thresholds, such as memory.available<100Mi. Empty disables eviction.")
             .Accepting(NodePreflight.IsEvictionValid, "thresholds such as memory.available<100Mi,nodefs.available<10%");
         _eviction.DefaultValueFactory =
             flags => isServer(flags) ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "";
         _images = new Option<int>("--image-gc-high-threshold")
         {
-            Description = "Unused images are removed when so many percent of their disk are full; 0 for never.",
+            Description = "Disk usage in percent at which unused images are removed; 0 disables it.",
             DefaultValueFactory = flags => isServer(flags) ? 85 : 0,
         }.Between(0, 100, "0 to 100");
-        _takesOver = Define.Flag<bool>(
-            TakeOver, "Starts even if the runtime runs pods of another node, and removes those it does not know.")
+        _takesOver = Define.Flag<bool>(TakeOver, "Start even if the runtime has another node's pods, and remove them.")
             .WithDefault(takesOver);
     }
 
-    public void AddTo(Command command) => Array.ForEach<Option>(
-        [_manifests, _eviction, _images, _logs, _resolver, _sysctls, _takesOver], command.Options.Add);
+    public void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.Node, _manifests, _eviction, _images, _logs, _resolver, _sysctls, _takesOver);
 
     public MachineNodeOptions Read(ParseResult flags, MachineNodeOptions options) => options with
     {

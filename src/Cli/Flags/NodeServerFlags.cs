@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Access;
+using Keelson.Cli.Help;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 
@@ -12,34 +14,28 @@ namespace Keelson.Cli.Flags;
 internal sealed class NodeServerFlags
 {
     private readonly Option<int> _port =
-        Define.Port<int>("--port", "Where the API server asks for logs and runs programs in containers, with TLS.");
+        Define.Port<int>("--port", "HTTPS port of the kubelet API, for logs and exec.");
 
     private readonly Option<string> _address = Define.Flag<string>(
-        "--address", "The address of that port; otherwise the node's.")
+        "--address", "IP address to listen on. Defaults to the node's.")
         .Accepting(ApiAddressFlags.IsAddress, "an IP address");
 
-    private readonly Option<string> _callers = Define.Text(
-        "--client-ca-file",
-        "",
-        "Certificates of the authorities that sign the API server's; without them only tokens are accepted.");
+    private readonly Option<string> _callers =
+        Define.Text("--client-ca-file", "", "CA bundle for client certificates. If not set, only tokens are accepted.");
 
     private readonly Option<string> _certificate =
-        Define.Text("--tls-cert-file", "", "The certificate for that port; otherwise one is made at each start.");
+        Define.Text("--tls-cert-file", "", "Serving certificate. If not set, one is generated at each start.");
 
-    private readonly Option<string> _key = Define.Text("--tls-private-key-file", "", "That certificate's key.");
+    private readonly Option<string> _key =
+        Define.Text("--tls-private-key-file", "", "Private key for --tls-cert-file.");
 
     public NodeServerFlags()
     {
         _port.DefaultValueFactory = static _ => KubeletEndpoint.DefaultPort;
     }
 
-    public void AddTo(Command command)
-    {
-        foreach (Option option in (Option[])[_port, _address, _callers, _certificate, _key])
-        {
-            command.Add(option);
-        }
-    }
+    public void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.KubeletApi, _port, _address, _callers, _certificate, _key);
 
     /// <param name="flags">The values.</param>
     /// <param name="node">The node's name.</param>

@@ -8,37 +8,39 @@ namespace Keelson.Cli.Flags;
 /// <summary>One issuer of ID tokens without a file, by the flags of kube-apiserver.</summary>
 internal static class OidcFlags
 {
-    private static readonly Option<string?> Issuer = Text(
-        "--oidc-issuer-url", "An issuer of ID tokens (OpenID Connect), with https.")
+    private static readonly Option<string?> Issuer = Define.Flag<string?>(
+        "--oidc-issuer-url", "HTTPS URL of the OpenID Connect issuer.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> Client =
-        Text("--oidc-client-id", "The audience that tokens must have.").Shared(FlagSharing.ComparedValue);
+    private static readonly Option<string?> Client = Define.Flag<string?>(
+        "--oidc-client-id", "Client ID that tokens must have as their audience.")
+        .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> Authorities = Text(
-        "--oidc-ca-file", "The authorities of its certificate, instead of the machine's.")
+    private static readonly Option<string?> Authorities = Define.Flag<string?>(
+        "--oidc-ca-file", "CA bundle for verifying the issuer. Defaults to the host's.")
         .Shared(FlagSharing.ComparedFile);
 
-    private static readonly Option<string> NameClaim = Define.Text(
-        "--oidc-username-claim", "sub", "The claim that has the user's name.")
+    private static readonly Option<string> NameClaim =
+        Define.Text("--oidc-username-claim", "sub", "Claim to use as the user name.").Shared(FlagSharing.ComparedValue);
+
+    private static readonly Option<string?> NamePrefix = Define.Flag<string?>(
+        "--oidc-username-prefix",
+        "Prefix for user names; - for none. Defaults to ISSUER#, except for the email claim.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> NamePrefix = Text(
-        "--oidc-username-prefix", "Goes before names; - for nothing. Otherwise the issuer and #, except for email.")
+    private static readonly Option<string?> GroupsClaim = Define.Flag<string?>(
+        "--oidc-groups-claim", "Claim to use as the user's groups.")
         .Shared(FlagSharing.ComparedValue);
-
-    private static readonly Option<string?> GroupsClaim =
-        Text("--oidc-groups-claim", "The claim that has the groups.").Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string?> GroupsPrefix =
-        Text("--oidc-groups-prefix", "Goes before each group.").Shared(FlagSharing.ComparedValue);
+        Define.Flag<string?>("--oidc-groups-prefix", "Prefix for group names.").Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Required = Define.Flag<string[]>(
-        "--oidc-required-claim", "CLAIM=VALUE that tokens must have; may be repeated.")
+        "--oidc-required-claim", "CLAIM=VALUE that tokens must contain. Can be repeated.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Algorithms = Define.Flag<string[]>(
-        "--oidc-signing-algs", "How tokens may be signed, with commas between; otherwise RS256.")
+        "--oidc-signing-algs", "Accepted signing algorithms. Defaults to RS256.")
         .Shared(FlagSharing.ComparedValue);
 
     public static Option[] All =>
@@ -67,6 +69,4 @@ internal static class OidcFlags
             ],
             Algorithms = flags.ReadList(Algorithms) is [_, ..] named ? named : ["RS256"],
         };
-
-    private static Option<string?> Text(string name, string description) => Define.Flag<string?>(name, description);
 }

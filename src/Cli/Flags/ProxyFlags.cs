@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Proxies;
@@ -13,22 +14,22 @@ namespace Keelson.Cli.Flags;
 /// <summary>What etcd's gateway and its gRPC proxy share: where they listen, and where the members are.</summary>
 internal sealed class ProxyFlags
 {
-    private readonly Option<string> _listen = Define.Text("--listen-addr", "127.0.0.1:23790", "Where clients connect.");
+    private readonly Option<string> _listen =
+        Define.Text("--listen-addr", "127.0.0.1:23790", "HOST:PORT to listen on.");
 
     private readonly Option<string[]> _endpoints = new("--endpoints")
     {
-        Description = "The members, separated by commas.",
+        Description = "Comma-separated endpoints of the store.",
         DefaultValueFactory = static _ => ["127.0.0.1:2379"],
     };
 
     private readonly Option<string> _domain =
-        Define.Text("--discovery-srv", "", "A DNS domain whose SRV records name the members instead.");
+        Define.Text("--discovery-srv", "", "Discover endpoints from this domain's SRV records.");
 
-    private readonly Option<string> _name =
-        Define.Text("--discovery-srv-name", "", "The suffix of those records' service.");
+    private readonly Option<string> _name = Define.Text("--discovery-srv-name", "", "Suffix of the SRV service name.");
 
-    private readonly Option<bool> _isInsecure = Define.Flag<bool>(
-        "--insecure-discovery", "Also take members from the DNS that have no certificate for the domain.");
+    private readonly Option<bool> _isInsecure =
+        Define.Flag<bool>("--insecure-discovery", "Accept discovered members without a certificate for the domain.");
 
     public static Option<string> Duration(string name, string initial, string description) => Define.Text(
         name, initial, description)
@@ -39,7 +40,7 @@ internal sealed class ProxyFlags
     /// <summary>Creates the command with the subcommand "start", as in etcd.</summary>
     public Command Create(string name, string description, Command start)
     {
-        Array.ForEach<Option>([_listen, _endpoints, _domain, _name, _isInsecure], start.Add);
+        start.AddFlags(HelpGroup.Common, _listen, _endpoints, _domain, _name, _isInsecure);
         return new Command(name, description) { start };
     }
 

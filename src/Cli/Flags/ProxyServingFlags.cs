@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Keelson.Cli.Help;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
@@ -10,32 +11,29 @@ namespace Keelson.Cli.Flags;
 internal sealed class ProxyServingFlags
 {
     private readonly Option<bool> _autoTls =
-        Define.Flag<bool>("--auto-tls", "Serve TLS with a certificate of its own.");
+        Define.Flag<bool>("--auto-tls", "Serve TLS with a self-signed certificate.");
 
     private readonly (Option<string?> Own, string Stores)[] _passed =
     [
-        Pass("--cert-file", "The certificate shown to clients."),
-        Pass("--key-file", "Its key."),
-        Pass("--trusted-ca-file", "Clients need a certificate that these authorities signed."),
-        Pass("--client-crl-file", "Certificates of clients that are revoked."),
-        Pass("--listen-cipher-suites", "For TLS 1.2, separated by commas.", "--cipher-suites"),
-        Pass("--tls-min-version", "TLS1.2 or TLS1.3."),
-        Pass("--tls-max-version", "TLS1.2 or TLS1.3."),
-        Pass("--self-signed-cert-validity", "Years that the certificate of --auto-tls lasts."),
-        Pass("--data-dir", "Where that is kept; default.proxy when it is left out."),
-        Pass("--metrics-addr", "A URL that serves only health and metrics.", "--listen-metrics-urls"),
-        Pass("--max-send-bytes", "The largest request; 2 MiB when it is left out.", "--max-request-bytes"),
-        Pass("--max-concurrent-streams", "How many calls one connection may have open."),
-        Pass("--grpc-keepalive-interval", "How often idle clients are pinged."),
-        Pass("--grpc-keepalive-timeout", "How long such a ping may stay unanswered."),
-        Pass("--grpc-keepalive-min-time", "No effect: pings of clients are always answered."),
+        Pass("--cert-file", "Serving certificate."),
+        Pass("--key-file", "Private key for --cert-file."),
+        Pass("--trusted-ca-file", "Require client certificates signed by this CA bundle."),
+        Pass("--client-crl-file", "Revocation list for client certificates."),
+        Pass("--listen-cipher-suites", "Comma-separated cipher suites for TLS 1.2.", "--cipher-suites"),
+        Pass("--tls-min-version", "Minimum TLS version: TLS1.2 or TLS1.3."),
+        Pass("--tls-max-version", "Maximum TLS version: TLS1.2 or TLS1.3."),
+        Pass("--self-signed-cert-validity", "Validity of the --auto-tls certificate, in years."),
+        Pass("--data-dir", "Directory for the --auto-tls certificate. Defaults to default.proxy."),
+        Pass("--metrics-addr", "Extra URL that serves only health and metrics.", "--listen-metrics-urls"),
+        Pass("--max-send-bytes", "Maximum request size in bytes. Defaults to 2 MiB.", "--max-request-bytes"),
+        Pass("--max-concurrent-streams", "Maximum concurrent streams per connection."),
+        Pass("--grpc-keepalive-interval", "Interval between pings to idle clients."),
+        Pass("--grpc-keepalive-timeout", "Timeout for pings to clients."),
+        Pass("--grpc-keepalive-min-time", "Ignored: client pings are always accepted."),
     ];
 
-    public void AddTo(Command command)
-    {
-        command.Add(_autoTls);
-        Array.ForEach(_passed, flag => command.Add(flag.Own));
-    }
+    public void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.Serving, [_autoTls, .. _passed.Select(static flag => flag.Own)]);
 
     /// <exception cref="IOException">A value is wrong.</exception>
     public StoreServerOptions Read(ParseResult flags, IPEndPoint listen, ILogger logger)

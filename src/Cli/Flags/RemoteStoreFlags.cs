@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc.Certificates;
@@ -14,21 +15,22 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
         servers.Accepting(StoreEndpoints.AreValid, StoreEndpoints.Expected).Shared(FlagSharing.Masters);
 
     private readonly Option<string?> _authority = Define.Flag<string?>(
-        "--etcd-cafile", "PEM file with the authorities that may sign the store's certificates.")
+        "--etcd-cafile", "CA bundle for verifying the external store.")
         .Shared(FlagSharing.CopiedFile);
 
     private readonly Option<string?> _certificate = Define.Flag<string?>(
-        "--etcd-certfile", "PEM file with the certificate that this server shows the store.")
+        "--etcd-certfile", "Client certificate for the external store.")
         .Shared(FlagSharing.CopiedFile);
 
     private readonly Option<string?> _key =
-        Define.Flag<string?>("--etcd-keyfile", "PEM file with that certificate's key.").Shared(FlagSharing.CopiedFile);
+        Define.Flag<string?>("--etcd-keyfile", "Private key for --etcd-certfile.").Shared(FlagSharing.CopiedFile);
 
     public string Name => _servers.Name;
 
-    public void AddTo(Command command)
+    public void AddTo(Command command, HelpGroup groupOfServers)
     {
-        Array.ForEach<Option>([_servers, _authority, _certificate, _key], command.Options.Add);
+        command.AddFlags(groupOfServers, _servers);
+        command.AddFlags(HelpGroup.Store, _authority, _certificate, _key);
         command.Validators.Add(result =>
         {
             if (FindTlsFault(result) is { } fault)

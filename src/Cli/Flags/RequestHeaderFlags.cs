@@ -9,27 +9,27 @@ namespace Keelson.Cli.Flags;
 internal static class RequestHeaderFlags
 {
     private static readonly Option<string?> Authorities = Define.Flag<string?>(
-        "--requestheader-client-ca-file", "The authorities of a proxy that signs users in, and names them in headers.")
+        "--requestheader-client-ca-file", "CA bundle for verifying an authenticating proxy.")
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string[]> Names = Define.Flag<string[]>(
-        "--requestheader-allowed-names", "The common names that its certificate may have.")
+        "--requestheader-allowed-names", "Common names allowed in the proxy's certificate.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Users = Define.Flag<string[]>(
-        "--requestheader-username-headers", "The headers with the user's name, as X-Remote-User.")
+        "--requestheader-username-headers", "Headers with the user name, such as X-Remote-User.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Uids = Define.Flag<string[]>(
-        "--requestheader-uid-headers", "The headers with the user's uid, as X-Remote-Uid.")
+        "--requestheader-uid-headers", "Headers with the user's UID, such as X-Remote-Uid.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Groups = Define.Flag<string[]>(
-        "--requestheader-group-headers", "The headers with a group each, as X-Remote-Group.")
+        "--requestheader-group-headers", "Headers with the user's groups, such as X-Remote-Group.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Extras = Define.Flag<string[]>(
-        "--requestheader-extra-headers-prefix", "How the headers with extra values begin, as X-Remote-Extra-.")
+        "--requestheader-extra-headers-prefix", "Header prefixes for extra user info, such as X-Remote-Extra-.")
         .Shared(FlagSharing.ComparedValue);
 
     public static Option[] All => [Authorities, Names, Users, Uids, Groups, Extras];

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
@@ -8,15 +9,14 @@ namespace Keelson.Cli.Flags;
 internal static class RetentionFlags
 {
     private static readonly Option<string> EventTtl = Define.Duration(
-        "--event-ttl", "1h0m0s", "How long events are kept after their last change; 0 for ever.")
+        "--event-ttl", "1h0m0s", "How long to keep events; 0 for no limit.")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> CompactionInterval = Define.Duration(
-        "--etcd-compaction-interval", "5m0s", "How much of its history the store keeps; 0 leaves that to the store.")
+        "--etcd-compaction-interval", "5m0s", "Interval between compactions; 0 leaves them to the store.")
         .Shared(FlagSharing.Masters);
 
-    public static void AddTo(Command command) =>
-        Array.ForEach<Option>([EventTtl, CompactionInterval], command.Options.Add);
+    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Store, EventTtl, CompactionInterval);
 
     public static ApiServerOptions WithRetention(this ApiServerOptions options, ParseResult flags) => options with
     {

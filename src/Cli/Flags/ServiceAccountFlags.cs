@@ -13,35 +13,33 @@ internal static class ServiceAccountFlags
 
     private static readonly Option<string[]> Issuers = Define.Flag<string[]>(
         "--service-account-issuer",
-        $"The issuer in tokens, otherwise {Defaults.Issuers[0]}. Repeat it for former ones that are still accepted.")
+        $"Token issuer. Repeat to accept earlier issuers. Defaults to {Defaults.Issuers[0]}.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> Audiences = Define.Flag<string[]>(
-        "--api-audiences", "The audiences of tokens for the API server; otherwise the issuers.")
+        "--api-audiences", "Accepted token audiences. Defaults to the issuers.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> KeyFiles = Define.Flag<string[]>(
-        "--service-account-key-file", "Further RSA keys whose tokens are accepted, as a former one; may be repeated.")
+        "--service-account-key-file", "Extra RSA keys for verifying tokens. Can be repeated.")
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string> Keys = Define.Flag<string>(
-        "--service-account-jwks-uri",
-        "Where those who verify tokens are told to fetch the keys, instead of this server.")
+        "--service-account-jwks-uri", "JWKS URL to advertise instead of this server's.")
         .Accepting(
             static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme == "https",
             "a URL with https")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string> LifetimeMax = Define.Text(
-        "--service-account-max-token-expiration", "0", "Whoever asks for a longer life of a token gets this one.")
+        "--service-account-max-token-expiration", "0", "Maximum token lifetime; 0 for no limit.")
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan lifetime) && lifetime.TotalHours is 0 or >= 1,
             "0 for no limit, or a time from 1h on")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<bool> Extends = Define.Flag<bool>(
-        "--service-account-extend-token-expiration",
-        "The tokens of pods last a year; with false, the hour that is asked for.")
+        "--service-account-extend-token-expiration", "Extend pod tokens from one hour to one year.")
         .WithDefault(true)
         .Shared(FlagSharing.ComparedValue);
 

@@ -20,14 +20,14 @@ internal static class ServiceRangeFlags
     public static Option<string> Addresses { get; } = Define.Text(
         "--service-cluster-ip-range",
         "10.96.0.0/16",
-        "The network of the services' addresses; for dual stack one of each family, with a comma between.")
+        "CIDR for Service cluster IPs, or one per IP family, comma-separated.")
         .Accepting(
             static text => Parse(text) is not null,
             "a network such as 10.96.0.0/16 (at most /29) or fd00:10:96::/112 (/64 to /125), or one of each")
         .Shared(FlagSharing.Masters);
 
     public static Option<string> NodePorts { get; } = Define.Text(
-        "--service-node-port-range", "30000-32767", "The ports that services can have on nodes, both ends included.")
+        "--service-node-port-range", "30000-32767", "Port range for NodePort Services, inclusive.")
         .Accepting(static text => PortRange.TryParse(text, out _), "ports from 1 to 65535, such as 30000-32767")
         .Shared(FlagSharing.Masters);
 

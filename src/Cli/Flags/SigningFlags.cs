@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Controllers.Certificates;
 
 namespace Keelson.Cli.Flags;
@@ -9,34 +10,31 @@ namespace Keelson.Cli.Flags;
 /// <summary>The keys with which the controllers sign, by the flags of kube-controller-manager.</summary>
 internal sealed class SigningFlags
 {
-    private readonly KeyPairFlags _all = new("", "approved requests, unless their signer has its own");
+    private readonly KeyPairFlags _all = new("", "for signers that have no CA of their own");
     private readonly KeyPairFlags _clients = new("kube-apiserver-client-", "for kubernetes.io/kube-apiserver-client");
     private readonly KeyPairFlags _nodes = new("kubelet-client-", "for kubernetes.io/kube-apiserver-client-kubelet");
     private readonly KeyPairFlags _servers = new("kubelet-serving-", "for kubernetes.io/kubelet-serving");
     private readonly KeyPairFlags _legacy = new("legacy-unknown-", "for kubernetes.io/legacy-unknown");
 
-    private readonly Option<string> _lifetime = Period(
-        "--cluster-signing-duration", "How long signed certificates are valid unless their requests ask for less.");
+    private readonly Option<string> _lifetime =
+        Period("--cluster-signing-duration", "Maximum validity of signed certificates.");
 
     private readonly Option<string?> _tokenKey = Define.Flag<string?>(
         "--service-account-private-key-file",
-        "The API server's RSA key for tokens, in PEM form. With it, secrets that ask for one get a token.");
+        "The API server's RSA key, for signing the tokens in service account Secrets.");
 
     private readonly Option<string> _unused = Period(
         "--legacy-service-account-token-clean-up-period",
-        "After which an unused token that an earlier version of Kubernetes made is invalid, and later deleted.");
+        "Time after which an unused legacy token is invalidated, and later deleted.");
 
     public void AddTo(Command command)
     {
         foreach (KeyPairFlags pair in (KeyPairFlags[])[_all, _clients, _nodes, _servers, _legacy])
         {
-            command.Add(pair.Certificate);
-            command.Add(pair.Key);
+            command.AddFlags(HelpGroup.Signing, pair.Certificate, pair.Key);
         }
 
-        command.Add(_lifetime);
-        command.Add(_tokenKey);
-        command.Add(_unused);
+        command.AddFlags(HelpGroup.Signing, _lifetime, _tokenKey, _unused);
     }
 
     /// <exception cref="FormatException">A file is missing or not what its flag needs.</exception>
@@ -89,11 +87,11 @@ internal sealed class SigningFlags
 
     private sealed class KeyPairFlags(string signer, string what)
     {
-        public Option<string?> Certificate { get; } = Define.Flag<string?>(
-            $"--cluster-signing-{signer}cert-file", $"The authority, in PEM form, that signs {what}.");
+        public Option<string?> Certificate { get; } =
+            Define.Flag<string?>($"--cluster-signing-{signer}cert-file", $"CA certificate {what}.");
 
         public Option<string?> Key { get; } =
-            Define.Flag<string?>($"--cluster-signing-{signer}key-file", "Its RSA or ECDSA key.");
+            Define.Flag<string?>($"--cluster-signing-{signer}key-file", $"RSA or ECDSA private key {what}.");
 
         /// <summary>Null if neither flag is given.</summary>
         public X509Certificate2? Load(ParseResult flags)

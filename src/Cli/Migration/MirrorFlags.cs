@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Etcd.Mirroring;
 
 namespace Keelson.Cli.Migration;
@@ -8,29 +9,24 @@ namespace Keelson.Cli.Migration;
 /// <summary>What to copy into a running server, and what may happen to what is there.</summary>
 internal sealed class MirrorFlags
 {
-    private readonly Option<string> _prefix = Define.Text("--prefix", "", "Copy only keys that begin with this.");
+    private readonly Option<string> _prefix = Define.Text("--prefix", "", "Copy only keys with this prefix.");
 
     private readonly Option<string?> _targetPrefix =
-        Define.Flag<string?>("--dest-prefix", "What their names begin with at the destination, instead of --prefix.");
+        Define.Flag<string?>("--dest-prefix", "Prefix that replaces --prefix at the destination.");
 
     private readonly Option<bool> _hasNoTargetPrefix =
-        Define.Flag<bool>("--no-dest-prefix", "Leave the prefix out of their names at the destination.");
+        Define.Flag<bool>("--no-dest-prefix", "Strip --prefix from keys at the destination.");
 
     private readonly Option<bool> _replaces = Define.Flag<bool>(
-        "--replace", "Change a destination that has such keys already: it gets the source's, and loses all others.");
+        "--replace", "Overwrite existing keys at the destination, and delete those that the source lacks.");
 
     private readonly Option<int> _operations = Define.Flag<int>(
-        "--max-txn-ops", "The largest transaction that the destination accepts.")
+        "--max-txn-ops", "Maximum operations per transaction at the destination.")
         .WithDefault(128)
         .Between(2, int.MaxValue, "a number from 2 on");
 
-    public void AddTo(Command command)
-    {
-        foreach (Option option in (Option[])[_prefix, _targetPrefix, _hasNoTargetPrefix, _replaces, _operations])
-        {
-            command.Add(option);
-        }
-    }
+    public void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.Common, _prefix, _targetPrefix, _hasNoTargetPrefix, _replaces, _operations);
 
     /// <exception cref="IOException">Two flags contradict each other.</exception>
     public MirrorOptions Read(ParseResult flags)

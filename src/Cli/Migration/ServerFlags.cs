@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Migration;
@@ -23,21 +24,19 @@ internal sealed class ServerFlags
     public ServerFlags(string prefix)
     {
         _prefix = prefix;
-        _authority = Text("cacert", "PEM file with the authorities that may sign the server's certificate.");
-        _certificate = Text("cert", "PEM file to identify with.");
-        _key = Text("key", "PEM file with the certificate's key.");
-        _trustsAll = Define.Flag<bool>(
-            $"--{prefix}insecure-skip-tls-verify", "Accept any certificate of the server; for tests.");
-        _user = Text("user", "Who to be there: name:password, or the name alone.");
-        _password = Text("password", "The user's password, if --user has only the name.");
+        _authority = Text("cacert", "CA bundle for verifying the server.");
+        _certificate = Text("cert", "Client certificate file.");
+        _key = Text("key", "Client private key file.");
+        _trustsAll =
+            Define.Flag<bool>($"--{prefix}insecure-skip-tls-verify", "Do not verify the server's certificate.");
+        _user = Text("user", "User to authenticate as: NAME or NAME:PASSWORD.");
+        _password = Text("password", "Password, if not given with the user name.");
     }
 
     public void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[_authority, _certificate, _key, _trustsAll, _user, _password])
-        {
-            command.Add(option);
-        }
+        HelpGroup group = _prefix.Length == 0 ? HelpGroup.Connection : HelpGroup.Destination;
+        command.AddFlags(group, _authority, _certificate, _key, _trustsAll, _user, _password);
     }
 
     /// <param name="flags">The command line.</param>

@@ -9,16 +9,20 @@ public static class HelpText
     public static string Usage { get; } =
         """
         Usage:
-          keelson store [flags]            Start a store server that speaks etcd's v3 API.
+          keelson store [flags]            Run an etcd-compatible store server.
           keelson store --version          Show the version of etcd's API that is served.
           keelson store --help             Show every flag.
           keelson store --config-file F    Read F (YAML) instead of flags and environment.
 
+        Examples:
+          # Run a single member on localhost:2379
+          keelson store --data-dir data/store
+
         Tools, each with --help:
-          keelson store snapshot           Save, look at and restore backups in etcd's format.
-          keelson store verify             Check a stopped store's data directory.
-          keelson store inspect            Show what a stopped store's data directory consists of.
-          keelson store hashkv             Hash a stopped store's history as etcd's HashKV does.
+          keelson store snapshot           Manage snapshots in etcd's format.
+          keelson store verify             Check a stopped store for corruption.
+          keelson store inspect            Show the files, sizes and revisions of a stopped store.
+          keelson store hashkv             Print the hash of a stopped store's key history.
 
         """;
 
@@ -28,7 +32,7 @@ public static class HelpText
         var text = new StringBuilder(Usage);
         text.AppendLine()
             .AppendLine("Every flag is also read from the environment: --data-dir from ETCD_DATA_DIR.")
-            .AppendLine("The flags are etcd's; those marked * are accepted without effect, those marked ! refused.");
+            .AppendLine("The flags are etcd's; those marked * are ignored, and those marked ! are rejected.");
         foreach ((string title, Flag[] flags) in FlagTable.Groups)
         {
             text.AppendLine().Append(title).AppendLine(":");

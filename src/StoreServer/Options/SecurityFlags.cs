@@ -9,20 +9,19 @@ internal static class SecurityFlags
     [
         .. TlsFlags.All,
         Flag.Served("cors", FlagKind.List, "*",
-            "Origins that browsers may call from (empty or *: all).",
+            "Allowed CORS origins (empty or *: all).",
             static (options, value) => options with { Cors = value.Words }),
         Flag.Served("host-whitelist", FlagKind.List, "*",
-            "Host names that HTTP requests may carry (empty or *: all).",
+            "Allowed HTTP Host headers (empty or *: all).",
             static (options, value) => options with { HostWhitelist = value.Words }),
         Flag.Served("auth-token", FlagKind.Text, "simple",
-            "How users are known after they gave their password: simple, or jwt,sign-method=RS256,priv-key=FILE,"
-            + "pub-key=FILE,ttl=5m.",
+            "Token type: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m.",
             static (options, value) => options with { AuthToken = value.Text }),
         Flag.Served("bcrypt-cost", FlagKind.Unsigned, "10",
             "Cost of hashing a password, from 4 to 31; each step doubles the time.",
             static (options, value) => options with { BcryptCost = value.Number }),
         Flag.Served("auth-token-ttl", FlagKind.Unsigned, "300",
-            "Seconds that a simple token lasts without being used.",
+            "Idle lifetime of simple tokens, in seconds.",
             static (options, value) => options with { AuthTokenSeconds = value.Number }),
     ];
 }

@@ -30,7 +30,7 @@ internal static class FloorLaw
         new("Keelson.Cli",
             ["CAllocator.cs", "ExitCode.cs", "HeapTrimmer.cs", "ProcessHost.cs", "RuntimeMemory.cs", "StopSignals.cs",
                 "StoreRunner.cs", "Systemd.cs"],
-            ["Output"], ["Flags"], ["Migration", "Units"], ["Commands"], [Floors.Top]),
+            ["Help", "Output"], ["Flags"], ["Migration", "Units"], ["Commands"], [Floors.Top]),
         new("Keelson.Hosting",
             ["Flags", "HostContext.cs", "Text"], ["Clients", "Cloud", "Machines", "Stores"], ["Nodes"],
             ["ControlPlane", "Membership"], ["Backups", "Status"], [Floors.Top]),

@@ -30,6 +30,6 @@ internal static partial class HelpPages
     private static partial Regex Flags();
 
     [GeneratedRegex(
-        @"^(?:Commands:|Tools, .*)\n(?:  (?:keelson store )?(?<command>[\w-]+).*\n)+", RegexOptions.Multiline)]
+        @"^(?:.*[Cc]ommands:|Tools, .*)\n(?:  (?:keelson store )?(?<command>[\w-]+).*\n)+", RegexOptions.Multiline)]
     private static partial Regex Commands();
 }

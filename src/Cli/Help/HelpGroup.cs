@@ -1,0 +1,27 @@
+using Keelson.Hosting.Clients;
+
+namespace Keelson.Cli.Help;
+
+/// <summary>The sections of a help page, in their order.</summary>
+internal enum HelpGroup
+{
+    Common,
+    Cluster,
+    Machines,
+    Components,
+    Api,
+    Node,
+    KubeletApi,
+    Network,
+    Controllers,
+    Store,
+    Access,
+    Oidc,
+    RequestHeaders,
+    ServiceAccounts,
+    Signing,
+    Audit,
+    Serving,
+    Connection,
+    Destination,
+}
