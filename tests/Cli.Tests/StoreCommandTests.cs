@@ -122,7 +122,7 @@ internal sealed class StoreCommandTests
     [TestCase("--eviction-hard takes thresholds such as", "up", "--eviction-hard", "memory<1Gi")]
     [TestCase("--eviction-hard takes thresholds such as", "node", "--eviction-hard", "memory.available<lots")]
     [TestCase("--quota-backend-bytes takes 67108864 or more", "up", "--quota-backend-bytes", "1")]
-    [TestCase("is for a store of its own", "up", "--store-endpoints=http://127.0.0.1:1",
+    [TestCase("is for the built-in store", "up", "--store-endpoints=http://127.0.0.1:1",
         "--quota-backend-bytes=99999999")]
     [TestCase("--secure-port takes 0", "apiserver", "--secure-port", "-1")]
     [TestCase("--max-requests-inflight takes a number", "apiserver", "--max-requests-inflight", "many")]

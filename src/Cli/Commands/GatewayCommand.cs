@@ -12,15 +12,15 @@ internal static class GatewayCommand
     public static Command Create()
     {
         var shared = new ProxyFlags();
-        var authorities =
+        var caFile =
             Define.Flag<string?>("--trusted-ca-file", "CA bundle for verifying members discovered through DNS.");
         Option<string> retryDelay =
             ProxyFlags.Duration("--retry-delay", "1m", "How long an unreachable member is tried last.");
-        var start = new Command("start", "Start the gateway") { authorities, retryDelay };
+        var start = new Command("start", "Start the gateway") { caFile, retryDelay };
         start.SetAction((flags, _) => ProxyFlags.RunAsync(isDebug: false, async (logger, stopping) =>
         {
             IReadOnlyList<ProxyTarget> targets =
-                await shared.FindTargetsAsync(flags, flags.GetValue(authorities), isSecure: false, logger, stopping);
+                await shared.FindTargetsAsync(flags, flags.GetValue(caFile), isSecure: false, logger, stopping);
             return targets.FirstOrDefault(static target => target.Url.Port < 0) is { } socket
                 ? throw new IOException($"--endpoints takes host:port, not \"{socket.Url}\"")
                 : await TcpGateway.StartAsync(

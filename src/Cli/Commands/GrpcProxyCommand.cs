@@ -65,7 +65,7 @@ internal sealed class GrpcProxyCommand
             bool hasPrefix = result.GetValue<string>("--resolver-prefix") is { Length: > 0 };
             if (hasSeconds != hasPrefix || (hasPrefix && result.GetValue<string>("--advertise-client-url") is ""))
             {
-                result.AddError("--resolver-prefix, --resolver-ttl and --advertise-client-url go together");
+                result.AddError("--resolver-prefix, --resolver-ttl and --advertise-client-url must be used together");
             }
         });
         _start.SetAction((flags, _) => ProxyFlags.RunAsync(
@@ -102,14 +102,14 @@ internal sealed class GrpcProxyCommand
     private async Task<EtcdChannelOptions> ReadMembersAsync(
         ParseResult flags, ILogger logger, CancellationToken stopping)
     {
-        string? authorities = FileOf(flags, "--cacert");
+        string? caFile = FileOf(flags, "--cacert");
         string? certificate = FileOf(flags, "--cert");
         bool acceptsAny = flags.GetValue<bool>("--insecure-skip-tls-verify");
-        Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(authorities, certificate, FileOf(flags, "--key"));
+        Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(caFile, certificate, FileOf(flags, "--key"));
         RequireNoUser(tls(), certificate);
-        bool isSecure = authorities is not null || certificate is not null || acceptsAny;
+        bool isSecure = caFile is not null || certificate is not null || acceptsAny;
         IReadOnlyList<ProxyTarget> targets =
-            await _shared.FindTargetsAsync(flags, authorities, isSecure, logger, stopping);
+            await _shared.FindTargetsAsync(flags, caFile, isSecure, logger, stopping);
         var members = new EtcdChannelOptions
         {
             Endpoints = [.. targets.Select(static target => target.Url)],

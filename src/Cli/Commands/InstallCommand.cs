@@ -16,7 +16,7 @@ internal static class InstallCommand
 {
     private static readonly Argument<string> Role =
         new Argument<string>("command") { Description = "Command that the service runs." }
-            .AcceptOnlyFromAmong([.. RoleLine.Roles]);
+            .AcceptOnlyFromAmong([.. UnitPlanner.Roles]);
 
     private static readonly Argument<string[]> Args = new("flags")
     {
@@ -91,7 +91,7 @@ internal static class InstallCommand
     {
         string role = flags.GetRequiredValue(Role);
         string[] words = flags.GetValue(Args) ?? [];
-        var line = new RoleLine(flags.RootCommandResult.Command);
+        var line = new UnitPlanner(flags.RootCommandResult.Command);
         UnitPlan plan = line.Read(role, words);
         string text = UnitFile.Of(plan);
         if (flags.GetValue(OnlyPrints))

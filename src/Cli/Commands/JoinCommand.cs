@@ -19,7 +19,7 @@ namespace Keelson.Cli.Commands;
 internal static class JoinCommand
 {
     private const string NameFlag = "--hostname-override";
-    private const string TokenAdvice = "`keelson token create` on a master prints the whole line";
+    private const string TokenAdvice = "`keelson token create` on a master prints the join command";
 
     private static readonly Argument<string[]> Args = new("server-and-flags")
     {
@@ -168,7 +168,7 @@ internal static class JoinCommand
         if (machine is { IsMaster: false } && flags.GetValue(AsMaster))
         {
             throw new IOException(
-                $"{directory} is that of a node: type `keelson leave {machine.Name}` on a master first");
+                $"{directory} belongs to a node: run `keelson leave {machine.Name}` on a master first");
         }
     }
 

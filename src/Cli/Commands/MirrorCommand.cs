@@ -64,7 +64,7 @@ internal static class MirrorCommand
     {
         var signals = new StopSignals();
         var run = new MirrorRun(
-            source, target, options with { Progress = new MirrorLines(Console.Error, TimeProvider.System) })
+            source, target, options with { Progress = new MirrorProgressWriter(Console.Error, TimeProvider.System) })
         {
             CopiesUsers = copiesUsers,
         };

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;

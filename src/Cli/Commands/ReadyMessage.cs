@@ -19,7 +19,7 @@ internal static class ReadyMessage
           kubectl rollout status deployment web
           kubectl get pods -o wide
 
-        The store itself, for those who may do everything:
+        For direct, unrestricted access to the store:
           export ETCDCTL_ENDPOINTS={store[0]}
           etcdctl get --prefix --keys-only /registry
         {DescribeJoining(options)}
@@ -28,7 +28,7 @@ internal static class ReadyMessage
 
     private static string DescribeJoining(ControlPlaneOptions options) => options.Address is null ? "" : $"""
 
-        The line for other machines, as nodes or with --master:
+        To join other machines, as nodes or with --master:
           keelson token create --data-dir {options.DataDirectory}
 
         """;

@@ -24,7 +24,7 @@ internal static class StatusCommand
             .Accepting(
                 static text => GoDuration.TryParse(text, out TimeSpan time)
                     && time is { Ticks: > 0, TotalHours: <= 1 },
-                "a time of up to an hour, such as 500ms or 10s");
+                "a duration of up to an hour, such as 500ms or 10s");
         var command = new Command("status", "Show cluster health and suggest fixes; exit with 0 if healthy")
         {
             directory, timeout,
@@ -50,7 +50,7 @@ internal static class StatusCommand
         MachineFacts facts = await new MachineSurvey(directory, timeout, TimeProvider.System).RunAsync();
         if (mayRepeat && MachineDiagnosis.MayBeBusy(facts))
         {
-            await Console.Error.WriteLineAsync("some parts are slow to respond; asking again");
+            await Console.Error.WriteLineAsync("some parts are slow to respond; retrying");
             await Task.Delay(RepeatDelay);
             facts = await new MachineSurvey(directory, PatientTimeout, TimeProvider.System).RunAsync();
         }

@@ -28,7 +28,7 @@ internal static class TokenCommand
             "--ttl", "Token lifetime; 0 never expires. Defaults to 24h, or 2h with --master.")
             .Accepting(
                 static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
-                "0 or a time such as 30m or 48h");
+                "0 or a duration such as 30m or 48h");
         var command = new Command("create", "Create a token and print the join command") { directory, forMaster, ttl };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => CreateAsync(
             Open(flags, directory),

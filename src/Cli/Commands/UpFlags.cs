@@ -7,7 +7,6 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
-using Keelson.NodeAgent;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Commands;
@@ -127,7 +126,7 @@ internal static class UpFlags
         {
             null when MasterStore.OnSocket(options).Validate() is { Count: > 0 } errors => string.Join('\n', errors),
             not null when MasterStoreFlags.FindGiven(flags) is { } name =>
-                $"{name} is for a store of its own: with {StoreEndpoints.FlagName}, give it to that store",
+                $"{name} is for the built-in store: with {StoreEndpoints.FlagName}, give it to that store",
             _ => null,
         };
 

@@ -65,11 +65,11 @@ internal static class AccessFlags
         {
             string? Conflict(Option file, Option[] others) =>
                 flags.FindGiven(file) is not null && flags.FindGiven(others) is { } other
-                    ? $"{file.Name} and {other.Name} exclude each other: say it in the file"
+                    ? $"{file.Name} and {other.Name} are mutually exclusive: use the file"
                     : null;
             if ((Conflict(Authentication, OidcFlags.All) ?? Conflict(Authorization, ofModes)
-                ?? OidcFlags.FindFault(flags) ?? RequestHeaderFlags.FindFault(flags)
-                ?? ServiceAccountFlags.FindFault(flags)) is { } fault)
+                ?? OidcFlags.Validate(flags) ?? RequestHeaderFlags.Validate(flags)
+                ?? ServiceAccountFlags.Validate(flags)) is { } fault)
             {
                 flags.AddError(fault);
             }

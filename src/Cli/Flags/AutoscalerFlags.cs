@@ -15,7 +15,7 @@ internal static class AutoscalerFlags
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan time)
                 && time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromDays(1),
-            "a time from 1s to 24h")
+            "a duration from 1s to 24h")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> Window = Define.Duration(

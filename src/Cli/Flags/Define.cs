@@ -58,7 +58,7 @@ internal static class Define
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan duration)
                 && (duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1)),
-            "0 or a time from one second on, such as 90s, 5m or 1h30m");
+            "0 or a duration of at least 1s, such as 90s, 5m or 1h30m");
 
     public static Option<string> Text(string name, string initial, string description) =>
         Flag<string>(name, description).WithDefault(initial);

@@ -32,5 +32,5 @@ internal static class FlowFlags
     private static Option<int> Limit(string name, int initial, string which) => Define.Flag<int>(
         name, $"Maximum number of concurrent {which} requests.")
         .WithDefault(initial)
-        .Between(1, int.MaxValue, "a number from 1 on");
+        .Between(1, int.MaxValue, "1 or more");
 }

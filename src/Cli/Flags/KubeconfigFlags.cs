@@ -15,7 +15,7 @@ internal sealed class KubeconfigFlags(string manager)
 
     private readonly Option<string> _servers = Define.Flag<string>(
         "--server", "Comma-separated API servers (HOST:PORT) to fail over between. Overrides the kubeconfig.")
-        .Accepting(AreServers, "HOST, HOST:PORT or https://HOST:PORT, with commas between several");
+        .Accepting(AreServers, "HOST, HOST:PORT or https://HOST:PORT, comma-separated");
 
     private readonly Option<string> _level = Define.LogLevel();
 
@@ -30,7 +30,7 @@ internal sealed class KubeconfigFlags(string manager)
         Logger = logger,
     };
 
-    /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
+    /// <exception cref="FormatException">The configuration is invalid, or there is none.</exception>
     public ApiClient Connect(ClientOptions access) => ApiClient.Connect(access).WithFieldManager(manager);
 
     private static bool AreServers(string text)

@@ -15,7 +15,7 @@ internal static class MasterStoreFlags
         "--listen-metrics-urls", "", "URLs that serve the store's /metrics and /health, without authentication.")
         .Accepting(
             static text => ParseUrls(text).All(static url => url is { IsTls: false }),
-            "URLs such as http://127.0.0.1:2381, with commas between");
+            "URLs such as http://127.0.0.1:2381, comma-separated");
 
     private static readonly Option<long> Quota = Define.Flag<long>(
         "--quota-backend-bytes", "Store size in bytes above which new objects are rejected.")

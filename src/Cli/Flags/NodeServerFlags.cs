@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Access;
 using Keelson.Cli.Help;
-using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 
@@ -46,7 +45,7 @@ internal sealed class NodeServerFlags
         string certificate = flags.GetRequiredValue(_certificate);
         if (certificate.Length > 0 != flags.GetRequiredValue(_key).Length > 0)
         {
-            throw new FormatException("--tls-cert-file and --tls-private-key-file belong together");
+            throw new FormatException("--tls-cert-file and --tls-private-key-file must be used together");
         }
 
         NodeCertificates certificates = certificate.Length > 0

@@ -16,7 +16,7 @@ internal static class OidcFlags
         "--oidc-client-id", "Client ID that tokens must have as their audience.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> Authorities = Define.Flag<string?>(
+    private static readonly Option<string?> CAFile = Define.Flag<string?>(
         "--oidc-ca-file", "CA bundle for verifying the issuer. Defaults to the host's.")
         .Shared(FlagSharing.ComparedFile);
 
@@ -44,9 +44,9 @@ internal static class OidcFlags
         .Shared(FlagSharing.ComparedValue);
 
     public static Option[] All =>
-        [Issuer, Client, Authorities, NameClaim, NamePrefix, GroupsClaim, GroupsPrefix, Required, Algorithms];
+        [Issuer, Client, CAFile, NameClaim, NamePrefix, GroupsClaim, GroupsPrefix, Required, Algorithms];
 
-    public static string? FindFault(CommandResult flags) =>
+    public static string? Validate(CommandResult flags) =>
         flags.FindGiven(All) is { } given && (flags.FindGiven(Issuer) is null || flags.FindGiven(Client) is null)
             ? $"with {given.Name}, both {Issuer.Name} and {Client.Name} are needed"
         : flags.GetResult(Required)?.Tokens.FirstOrDefault(static one => one.Value.Split('=') is [_] or ["", ..])
@@ -56,7 +56,7 @@ internal static class OidcFlags
     public static OidcOptions? Read(ParseResult flags) => flags.GetValue(Issuer) is not { } issuer ? null
         : new(issuer, flags.GetValue(Client)!)
         {
-            CaFile = flags.GetValue(Authorities),
+            CaFile = flags.GetValue(CAFile),
             UsernameClaim = flags.GetRequiredValue(NameClaim),
             UsernamePrefix = flags.GetValue(NamePrefix) ?? "",
             GroupsClaim = flags.GetValue(GroupsClaim) ?? "",

@@ -13,45 +13,45 @@ internal static class PathChecks
 {
     private static readonly Dictionary<string, Func<string, string?>> Rules = new()
     {
-        ["--data-dir"] = FaultOfDirectory,
-        ["--root-dir"] = FaultOfDirectory,
-        ["--pod-logs-dir"] = FaultOfDirectory,
-        ["--cni-conf-dir"] = FaultOfDirectory,
-        ["--cni-bin-dir"] = FaultOfDirectory,
-        ["--resolv-conf"] = FaultOfFile,
-        ["--container-runtime-endpoint"] = FaultOfRuntime,
-        ["--cloud-config"] = FaultOfCloud,
-        ["--kubeconfig"] = FaultOfFile,
-        [NodeAccessFlags.Bootstrap] = FaultOfOptionalFile,
-        ["--token-auth-file"] = FaultOfFile,
-        ["--authentication-config"] = FaultOfFile,
-        ["--authentication-token-webhook-config-file"] = FaultOfFile,
-        ["--authorization-config"] = FaultOfFile,
-        ["--authorization-webhook-config-file"] = FaultOfFile,
-        ["--oidc-ca-file"] = FaultOfFile,
-        ["--requestheader-client-ca-file"] = FaultOfFile,
-        ["--audit-policy-file"] = FaultOfFile,
-        ["--audit-webhook-config-file"] = FaultOfFile,
-        ["--audit-log-path"] = static path => Directory.Exists(path) ? FaultOfFile(path) : null,
-        [EncryptionFlags.FileFlag] = FaultOfFile,
-        ["--root-ca-file"] = FaultOfFile,
-        ["--client-ca-file"] = FaultOfFile,
-        ["--service-account-private-key-file"] = FaultOfFile,
-        ["--cluster-signing-cert-file"] = FaultOfFile,
-        ["--cluster-signing-key-file"] = FaultOfFile,
-        ["--cluster-signing-kube-apiserver-client-cert-file"] = FaultOfFile,
-        ["--cluster-signing-kube-apiserver-client-key-file"] = FaultOfFile,
-        ["--cluster-signing-kubelet-client-cert-file"] = FaultOfFile,
-        ["--cluster-signing-kubelet-client-key-file"] = FaultOfFile,
-        ["--cluster-signing-kubelet-serving-cert-file"] = FaultOfFile,
-        ["--cluster-signing-kubelet-serving-key-file"] = FaultOfFile,
-        ["--cluster-signing-legacy-unknown-cert-file"] = FaultOfFile,
-        ["--cluster-signing-legacy-unknown-key-file"] = FaultOfFile,
-        ["--tls-cert-file"] = FaultOfFile,
-        ["--tls-private-key-file"] = FaultOfFile,
-        ["--etcd-cafile"] = FaultOfFile,
-        ["--etcd-certfile"] = FaultOfFile,
-        ["--etcd-keyfile"] = FaultOfFile,
+        ["--data-dir"] = ValidateDirectory,
+        ["--root-dir"] = ValidateDirectory,
+        ["--pod-logs-dir"] = ValidateDirectory,
+        ["--cni-conf-dir"] = ValidateDirectory,
+        ["--cni-bin-dir"] = ValidateDirectory,
+        ["--resolv-conf"] = ValidateFile,
+        ["--container-runtime-endpoint"] = ValidateRuntime,
+        ["--cloud-config"] = ValidateCloud,
+        ["--kubeconfig"] = ValidateFile,
+        [NodeAccessFlags.Bootstrap] = ValidateOptionalFile,
+        ["--token-auth-file"] = ValidateFile,
+        ["--authentication-config"] = ValidateFile,
+        ["--authentication-token-webhook-config-file"] = ValidateFile,
+        ["--authorization-config"] = ValidateFile,
+        ["--authorization-webhook-config-file"] = ValidateFile,
+        ["--oidc-ca-file"] = ValidateFile,
+        ["--requestheader-client-ca-file"] = ValidateFile,
+        ["--audit-policy-file"] = ValidateFile,
+        ["--audit-webhook-config-file"] = ValidateFile,
+        ["--audit-log-path"] = static path => Directory.Exists(path) ? ValidateFile(path) : null,
+        [EncryptionFlags.FileFlag] = ValidateFile,
+        ["--root-ca-file"] = ValidateFile,
+        ["--client-ca-file"] = ValidateFile,
+        ["--service-account-private-key-file"] = ValidateFile,
+        ["--cluster-signing-cert-file"] = ValidateFile,
+        ["--cluster-signing-key-file"] = ValidateFile,
+        ["--cluster-signing-kube-apiserver-client-cert-file"] = ValidateFile,
+        ["--cluster-signing-kube-apiserver-client-key-file"] = ValidateFile,
+        ["--cluster-signing-kubelet-client-cert-file"] = ValidateFile,
+        ["--cluster-signing-kubelet-client-key-file"] = ValidateFile,
+        ["--cluster-signing-kubelet-serving-cert-file"] = ValidateFile,
+        ["--cluster-signing-kubelet-serving-key-file"] = ValidateFile,
+        ["--cluster-signing-legacy-unknown-cert-file"] = ValidateFile,
+        ["--cluster-signing-legacy-unknown-key-file"] = ValidateFile,
+        ["--tls-cert-file"] = ValidateFile,
+        ["--tls-private-key-file"] = ValidateFile,
+        ["--etcd-cafile"] = ValidateFile,
+        ["--etcd-certfile"] = ValidateFile,
+        ["--etcd-keyfile"] = ValidateFile,
     };
 
     /// <summary>The commands say themselves what else is wrong with these.</summary>
@@ -80,7 +80,7 @@ internal static class PathChecks
     /// <summary>A node with a token writes its kubeconfig itself.</summary>
     private static Func<string, string?>? RuleOf(string name, ParseResult flags) =>
         name == "--kubeconfig" && PathsOf(flags).Any(static path => path.Name == NodeAccessFlags.Bootstrap)
-            ? FaultOfOptionalFile
+            ? ValidateOptionalFile
         : name == "--container-runtime-endpoint" ? endpoint => MayWait(endpoint, flags) ? null : Rules[name](endpoint)
         : Rules.GetValueOrDefault(name);
 
@@ -105,7 +105,7 @@ internal static class PathChecks
         }
     }
 
-    private static string? FaultOfDirectory(string path)
+    private static string? ValidateDirectory(string path)
     {
         string? nearest = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         while (nearest is not null && !Path.Exists(nearest))
@@ -118,7 +118,7 @@ internal static class PathChecks
             : null;
     }
 
-    private static string? FaultOfFile(string path)
+    private static string? ValidateFile(string path)
     {
         if (Directory.Exists(path))
         {
@@ -130,18 +130,18 @@ internal static class PathChecks
             : $"a file, and this user finds none at {Path.GetFullPath(path)}: correct the path, or create the file";
     }
 
-    private static string? FaultOfOptionalFile(string path) => Path.Exists(path) ? FaultOfFile(path) : null;
+    private static string? ValidateOptionalFile(string path) => Path.Exists(path) ? ValidateFile(path) : null;
 
-    private static string? FaultOfRuntime(string endpoint)
+    private static string? ValidateRuntime(string endpoint)
     {
-        string found = ContainerRuntimes.FaultOfSocket(ContainerRuntimes.PathOf(endpoint));
+        string found = ContainerRuntimes.ValidateSocket(ContainerRuntimes.PathOf(endpoint));
         return found.Length == 0
             ? null
             : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
                 + $"(usually {string.Join(" or ", ContainerRuntimes.DefaultSockets.Take(2))})";
     }
 
-    private static string? FaultOfCloud(string path)
+    private static string? ValidateCloud(string path)
     {
         try
         {
@@ -150,7 +150,7 @@ internal static class PathChecks
         }
         catch (IOException exception)
         {
-            return FaultOfFile(path) ?? $"a list of machines in JSON: {exception.GetBaseException().Message}";
+            return ValidateFile(path) ?? $"a list of machines in JSON: {exception.GetBaseException().Message}";
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class ProxyFlags
         name, initial, description)
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan duration) && duration >= TimeSpan.Zero,
-            "a time such as 500ms, 30s or 1m");
+            "a duration such as 500ms, 30s or 1m");
 
     /// <summary>Creates the command with the subcommand "start", as in etcd.</summary>
     public Command Create(string name, string description, Command start)
@@ -57,19 +57,19 @@ internal sealed class ProxyFlags
             return ExitCode.Success;
         });
 
-    /// <exception cref="IOException">It is no address.</exception>
+    /// <exception cref="IOException">It is not an address.</exception>
     public IPEndPoint ReadListen(ParseResult flags) => ReadAddress(_listen.Name, flags.GetRequiredValue(_listen));
 
-    /// <exception cref="IOException">An endpoint is no address, or the DNS names none.</exception>
+    /// <exception cref="IOException">An endpoint is not an address, or the DNS names none.</exception>
     public async Task<IReadOnlyList<ProxyTarget>> FindTargetsAsync(
-        ParseResult flags, string? authorities, bool isSecure, ILogger logger, CancellationToken stopping)
+        ParseResult flags, string? caFile, bool isSecure, ILogger logger, CancellationToken stopping)
     {
         if (flags.GetRequiredValue(_domain) is { Length: > 0 } domain)
         {
             var discovery = new ProxyDiscovery(domain, flags.GetRequiredValue(_name))
             {
                 IsInsecure = flags.GetValue(_isInsecure),
-                AuthorityFile = authorities,
+                AuthorityFile = caFile,
             };
             return await discovery.FindAsync(logger, stopping);
         }

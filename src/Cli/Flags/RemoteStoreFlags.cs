@@ -14,7 +14,7 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
     private readonly Option<string> _servers =
         servers.Accepting(StoreEndpoints.AreValid, StoreEndpoints.Expected).Shared(FlagSharing.Masters);
 
-    private readonly Option<string?> _authority = Define.Flag<string?>(
+    private readonly Option<string?> _caFile = Define.Flag<string?>(
         "--etcd-cafile", "CA bundle for verifying the external store.")
         .Shared(FlagSharing.CopiedFile);
 
@@ -30,10 +30,10 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
     public void AddTo(Command command, HelpGroup groupOfServers)
     {
         command.AddFlags(groupOfServers, _servers);
-        command.AddFlags(HelpGroup.Store, _authority, _certificate, _key);
+        command.AddFlags(HelpGroup.Store, _caFile, _certificate, _key);
         command.Validators.Add(result =>
         {
-            if (FindTlsFault(result) is { } fault)
+            if (ValidateTls(result) is { } fault)
             {
                 result.AddError(fault);
             }
@@ -47,11 +47,11 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
     public ExternalStoreOptions Read(ParseResult flags) => new(ReadServers(flags), Name)
     {
         TlsPerConnection =
-            ClientTls.Follow(flags.GetValue(_authority), flags.GetValue(_certificate), flags.GetValue(_key)),
+            ClientTls.Follow(flags.GetValue(_caFile), flags.GetValue(_certificate), flags.GetValue(_key)),
     };
 
     /// <summary>Certificates without TLS have no effect, so the combination is refused.</summary>
-    private string? FindTlsFault(CommandResult flags)
+    private string? ValidateTls(CommandResult flags)
     {
         bool hasCertificate = flags.GetValue(_certificate) is not null;
         if (!hasCertificate && flags.GetValue(_key) is not null)
@@ -62,7 +62,7 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
         string? plain = flags.GetValue(_servers) is { } text
             ? StoreEndpoints.Read(text).FirstOrDefault(uri => uri?.Scheme != "https")?.ToString()
             : "none";
-        return plain is null || (!hasCertificate && flags.GetValue(_authority) is null) ? null
+        return plain is null || (!hasCertificate && flags.GetValue(_caFile) is null) ? null
             : $"--etcd-cafile and --etcd-certfile are for https:// addresses, and {Name} has {plain}";
     }
 }

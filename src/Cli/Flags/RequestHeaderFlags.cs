@@ -8,7 +8,7 @@ namespace Keelson.Cli.Flags;
 /// <summary>A proxy in front of an API server that names users in headers, by the flags of kube-apiserver.</summary>
 internal static class RequestHeaderFlags
 {
-    private static readonly Option<string?> Authorities = Define.Flag<string?>(
+    private static readonly Option<string?> CAFile = Define.Flag<string?>(
         "--requestheader-client-ca-file", "CA bundle for verifying an authenticating proxy.")
         .Shared(FlagSharing.ComparedFile);
 
@@ -32,18 +32,18 @@ internal static class RequestHeaderFlags
         "--requestheader-extra-headers-prefix", "Header prefixes for extra user info, such as X-Remote-Extra-.")
         .Shared(FlagSharing.ComparedValue);
 
-    public static Option[] All => [Authorities, Names, Users, Uids, Groups, Extras];
+    public static Option[] All => [CAFile, Names, Users, Uids, Groups, Extras];
 
     /// <summary>Without allowed names, kube-apiserver trusts every certificate from the CA.</summary>
-    public static string? FindFault(CommandResult flags) =>
+    public static string? Validate(CommandResult flags) =>
         flags.FindGiven(All) is not null && Array.Find<Option>(
-            [Authorities, Names, Users],
+            [CAFile, Names, Users],
             option => FlagLists.Split(flags.GetResult(option)?.Tokens.Select(static one => one.Value)) is [])
             is { } missing
-            ? $"a proxy that names users needs {missing.Name} too"
+            ? $"an authenticating proxy needs {missing.Name} too"
             : null;
 
-    public static RequestHeaderOptions? Read(ParseResult flags) => flags.GetValue(Authorities) is not { } file ? null
+    public static RequestHeaderOptions? Read(ParseResult flags) => flags.GetValue(CAFile) is not { } file ? null
         : new(file, flags.ReadList(Names), flags.ReadList(Users))
         {
             UidHeaders = flags.ReadList(Uids),

@@ -8,7 +8,7 @@ internal static class ServerList
     private const int DefaultPort = 6443;
 
     /// <summary>Returns each as HOST:PORT. Scheme and port may be left out.</summary>
-    /// <exception cref="FormatException">One is no address.</exception>
+    /// <exception cref="FormatException">One is not an address.</exception>
     public static string[] Parse(string text) => [.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)];
 
     private static string ParseOne(string text)

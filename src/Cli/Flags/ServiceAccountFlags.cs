@@ -35,7 +35,7 @@ internal static class ServiceAccountFlags
         "--service-account-max-token-expiration", "0", "Maximum token lifetime; 0 for no limit.")
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan lifetime) && lifetime.TotalHours is 0 or >= 1,
-            "0 for no limit, or a time from 1h on")
+            "0 for no limit, or a duration of at least 1h")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<bool> Extends = Define.Flag<bool>(
@@ -45,7 +45,7 @@ internal static class ServiceAccountFlags
 
     public static Option[] All => [Issuers, Audiences, KeyFiles, Keys, LifetimeMax, Extends];
 
-    public static string? FindFault(CommandResult flags) =>
+    public static string? Validate(CommandResult flags) =>
         Array.Find([Issuers, KeyFiles], option =>
             flags.GetResult(option)?.Tokens.Any(static one => one.Value.Trim().Length == 0) == true) is { } empty
             ? $"{empty.Name} got an empty value: is a variable not set?"

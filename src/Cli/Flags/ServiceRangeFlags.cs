@@ -44,7 +44,7 @@ internal static class ServiceRangeFlags
         (from services in Read(flags)
          from pods in ofPods
          where services.Contains(pods.BaseAddress) || pods.Contains(services.BaseAddress)
-         select $"{Addresses.Name} {services} and --cluster-cidr {pods} overlap: name networks that are apart")
+         select $"{Addresses.Name} {services} and --cluster-cidr {pods} overlap: use disjoint ranges")
         .FirstOrDefault();
 
     /// <summary>Null if the text is invalid.</summary>

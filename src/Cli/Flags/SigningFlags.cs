@@ -83,7 +83,7 @@ internal sealed class SigningFlags
         name, "8760h0m0s", description)
         .Accepting(
             static text => GoDuration.TryParse(text, out TimeSpan period) && period >= TimeSpan.FromSeconds(1),
-            "a time from one second on, such as 90m or 720h");
+            "a duration of at least 1s, such as 90m or 720h");
 
     private sealed class KeyPairFlags(string signer, string what)
     {
@@ -101,7 +101,7 @@ internal sealed class SigningFlags
             {
                 return certificate == key
                     ? null
-                    : throw new FormatException($"{Certificate.Name} and {Key.Name} belong together: give both");
+                    : throw new FormatException($"{Certificate.Name} and {Key.Name} must be used together: give both");
             }
 
             try

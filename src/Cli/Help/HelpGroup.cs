@@ -1,5 +1,3 @@
-using Keelson.Hosting.Clients;
-
 namespace Keelson.Cli.Help;
 
 /// <summary>The sections of a help page, in their order.</summary>

@@ -63,7 +63,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         var mirror = new KeyMirror(backup?.Store ?? from!.Client, to.Client, options with
         {
             Follows = false,
-            Progress = new MirrorLines(Console.Error, TimeProvider.System),
+            Progress = new MirrorProgressWriter(Console.Error, TimeProvider.System),
         });
         try
         {
@@ -75,7 +75,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         catch (MirrorException exception) when (exception.IsTransient)
         {
             throw new IOException(
-                $"{exception.Message}. Start the same command again: it goes on where it stopped", exception);
+                $"{exception.Message}. Start the same command again: it resumes where it stopped", exception);
         }
     }
 

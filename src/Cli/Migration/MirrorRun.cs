@@ -47,7 +47,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
             {
                 throw new IOException(
                     $"{target} may lack the last changes: {(_printed.Length > 0 ? _printed : exception.Message)}. "
-                    + "Start the same command again while both servers run: it goes on where it stopped",
+                    + "Start the same command again while both servers run: it resumes where it stopped",
                     exception);
             }
 

@@ -13,7 +13,7 @@ namespace Keelson.Cli.Migration;
 internal sealed class ServerFlags
 {
     private readonly string _prefix;
-    private readonly Option<string?> _authority;
+    private readonly Option<string?> _caFile;
     private readonly Option<string?> _certificate;
     private readonly Option<string?> _key;
     private readonly Option<bool> _trustsAll;
@@ -24,7 +24,7 @@ internal sealed class ServerFlags
     public ServerFlags(string prefix)
     {
         _prefix = prefix;
-        _authority = Text("cacert", "CA bundle for verifying the server.");
+        _caFile = Text("cacert", "CA bundle for verifying the server.");
         _certificate = Text("cert", "Client certificate file.");
         _key = Text("key", "Client private key file.");
         _trustsAll =
@@ -36,15 +36,15 @@ internal sealed class ServerFlags
     public void AddTo(Command command)
     {
         HelpGroup group = _prefix.Length == 0 ? HelpGroup.Connection : HelpGroup.Destination;
-        command.AddFlags(group, _authority, _certificate, _key, _trustsAll, _user, _password);
+        command.AddFlags(group, _caFile, _certificate, _key, _trustsAll, _user, _password);
     }
 
     /// <param name="flags">The command line.</param>
-    /// <param name="endpoints">With commas between them; <c>host:port</c> or a URL.</param>
+    /// <param name="endpoints">Comma-separated; <c>host:port</c> or a URL.</param>
     /// <exception cref="IOException">An address, a file or the user is not as expected.</exception>
     public ServerAddress Read(ParseResult flags, string endpoints)
     {
-        bool isSecure = flags.GetValue(_trustsAll) || flags.GetValue(_authority) is not null
+        bool isSecure = flags.GetValue(_trustsAll) || flags.GetValue(_caFile) is not null
             || flags.GetValue(_certificate) is not null;
         string[] user = (flags.GetValue(_user) ?? "").Split(':', 2);
         string? password = flags.GetValue(_password) ?? user.ElementAtOrDefault(1);
@@ -72,7 +72,7 @@ internal sealed class ServerFlags
     private SslClientAuthenticationOptions ReadTls(ParseResult flags)
     {
         SslClientAuthenticationOptions tls = ClientTls.Read(
-            flags.GetValue(_authority), flags.GetValue(_certificate), flags.GetValue(_key));
+            flags.GetValue(_caFile), flags.GetValue(_certificate), flags.GetValue(_key));
         if (flags.GetValue(_trustsAll))
         {
             ClientTls.AcceptAny(tls);

@@ -71,7 +71,7 @@ internal static class ToolRunner
         }
         catch (HttpRequestException exception)
         {
-            throw new IOException($"the API server does not answer: {exception.Message}. Does it run?", exception);
+            throw new IOException($"the API server does not respond: {exception.Message}. Is it running?", exception);
         }
         catch (Exception exception) when (exception is ApiException or FormatException)
         {

@@ -64,7 +64,7 @@ internal static class BackupArchive
         output.Flush(flushToDisk: true);
     }
 
-    /// <exception cref="IOException">The file is missing, or is no backup archive.</exception>
+    /// <exception cref="IOException">The file is missing, or is not a backup archive.</exception>
     public static void RequireArchive(string file)
     {
         if (!File.Exists(file))
@@ -84,7 +84,7 @@ internal static class BackupArchive
 
         if (!IsArchive(file))
         {
-            throw new IOException($"{file} is no backup of a cluster: expected a tar archive that begins with "
+            throw new IOException($"{file} is not a backup of a cluster: expected a tar archive that begins with "
                 + $"{ManifestName}, as `keelson backup` writes it{(head.IsEmpty ? ", found an empty file" : "")}");
         }
     }
@@ -138,8 +138,8 @@ internal static class BackupArchive
         catch (EndOfStreamException exception)
         {
             throw new IOException(
-                $"{file} is cut off: it ends after {input.Length} bytes, before its checksums. Copy it again, or take "
-                + "another backup",
+                $"{file} is truncated: it ends after {input.Length} bytes, before its checksums. Copy it again, or "
+                + "take another backup",
                 exception);
         }
         catch (Exception exception) when (exception is InvalidDataException or JsonException or FormatException

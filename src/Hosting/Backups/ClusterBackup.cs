@@ -17,14 +17,14 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="IOException">The store does not answer, or the file cannot be written.</exception>
+    /// <exception cref="IOException">The store does not respond, or the file cannot be written.</exception>
     public async Task RunAsync(string directory, string file, CancellationToken stop)
     {
         MachineFile? machine = MachineDirectory.Read(directory);
         if (machine is { IsMaster: false })
         {
             throw new IOException(
-                $"{directory} is that of the node {machine.Name}: type this on a master, such as {machine.Servers[0]}");
+                $"{directory} belongs to the node {machine.Name}: run this on a master, such as {machine.Servers[0]}");
         }
 
         RequireUsableTarget(file);
@@ -56,7 +56,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
         string? fault = Directory.Exists(file) ? "is a directory: name a file in it"
             : !Directory.Exists(Path.GetDirectoryName(file)) ? "is in a directory that does not exist: create that"
             : File.Exists(file) && new FileInfo(file).Length > 0 && !BackupArchive.IsArchive(file)
-                ? "exists, and is no earlier backup: name another file, or delete it"
+                ? "exists, and is not an earlier backup: name another file, or delete it"
             : null;
         if (fault is not null)
         {
@@ -85,7 +85,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
         }
 
         throw new IOException($"the store at {string.Join(", ", contacts.Select(static one => one.Address))} does not "
-            + $"answer ({answers[0].Status.Message}). A backup needs it running: `keelson status` tells what to do");
+            + $"respond ({answers[0].Status.Message}). A backup needs it running: `keelson status` shows what to do");
     }
 
     private async Task SaveAsync(

@@ -26,7 +26,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         SnapshotRestore.PartialSuffix,
     ];
 
-    /// <exception cref="IOException">The file is not sound, or the directory is in use or foreign.</exception>
+    /// <exception cref="IOException">The file is corrupt, or the directory is in use or foreign.</exception>
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
         string file, string directory, CancellationToken stop)
     {
@@ -92,7 +92,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             names.Any(ReplacedState.IsOfMachine) || Directory.Exists(Path.Combine(directory, "node", "pods"));
         if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
         {
-            throw new IOException($"{directory} is not empty (it has {found}), and is no data directory of "
+            throw new IOException($"{directory} is not empty (it has {found}), and is not a data directory of "
                 + "`keelson up` or `keelson join`: name theirs, or a new one, with --data-dir");
         }
     }

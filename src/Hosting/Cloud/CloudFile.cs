@@ -15,7 +15,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
 {
     public const string IdPrefix = "local://";
 
-    /// <exception cref="IOException">It cannot be read, or has a mistake.</exception>
+    /// <exception cref="IOException">It cannot be read, or is invalid.</exception>
     public static CloudFile Read(string path)
     {
         try
@@ -66,7 +66,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
         IPText.TryParse(text.GetString(), out IPAddress? address) && $"{address}" == text.GetString()
             && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
             ? address
-            : throw new FormatException($"{text.GetRawText()} is no address such as 192.168.1.5 or fd00::5");
+            : throw new FormatException($"{text.GetRawText()} is not an address such as 192.168.1.5 or fd00::5");
 
     private static Dictionary<string, JsonElement> FieldsOf(JsonElement value, params string[] known) =>
         value.EnumerateObject().ToDictionary(

@@ -17,7 +17,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
 {
     private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-    /// <summary>For this long, a node that did not answer is tried last.</summary>
+    /// <summary>For this long, a node that did not respond is tried last.</summary>
     private static readonly TimeSpan PenaltyTime = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _lock = new(1);
@@ -26,7 +26,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
         Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation)
     {
-        string? fault = FaultOf(service);
+        string? fault = Validate(service);
         await SetAsync(service, fault is null ? service.Spec.Ports ?? [] : [], nodes, cancellation);
         // With ipMode Proxy, nodes do not intercept packets for this address.
         return fault is null ? [new() { Ip = $"{address}", IpMode = "Proxy" }] : throw new IOException(fault);
@@ -40,7 +40,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
         _lock.Dispose();
     }
 
-    private static string? FaultOf(Service service) =>
+    private static string? Validate(Service service) =>
         service.Spec.Ports?.Find(static one => one.Protocol != "TCP" || one.NodePort == 0) is { } other
             ? $"the port {other.Port}/{other.Protocol} cannot be served: the local cloud passes only TCP, to node ports"
         : service.Spec.LoadBalancerSourceRanges is { Count: > 0 }

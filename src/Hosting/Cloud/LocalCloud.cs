@@ -15,7 +15,7 @@ internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposabl
     private readonly LocalBalancers? _balancers;
     private volatile LoadedFile _latest;
 
-    /// <exception cref="IOException">The file cannot be read, or has a mistake.</exception>
+    /// <exception cref="IOException">The file cannot be read, or is invalid.</exception>
     public LocalCloud(string path, ILogger logger)
     {
         _path = path;

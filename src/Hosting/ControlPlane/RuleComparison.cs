@@ -82,7 +82,7 @@ internal sealed class RuleComparison : IAsyncDisposable
         {
             for (long round = 0; ; round++)
             {
-                // A store that does not answer is reported elsewhere, and must not keep this master from stopping.
+                // A store that does not respond is reported elsewhere, and must not keep this master from stopping.
                 if (await ExchangeAsync(store, master).WaitAsync(_stop.Token) is { } masters)
                 {
                     IReadOnlyList<string> found = FindDifferences(masters);

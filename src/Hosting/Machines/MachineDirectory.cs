@@ -8,7 +8,7 @@ internal static class MachineDirectory
     public const string LockFile = "machine.lock";
 
     /// <summary>Null for a single-machine cluster.</summary>
-    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    /// <exception cref="IOException">The directory does not belong to a machine.</exception>
     public static MachineFile? Read(string directory) => MachineFile.Find(directory)
         ?? (Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"))
             ? null

@@ -27,7 +27,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     /// <param name="directory">Has not joined yet.</param>
     /// <param name="name">The machine's.</param>
     /// <param name="address">The machine's; null for the one from which it reaches the master.</param>
-    /// <exception cref="IOException">The cluster does not answer, or refuses.</exception>
+    /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
     public async Task<MachineFile> RunAsync(
         string directory, string name, string? address, SharedFlags shared, TimeProvider time)
     {
@@ -96,7 +96,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         {
             throw new IOException(
                 $"a node named {machine.Name} runs at {string.Join(", ", addresses)}: choose another name with "
-                + $"--hostname-override, or type `keelson leave {machine.Name}` on a master");
+                + $"--hostname-override, or run `keelson leave {machine.Name}` on a master");
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         catch (ApiException exception) when (exception.IsNotFound || exception.Code == (int)HttpStatusCode.Forbidden)
         {
             throw new IOException(
-                "this token is for nodes: `keelson token create --master` prints the line for a master", exception);
+                "this token is for nodes: `keelson token create --master` prints the command for a master", exception);
         }
     }
 
@@ -129,8 +129,8 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
             {
                 throw new IOException(
-                    "the cluster does not know this token, or it has run out: `keelson token create` on a master "
-                    + "prints a new line",
+                    "the cluster does not know this token, or it has expired: `keelson token create` on a master "
+                    + "prints a new join command",
                     exception);
             }
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden

@@ -60,8 +60,8 @@ internal static class InheritedFlags
         if (faults.Length > 0)
         {
             throw new IOException(
-                $"{string.Join('\n', faults)}\nCopy each from a master, and type this line again. The flag names "
-                + $"another path; `{Without} NAME` gives up that of the cluster");
+                $"{string.Join('\n', faults)}\nCopy each from a master, and run this command again. The flag names "
+                + $"another path; `{Without} NAME` drops the cluster's flag");
         }
     }
 }

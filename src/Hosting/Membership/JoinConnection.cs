@@ -14,7 +14,7 @@ namespace Keelson.Hosting.Membership;
 /// <summary>
 /// The first contact of a machine with a master. The token is sent only once the master is authenticated.
 /// </summary>
-/// <param name="Server">HOST:PORT of the master that answered.</param>
+/// <param name="Server">HOST:PORT of the master that responded.</param>
 /// <param name="Own">The address of this machine from which it is reached.</param>
 /// <param name="Info">What the master says of its cluster.</param>
 /// <param name="Client">Of the token's user.</param>
@@ -24,7 +24,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>
-    /// <exception cref="IOException">None answers, or none is a master of the cluster with this hash.</exception>
+    /// <exception cref="IOException">None responds, or none is a master of the cluster with this hash.</exception>
     public static async Task<JoinConnection> OpenAsync(
         IReadOnlyList<string> servers, string hash, string token, TimeProvider time)
     {
@@ -37,20 +37,21 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             }
             catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
             {
-                string reason = exception is HttpRequestException ? exception.GetBaseException().Message : "no answer";
+                string reason =
+                    exception is HttpRequestException ? exception.GetBaseException().Message : "no response";
                 faults.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
             }
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
             {
-                faults.Add($"{server} lets no client in without credentials, and the token is sent only to a master "
-                    + "that is proved: allow anonymous clients the path "
+                faults.Add($"{server} rejects anonymous requests, and the token is sent only to a master "
+                    + "that is verified: allow anonymous clients the path "
                     + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
                     + "--authentication-config");
             }
             catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
                 or ObjectFormatException or InvalidDataException)
             {
-                faults.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its line");
+                faults.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its output");
             }
         }
 
@@ -67,7 +68,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             ConfigMap map = await ClientOf(server, handler, token: null, time)
                 .GetAsync<ConfigMap>(ClusterInfo.PublicNamespace, ClusterInfo.Name, deadline.Token);
             return ClusterInfo.Find(map, hash)
-                ?? throw new InvalidDataException($"it is a master of another cluster: its authority is not {hash}");
+                ?? throw new InvalidDataException($"it is a master of another cluster: its CA hash is not {hash}");
         }
 
         // Anyone can replay the CA certificate. Trust the rest only from a server whose certificate it signed.

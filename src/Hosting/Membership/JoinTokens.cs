@@ -95,7 +95,7 @@ internal sealed class JoinTokens(ApiClient client)
     {
         string id = token.Split('.')[0];
         await client.DeleteAsync((await ListAsync()).FirstOrDefault(one => one.Metadata.Name == NamePrefix + id)
-            ?? throw new IOException($"there is no token {id}: `keelson token list` shows those that there are"));
+            ?? throw new IOException($"there is no token {id}: `keelson token list` shows the existing ones"));
     }
 
     private static PolicyRule ReadRule(string resource, params string[] names) =>

@@ -16,7 +16,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     /// <summary>Otherwise the store is a cluster of its own, such as an etcd.</summary>
     public bool HasMember => FlagLine.Find(Machine.Flags, StoreEndpoints.FlagName) is null;
 
-    /// <exception cref="IOException">The directory is not that of a master which others can reach.</exception>
+    /// <exception cref="IOException">The directory does not belong to a master which others can reach.</exception>
     public static LocalMaster Open(string directory, TimeProvider time)
     {
         string kubeconfig = Path.Combine(directory, "admin.kubeconfig");
@@ -24,7 +24,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         {
             { IsMaster: true } machine => new(directory, machine, ApiClient.FromKubeconfig(kubeconfig), time),
             { } node => throw new IOException(
-                $"{directory} is that of the node {node.Name}: type this on a master, such as {node.Servers[0]}"),
+                $"{directory} belongs to the node {node.Name}: run this on a master, such as {node.Servers[0]}"),
             _ => throw new IOException(File.Exists(kubeconfig)
                 ? $"the cluster in {directory} listens on this machine only: start it with "
                     + "`keelson up --bind-address 0.0.0.0`, so that others can reach it"

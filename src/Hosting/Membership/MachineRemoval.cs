@@ -35,7 +35,7 @@ internal sealed class MachineRemoval(HostContext context)
         if (member is null && node is null && !isOwn)
         {
             throw new IOException(
-                $"there is no node or master named {name}: `keelson status` shows those that there are");
+                $"there is no node or master named {name}: `keelson status` shows the existing ones");
         }
 
         if (node is not null)
@@ -65,7 +65,7 @@ internal sealed class MachineRemoval(HostContext context)
     public async Task ClearAsync(string directory, string? name)
     {
         MachineFile machine = MachineFile.Find(directory)
-            ?? throw new IOException($"{directory} is not that of a machine in a cluster: name it with --data-dir");
+            ?? throw new IOException($"{directory} does not belong to a machine in a cluster: name it with --data-dir");
         if (name is not null && name != machine.Name)
         {
             throw new IOException($"--force clears this machine, {machine.Name}: leave it out to remove {name}");
@@ -73,7 +73,7 @@ internal sealed class MachineRemoval(HostContext context)
 
         await using FileStream held = MachineDirectory.Hold(directory);
         MachineDirectory.Forget(directory);
-        await context.Output.WriteLineAsync($"{directory} is cleared, but for the files of pods, and can join again");
+        await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
     }
 
     /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>
@@ -88,8 +88,8 @@ internal sealed class MachineRemoval(HostContext context)
         using var store = new StoreMembers(master.Directory, context.Time);
         await store.RemoveAsync(member);
         await context.Output.WriteLineAsync(
-            $"{member.Name} has left the store, which ends the alarm. Its pods go on: type `keelson leave --force` "
-            + "there, and join it again.");
+            $"{member.Name} has left the store, which ends the alarm. Its pods keep running: run "
+            + "`keelson leave --force` there, and join it again.");
         return true;
     }
 

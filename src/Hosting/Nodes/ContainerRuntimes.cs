@@ -34,7 +34,7 @@ internal static class ContainerRuntimes
     public static async Task<string?> FindErrorAsync(
         string endpoint, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
     {
-        if (FaultOfSocket(PathOf(endpoint)) is { Length: > 0 } fault)
+        if (ValidateSocket(PathOf(endpoint)) is { Length: > 0 } fault)
         {
             return fault;
         }
@@ -57,7 +57,7 @@ internal static class ContainerRuntimes
     }
 
     /// <summary>Empty if somebody listens.</summary>
-    public static string FaultOfSocket(string path)
+    public static string ValidateSocket(string path)
     {
         if (!Path.Exists(path))
         {

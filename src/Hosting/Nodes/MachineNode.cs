@@ -37,7 +37,7 @@ internal sealed class MachineNode : IAsyncDisposable
     /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
     public bool EndsPods { get => field && !_context.IsRestarting(); private set; }
 
-    /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
+    /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     public static async Task<MachineNode> StartAsync(
         MachineNodeOptions options, NodeClients clients, HostContext context)
     {
@@ -161,7 +161,7 @@ internal sealed class MachineNode : IAsyncDisposable
         catch (Exception exception) when (exception is RuntimeException or IOException)
         {
             // When the machine goes down, the runtime may end first. The store still has to stop in order.
-            _logger.LogWarnings([$"pods of this node may go on: {exception.Message}"]);
+            _logger.LogWarnings([$"pods of this node may still be running: {exception.Message}"]);
         }
     }
 }

@@ -43,7 +43,7 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
     }
 
     /// <exception cref="IOException">The runtime runs pods, and none was started from this directory.</exception>
-    /// <exception cref="RuntimeException">The container runtime does not answer.</exception>
+    /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     private async Task RequireNoForeignPodsAsync(string endpoint, string directory)
     {
         using var runtime = new CriRuntime(ContainerRuntimes.PathOf(endpoint), time);

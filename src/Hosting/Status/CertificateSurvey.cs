@@ -20,7 +20,7 @@ internal static class CertificateSurvey
         + "damaged certificate and its key first)";
 
     private const string RestoreCA = "if it is damaged, copy it from another master or a backup; a cluster cannot "
-        + "renew its authorities";
+        + "renew its CAs";
 
     public static IReadOnlyList<CertificateFacts> Read(
         string directory, MachineFile? machine, IReadOnlyList<string> flags)
@@ -48,7 +48,7 @@ internal static class CertificateSurvey
             .. own.Select(name => Of($"pki/{name}.crt", Restart)),
             .. from path in (string?[])[FlagLine.Find(flags, "--etcd-certfile")]
                where path is not null
-               select Of(path, "put a new one from the store's authority in its place, on every master"),
+               select Of(path, "put a new one from the store's CA in its place, on every master"),
         ];
     }
 
@@ -69,7 +69,7 @@ internal static class CertificateSurvey
         {
             return facts with
             {
-                Fault = exception is CryptographicException ? "it is no certificate"
+                Fault = exception is CryptographicException ? "it is not a certificate"
                     : File.Exists(path) ? exception.Message
                     : "it does not exist",
             };

@@ -22,7 +22,7 @@ internal static class MachineDiagnosis
         .. OfServers(facts),
         .. facts.Differences.Select(static text => Finding.Fault("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
-            ? [Finding.Warn("nodes", $"not known: {reason}", "mend the other faults, and ask again")]
+            ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(OfNodes(facts)),
         .. OfVersions(facts),
         .. OfCertificates(facts),
@@ -55,7 +55,7 @@ internal static class MachineDiagnosis
             null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
             null => Finding.Fault(Topic, $"{who} does not run", facts.Start()),
             { IsPaused: true } process => Finding.Fault(
-                Topic, $"{who} is paused", $"`kill -CONT {process.Id}` lets it go on"),
+                Topic, $"{who} is paused", $"`kill -CONT {process.Id}` resumes it"),
             { IsReplaced: true } => Finding.Warn(
                 Topic, $"{who} runs a program whose file was replaced", "restart it, one master after the other"),
             var process => Finding.Ok(Topic, $"{who} runs as process {process.Id}"),
@@ -72,7 +72,7 @@ internal static class MachineDiagnosis
         if (facts.RuntimeError is { } error)
         {
             yield return Finding.Fault(
-                Topic, $"the container runtime is down: {error}", "start it; the node then goes on by itself");
+                Topic, $"the container runtime is down: {error}", "start it; the node then recovers by itself");
         }
 
         if (facts.DiskFreeBytes < DiskFreeMin)
@@ -98,32 +98,32 @@ internal static class MachineDiagnosis
             yield return server switch
             {
                 { Error: { } error } =>
-                    Finding.Fault(Topic, $"{server.Address} does not answer: {error}", AdviceFor(server, facts)),
+                    Finding.Fault(Topic, $"{server.Address} does not respond: {error}", AdviceFor(server, facts)),
                 { Reason: { } reason } => Finding.Fault(
-                    Topic, $"{server.Address} is not ready: {reason}", "mend that; the server then recovers by itself"),
+                    Topic, $"{server.Address} is not ready: {reason}", "fix that; the server then recovers by itself"),
                 _ => Finding.Fault(
                     Topic,
-                    $"{server.Address} answers, but its store does not",
-                    facts.IsNode ? "`keelson status` on that master tells why" : "mend the store first"),
+                    $"{server.Address} responds, but its store does not",
+                    facts.IsNode ? "`keelson status` on that master shows why" : "fix the store first"),
             };
         }
     }
 
     private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
         facts.IsNode && !facts.Servers.Any(static one => one.Error is null)
-            ? "pods go on meanwhile. `keelson status` on that master tells why, and what to type here if it has moved"
-        : !server.IsOwn ? "`keelson status` on that master tells why"
+            ? "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved"
+        : !server.IsOwn ? "`keelson status` on that master shows why"
         : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
-        : $"it starts when the store has a majority; if that is well, {facts.ReadLog()}";
+        : $"it starts when the store has a majority; if it has one, {facts.ReadLog()}";
 
     private static Finding OfLease(LeaseFacts lease, DateTimeOffset now) =>
         lease.Holder.Length == 0
             ? Finding.Fault(
-                lease.Work, "nobody holds the lease", "a master takes it within seconds: ask again, then read the logs")
+                lease.Work, "nobody holds the lease", "a master takes it in seconds: check again, then read the logs")
         : now > lease.End + SkewMax
             ? Finding.Fault(
                 lease.Work,
-                $"the lease of {lease.Holder} ran out {(long)(now - lease.End).TotalSeconds} s ago, and nobody took it",
+                $"the lease of {lease.Holder} expired {(long)(now - lease.End).TotalSeconds} s ago, and nobody took it",
                 "compare the clocks of the masters; if they agree, read their logs")
         : Finding.Ok(lease.Work, $"{lease.Holder} leads");
 
@@ -154,7 +154,7 @@ internal static class MachineDiagnosis
                 Topic,
                 $"not ready: {Finding.List(same.Select(static one => one.Name))} ({same.Key})",
                 same.All(one => one.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
-                    : $"`keelson status` there tells why{facts.Reconnect()}; if it is lost, "
+                    : $"`keelson status` there shows why{facts.Reconnect()}; if it is lost, "
                         + facts.Command("leave", same.First(one => one.Name != facts.Machine.Name).Name));
         }
 
@@ -164,7 +164,7 @@ internal static class MachineDiagnosis
             yield return Finding.Warn(
                 Topic,
                 $"{same.Key}: {Finding.List(same)}",
-                $"{facts.Kubectl("describe", "node", same.First())} tells more");
+                $"{facts.Kubectl("describe", "node", same.First())} shows details");
         }
     }
 
@@ -192,7 +192,7 @@ internal static class MachineDiagnosis
     {
         Finding[] bad = [.. facts.Certificates.Select(one => OfCertificate(one, facts.Now)).OfType<Finding>()];
         return bad.Length == 0 && facts.Certificates.MinBy(static one => one.End) is { } first
-            ? [Finding.Ok("certificates", $"the first runs out on {first.End:yyyy-MM-dd}")]
+            ? [Finding.Ok("certificates", $"the first expires on {first.End:yyyy-MM-dd}")]
             : bad;
     }
 
@@ -202,9 +202,9 @@ internal static class MachineDiagnosis
         return one.Fault is not null ? Finding.Fault(Topic, $"{one.Name} cannot be read: {one.Fault}", one.Renewal)
             : now < one.NotBefore ? Finding.Fault(
                 Topic, $"{one.Name} is valid only from {one.NotBefore:u} on", "set the clocks of the machines")
-            : now >= one.End ? Finding.Fault(Topic, $"{one.Name} ran out on {one.End:yyyy-MM-dd}", one.Renewal)
+            : now >= one.End ? Finding.Fault(Topic, $"{one.Name} expired on {one.End:yyyy-MM-dd}", one.Renewal)
             : one.End - now < (one.End - one.NotBefore) / ExpiryWarningDivisor
-                ? Finding.Warn(Topic, $"{one.Name} runs out on {one.End:yyyy-MM-dd}", one.Renewal)
+                ? Finding.Warn(Topic, $"{one.Name} expires on {one.End:yyyy-MM-dd}", one.Renewal)
             : null;
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     private readonly ServerSurvey _servers = new(directory, timeout, time);
 
-    /// <exception cref="IOException">The directory is not that of a machine.</exception>
+    /// <exception cref="IOException">The directory does not belong to a machine.</exception>
     public async Task<MachineFacts> RunAsync()
     {
         MachineFile? machine = MachineDirectory.Read(directory);

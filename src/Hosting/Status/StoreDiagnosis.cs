@@ -15,23 +15,23 @@ internal static class StoreDiagnosis
 
     private static Finding Unknown(MachineFacts facts) => Finding.Fault(
         Topic,
-        "does not answer here",
+        "does not respond here",
         facts.Process is { IsPaused: false }
-            ? $"if it has just started, ask again; otherwise {facts.ReadLog()}"
+            ? $"if it has just started, check again; otherwise {facts.ReadLog()}"
             : "that is this machine: see above");
 
     private static IEnumerable<Finding> OfEndpoints(StoreFacts store)
     {
         const string Advice = "this store is not run by the masters: look at its members and their logs";
         int up = store.Members.Count(static one => one.Error is null);
-        string text = $"elsewhere; {up} of {Finding.Count(store.Members.Count, "endpoint")} answering";
+        string text = $"elsewhere; {up} of {Finding.Count(store.Members.Count, "endpoint")} responding";
         yield return up == 0 ? Finding.Fault(Topic, text, Advice)
             : store.Leader is "" ? Finding.Fault(Topic, $"{text}, and no leader: nothing can be written", Advice)
             : Finding.Ok(Topic, $"{text}, {store.Leader} leads");
         foreach (MemberFacts down in store.Members.Where(static one => one.Error is not null))
         {
             yield return Finding.Fault(
-                Topic, $"{down.Name} does not answer: {down.Error}", "start it, or correct --store-endpoints");
+                Topic, $"{down.Name} does not respond: {down.Error}", "start it, or correct --store-endpoints");
         }
     }
 
@@ -48,7 +48,7 @@ internal static class StoreDiagnosis
                 + "nothing can be written",
             $"start {Finding.List(voters.Where(static one => one.Error is not null).Select(static one => one.Name))}"
                 // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
-                + $", or mend the network{facts.Reconnect()}. If they are lost, see "
+                + $", or fix the network{facts.Reconnect()}. If they are lost, see "
                 + "\"When a master fails\" in the manual");
         foreach (MemberFacts member in store.Members)
         {
@@ -56,11 +56,11 @@ internal static class StoreDiagnosis
             {
                 yield return Finding.Fault(
                     Topic,
-                    $"{member.Name} does not answer: {member.Error}",
+                    $"{member.Name} does not respond: {member.Error}",
                     member.Name == facts.Machine?.Name ? "that is this machine: see above"
                     : hasMajority
                         ? $"start it; if it is lost, {facts.Command("leave", member.Name)} and join another master"
-                    : "start it, or mend the network between the masters");
+                    : "start it, or fix the network between the masters");
             }
             else if (member.IsLearner)
             {
@@ -79,7 +79,7 @@ internal static class StoreDiagnosis
             return Finding.Fault(
                 Topic,
                 $"{text}, but this one knows no leader",
-                "an election takes seconds: ask again. If it stays, the masters cannot reach each other's --peer-port");
+                "an election takes seconds: check again. If it lasts, masters cannot reach each other's --peer-port");
         }
 
         text += store.Leader is null ? "" : $", {store.Leader} leads";
@@ -87,7 +87,7 @@ internal static class StoreDiagnosis
             : voters == 2 ? Finding.Warn(
                 Topic,
                 $"{text}; two masters are worse than one, as the loss of either stops the cluster",
-                $"join a third: {facts.Command("token", "create", "--master")} prints its line")
+                $"join a third: {facts.Command("token", "create", "--master")} prints the join command")
             : spare > 0 ? Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more")
             : Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
     }
@@ -106,7 +106,7 @@ internal static class StoreDiagnosis
             ? Finding.Fault(
                 Topic,
                 $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
-                $"{facts.Command("leave", first)} ends the alarm; then join a master with a sound disk")
+                $"{facts.Command("leave", first)} ends the alarm; then join a master with a healthy disk")
             : Finding.Fault(
                 Topic,
                 "alarm CORRUPT: the data is damaged, or differs between the members",

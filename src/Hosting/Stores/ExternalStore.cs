@@ -40,7 +40,7 @@ internal sealed class ExternalStore(ExternalStoreOptions options, HostContext co
     public void Dispose() => _channel.Dispose();
 
     /// <summary>Waits for the store, so that the parts of a cluster can be started in any order.</summary>
-    /// <exception cref="IOException">The store answers but refuses to serve.</exception>
+    /// <exception cref="IOException">The store responds but refuses to serve.</exception>
     public async Task<IKeyValueStore> ConnectAsync(CancellationToken stop)
     {
         long? loggedAt = null;
@@ -54,7 +54,7 @@ internal sealed class ExternalStore(ExternalStoreOptions options, HostContext co
 
             if (status.Code is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
             {
-                throw new IOException($"the store at {options.Servers} refuses to answer: {status}");
+                throw new IOException($"the store at {options.Servers} refuses requests: {status}");
             }
 
             if (loggedAt is null || context.Time.GetElapsedTime(loggedAt.Value) > LogInterval)

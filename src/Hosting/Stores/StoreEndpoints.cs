@@ -6,7 +6,7 @@ namespace Keelson.Hosting.Stores;
 internal static class StoreEndpoints
 {
     public const string FlagName = "--store-endpoints";
-    public const string Expected = "http://HOST:PORT, https://HOST:PORT or unix:///PATH, several with commas between";
+    public const string Expected = "http://HOST:PORT, https://HOST:PORT or unix:///PATH, comma-separated";
 
     public static bool AreValid(string text) => Read(text).All(static uri => uri is not null);
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Keelson.Base;
 
 namespace Keelson.Rpc.Server;
 

@@ -60,9 +60,9 @@ internal sealed class BackupCommandTests
         machines.Start(9, "store", "--listen-client-urls", store, "--advertise-client-urls", store);
         await machines.UpAsync(1, "--store-endpoints", $"{stopped},{store}", "--simulated-nodes", "1");
         await WriteAsync(machines, 1, "saved");
-        await machines.ExpectStatusAsync(1, 1, "1 of 2 endpoints answering", $"{stopped} does not answer", "1 fault");
+        await machines.ExpectStatusAsync(1, 1, "1 of 2 endpoints responding", $"{stopped} does not respond", "1 fault");
         await File.WriteAllTextAsync(file, "my notes");
-        Assert.That((await machines.RunAsync(1, "backup", file)).Text, Does.Contain("is no earlier backup"));
+        Assert.That((await machines.RunAsync(1, "backup", file)).Text, Does.Contain("is not an earlier backup"));
         File.Delete(file);
         await SucceedAsync(machines, 1, "backup", file);
         await machines[1].KillAsync();

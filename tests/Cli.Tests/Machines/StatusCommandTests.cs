@@ -16,7 +16,7 @@ internal sealed class StatusCommandTests
         await machines.ExpectStatusAsync(1, 0, $"runs as process {machines[1].Id}", "nodes         2 of 2 ready");
         await machines[1].SignalAsync("STOP");
         (int code, string text) = await machines.RunAsync(1, "status", "--timeout", "200ms");
-        Assert.That(text, Does.Contain("is paused").And.Contain("does not answer: silent for 0.2 s"));
+        Assert.That(text, Does.Contain("is paused").And.Contain("does not respond: silent for 0.2 s"));
         Assert.That(code, Is.EqualTo(1));
         await machines[1].KillAsync();
         await File.WriteAllTextAsync(Path.Combine(machines.DirectoryOf(1), "pki", "serving-ca.crt"), "hello");
@@ -49,7 +49,7 @@ internal sealed class StatusCommandTests
         await machines.ExpectStatusAsync(3, 1, "the node n3 at", "does not run", "1 of 1 ready");
 
         await machines[1].KillAsync();
-        await machines.ExpectStatusAsync(2, 1, "no majority: 1 of 2", "m1 does not answer", "but its store does not");
+        await machines.ExpectStatusAsync(2, 1, "no majority: 1 of 2", "m1 does not respond", "but its store does not");
         await machines[2].KillAsync();
         machines.Start(2, ["join", .. machines.FlagsOf(2)]);
         await machines.ExpectStatusAsync(2, 1, "no majority: 1 of 2", "it starts when the store has a majority");

@@ -32,7 +32,7 @@ internal sealed class LostRuntimeTests
             {
                 await server.TerminateAsync();
                 Assert.That(await server.WaitForExitAsync(), Is.Zero, server.Text);
-                Assert.That(server.Text, Does.Contain("pods of this node may go on"));
+                Assert.That(server.Text, Does.Contain("pods of this node may still be running"));
             }
         }
         finally

@@ -67,7 +67,7 @@ internal sealed class InstallCommandTests : IDisposable
             Assert.Ignore($"needs {Analyzer}");
         }
 
-        foreach (string role in RoleLine.Roles)
+        foreach (string role in UnitPlanner.Roles)
         {
             string[] flags = role switch
             {
@@ -121,9 +121,9 @@ internal sealed class InstallCommandTests : IDisposable
     /// <summary>Some options belong to several commands, so they are put together one test at a time.</summary>
     private static string UnitOf(params string[] words)
     {
-        lock (RoleLine.Roles)
+        lock (UnitPlanner.Roles)
         {
-            return UnitFile.Of(new RoleLine(Program.CreateCommands()).Read(words[0], words[1..]));
+            return UnitFile.Of(new UnitPlanner(Program.CreateCommands()).Read(words[0], words[1..]));
         }
     }
 }

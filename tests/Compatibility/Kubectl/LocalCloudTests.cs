@@ -58,7 +58,7 @@ public sealed class LocalCloudTests
     [TestCase("{}", "\"machines\" is missing")]
     [TestCase("""{"machines":{"a":{"zones":"b"}}}""", "\"zones\" is not known; there are region, zone")]
     [TestCase("""{"machines":{"a":{"zone":"b c"}}}""", "the zone \"b c\" of a cannot be the value of a label")]
-    [TestCase("""{"machines":{},"balancerAddress":"12"}""", "\"12\" is no address")]
+    [TestCase("""{"machines":{},"balancerAddress":"12"}""", "\"12\" is not an address")]
     public void File_WithAMistake_IsRefusedAtTheStart(string content, string fault)
     {
         File.WriteAllText(_file, content);

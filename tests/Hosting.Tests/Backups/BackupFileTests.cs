@@ -58,9 +58,9 @@ internal sealed class BackupFileTests : IDisposable
 
     [TestCase("missing", "does not exist")]
     [TestCase("empty", "found an empty file")]
-    [TestCase("text", "is no backup of a cluster")]
+    [TestCase("text", "is not a backup of a cluster")]
     [TestCase("store", "`keelson store snapshot restore` reads it")]
-    [TestCase("half", "is cut off: it ends after")]
+    [TestCase("half", "is truncated: it ends after")]
     [TestCase("bit", "is damaged: store.db in it does not match its checksum")]
     [TestCase("newer", "was written by a newer Keelson: format 2; this one reads up to 1")]
     [TestCase("keyless", "is damaged: it has no pki/serving-ca.crt")]
@@ -116,7 +116,7 @@ internal sealed class BackupFileTests : IDisposable
             Assert.That(RestoreAsync, Throws.Exception.Message.Contains("in use"));
         }
 
-        Assert.That(RestoreAsync, Throws.Exception.Message.Contains("cut off"));
+        Assert.That(RestoreAsync, Throws.Exception.Message.Contains("truncated"));
         await File.WriteAllBytesAsync(Backup, ReadSample());
         (_, _, string? replaced) = await Restore.RunAsync(Backup, Target, default);
         Assert.That(kept.Append("store/identity").Select(name => Path.Combine(Target, name)), Has.All.Exist);

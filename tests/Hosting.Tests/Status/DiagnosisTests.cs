@@ -57,34 +57,34 @@ internal sealed class DiagnosisTests
             ok     scheduler     m3 leads
             ok     nodes         2 of 2 ready; cordoned: n1
             ok     versions      v1.34.0+keelson.2.0.0
-            ok     certificates  the first runs out on 2030-07-02
+            ok     certificates  the first expires on 2030-07-02
             All is well.
             """));
 
     /// <param name="members">+ runs, - does not, l is a learner.</param>
-    /// <param name="leader">Null if this machine's member does not answer.</param>
+    /// <param name="leader">Null if this machine's member does not respond.</param>
     /// <param name="expected">The lines that are not ok; * stands for any text.</param>
     [TestCase("+", "m1")]
     [TestCase("+++++", "m2")]
     [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*")]
     [TestCase("+l", "m1", "WARN*m2 is catching up*")]
-    [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not answer*`keelson leave m3 *")]
-    [TestCase("+++-", "m2", "WARN*3 of 4 members*the next loss*", "FAULT*m4 does not answer*")]
-    [TestCase("++++-", "m2", "FAULT*m5 does not answer*")]
+    [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not respond*`keelson leave m3 *")]
+    [TestCase("+++-", "m2", "WARN*3 of 4 members*the next loss*", "FAULT*m4 does not respond*")]
+    [TestCase("++++-", "m2", "FAULT*m5 does not respond*")]
     [TestCase("-++", null, "WARN*2 of 3 members running; the next loss*", "FAULT*m1 does not*this machine*")]
     [TestCase("+-", "", "FAULT*no majority: 1 of 2 members running, 2 needed*", "FAULT*m2 does not*network*")]
     [TestCase("+--", null, "FAULT*no majority*start m2, m3*reconnect 10.0.0.1:6443`*", "FAULT*m2*", "FAULT*m3*")]
     [TestCase("+-l", "", "FAULT*no majority: 1 of 2 members*", "FAULT*m2*", "WARN*m3 is catching up*")]
     [TestCase("+--", "m2", "WARN*m2 leads; the next loss*", "FAULT*m2*", "FAULT*m3*")]
     [TestCase("+++", "", "FAULT*knows no leader*--peer-port")]
-    [TestCase("", null, "FAULT*store*does not answer here*read its log*")]
+    [TestCase("", null, "FAULT*store*does not respond here*read its log*")]
     public void Members_AreCounted(string members, string? leader, params string[] expected) =>
         AssertLines(Well with { Store = Store(members) with { Leader = leader } }, expected);
 
     [TestCase("++", "m1")]
-    [TestCase("+--", "m1", "FAULT*m2 does not answer*--store-endpoints", "FAULT*m3*")]
+    [TestCase("+--", "m1", "FAULT*m2 does not respond*--store-endpoints", "FAULT*m3*")]
     [TestCase("+", "", "FAULT*no leader*")]
-    [TestCase("-", null, "FAULT*0 of 1 endpoint answering*", "FAULT*m1 does not answer*")]
+    [TestCase("-", null, "FAULT*0 of 1 endpoint responding*", "FAULT*m1 does not respond*")]
     public void StoreElsewhere_HasOnlyEndpoints(string members, string? leader, params string[] expected) =>
         AssertLines(Well with { Store = Store(members) with { Leader = leader, IsExternal = true } }, expected);
 
@@ -120,15 +120,15 @@ internal sealed class DiagnosisTests
         Case("paused", Well with { Process = new(7, IsPaused: true) }, "FAULT*is paused*kill -CONT 7*"),
         Case("replaced", Well with { Process = new(7, IsReplaced: true) }, "WARN*was replaced*restart*"),
         Case("disk", Well with { DiskFreeBytes = 100_000_000 }, "WARN*only 100 MB left*"),
-        Case("soon", Well with { Certificates = [Certificate(30)] }, "WARN*a.crt runs out on 2030-07-01*-> renew"),
-        Case("over", Well with { Certificates = [Certificate(0)] }, "FAULT*a.crt ran out on 2030-06-01*-> renew"),
+        Case("soon", Well with { Certificates = [Certificate(30)] }, "WARN*a.crt expires on 2030-07-01*-> renew"),
+        Case("over", Well with { Certificates = [Certificate(0)] }, "FAULT*a.crt expired on 2030-06-01*-> renew"),
         Case("early", Well with { Certificates = [Certificate(366)] }, "FAULT*valid only from*clocks*"),
         Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Fault = "no" }] }, "FAULT*cannot be read*"),
         Case("node", Node),
         Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
         Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
-            "FAULT*Connection refused*pods go on*if it has moved", "WARN*not known: none is ready*"),
+            "FAULT*Connection refused*pods keep running*if it has moved", "WARN*not known: none is ready*"),
     ];
 
     private static IEnumerable<TestCaseData> OfClusters() =>

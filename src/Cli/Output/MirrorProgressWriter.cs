@@ -4,7 +4,7 @@ using Keelson.Etcd.Mirroring;
 namespace Keelson.Cli.Output;
 
 /// <summary>Writes how far a mirror is: soon after it changed, and not more often than every few seconds.</summary>
-internal sealed class MirrorLines(TextWriter output, TimeProvider time) : IProgress<MirrorProgress>
+internal sealed class MirrorProgressWriter(TextWriter output, TimeProvider time) : IProgress<MirrorProgress>
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 

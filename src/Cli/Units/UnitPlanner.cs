@@ -14,7 +14,7 @@ namespace Keelson.Cli.Units;
 /// Checks a command line as its command would, and turns it into a unit's command line. Nothing is started.
 /// </summary>
 /// <param name="root">All commands.</param>
-internal sealed class RoleLine(Command root)
+internal sealed class UnitPlanner(Command root)
 {
     private const string RuntimeFlag = "--container-runtime-endpoint";
     private const string OnlyOnce =
@@ -26,7 +26,7 @@ internal sealed class RoleLine(Command root)
     /// <summary>A path that does not currently lead to what its option needs; null if there is none.</summary>
     public string? Unusable { get; private set; }
 
-    /// <exception cref="FormatException">The line has a mistake.</exception>
+    /// <exception cref="FormatException">The line is invalid.</exception>
     public UnitPlan Read(string role, IReadOnlyList<string> given)
     {
         string[] flags = AbsolutePaths.Of(given, Environment.CurrentDirectory);
