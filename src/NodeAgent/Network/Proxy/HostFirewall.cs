@@ -8,12 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>Keeps the <see cref="FirewallOpening"/>s in each firewall of the machine that would deny them.</summary>
-internal sealed class HostFirewall(TimeProvider time, ILogger logger)
+internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogger logger)
 {
     /// <summary>Seconds to wait for iptables' lock; the next check tries again.</summary>
     private const string LockTimeout = "2";
 
     private readonly Tool _nft = new("nft", time);
+    private readonly Firewalld _firewalld = new(ownNode, time);
     private HashSet<string> _failing = [];
 
     /// <summary>The chains of all tables without their rules, which is cheap however many services there are.</summary>
@@ -63,7 +64,11 @@ internal sealed class HostFirewall(TimeProvider time, ILogger logger)
     {
         string listing =
             await _nft.RunAsync(["--terse", "--handle", "list", "table", table.Family, table.Name], cancellation);
-        if (string.Join(';', table.CommandsFor(listing, openings)) is { Length: > 0 } transaction)
+        if (FirewalldPlan.AppliesTo(listing))
+        {
+            await _firewalld.SetAsync(new FirewalldPlan(listing), isOpen: openings.Length > 0, cancellation);
+        }
+        else if (string.Join(';', table.CommandsFor(listing, openings)) is { Length: > 0 } transaction)
         {
             await _nft.RunAsync([transaction], cancellation);
         }

@@ -25,7 +25,7 @@ internal static partial class ServiceLogMessages
     public static partial void FlowsNotDeleted(this ILogger logger, string reason);
 
     [LoggerMessage(4307, LogLevel.Warning, "a firewall of this machine cannot be opened for pods; trying again. If it "
-        + "blocks them, let it accept the addresses of --cluster-cidr, or give firewalld NftablesTableOwner=no")]
+        + "blocks them, let it accept the addresses of --cluster-cidr")]
     public static partial void FirewallNotOpened(this ILogger logger, string firewall, string reason);
 
     [LoggerMessage(4308, LogLevel.Warning, "this node cannot answer DNS; its pods get the machine's name servers")]

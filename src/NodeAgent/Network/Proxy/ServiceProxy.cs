@@ -59,7 +59,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             .. Enum.GetValues<IPFamily>().Select(family => new KernelTable(
                 new ProxyNode(options.NodeName, family) { NameServer = nameServer }, options.Time, options.Logger)),
         ];
-        _firewall = new HostFirewall(options.Time, options.Logger);
+        _firewall = new HostFirewall(() => inputs.OwnNode, options.Time, options.Logger);
         Health = new ProxyHealth(options.Time);
         _relays = new OpenPorts<Relay>(OpenAsync, options.Logger);
         _healthChecks = new OpenPorts<int>(OpenAsync, options.Logger);
