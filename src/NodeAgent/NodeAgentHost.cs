@@ -218,6 +218,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(eviction.RunAsync),
             loops.RunAsync(reports.RunAsync),
             loops.RunAsync(removals.RunAsync),
+            loops.RunAsync(new DirectoryReports(_agent).RunAsync),
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
             loops.RunAsync(pods.RunAsync),

@@ -34,4 +34,7 @@ public static class NodeDirectories
 
     /// <summary>On a volume whose directory has existed, so that a missing one means missing data.</summary>
     public const string CreatedAnnotation = "volumes.keelson/created";
+
+    /// <summary>Set by a node whose pods miss directories: for each, a line "NAMESPACE/CLAIM PATH".</summary>
+    internal const string MissingAnnotation = "volumes.keelson/missing";
 }

@@ -59,6 +59,9 @@ internal sealed record AgentContext
     /// <summary>The UIDs of the pods that the agent found at its start and that the API server did not know.</summary>
     public ConcurrentBag<string> Orphans { get; } = [];
 
+    /// <summary>The directory volumes that must exist, by the file that marks a pod's use of one.</summary>
+    public ConcurrentDictionary<string, (string Claim, string Path)> Directories { get; } = [];
+
     public required NodePressure Pressure { get; init; }
 
     /// <summary>"containerd", for example.</summary>

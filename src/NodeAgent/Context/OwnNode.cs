@@ -19,9 +19,12 @@ internal sealed class OwnNode(ApiClient client, string name)
     public async Task<Node> ReadAsync(CancellationToken cancellation) =>
         Latest = await client.GetAsync<Node>("", name, cancellation);
 
-    public async Task AnnotateAsync(string key, string value, CancellationToken cancellation)
+    /// <summary>A null value removes the annotation.</summary>
+    public Task AnnotateAsync(string key, string? value, CancellationToken cancellation) =>
+        AnnotateAsync(new JsonObject { [key] = value }, cancellation);
+
+    public async Task AnnotateAsync(JsonObject annotations, CancellationToken cancellation)
     {
-        var annotations = new JsonObject { [key] = value };
         byte[] patch = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{{annotations}} } }""");
         await client.PatchAsync(new Node { Metadata = { Name = name } }, patch, PatchType.Merge, cancellation);
     }

@@ -31,11 +31,17 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
     {
         VolumeRoot root = RootOf(volume);
         bool isRecorded = volume.Persistent!.Metadata.Annotations!.ContainsKey(NodeDirectories.CreatedAnnotation);
+        if (!isRecorded && !Directory.Exists(root.Path) && !await HasExistedAsync(volume, cancellation))
+        {
+            Create(root);
+        }
+
+        agent.Directories[volume.Folder.MarkOf(volume.Name)] =
+            ($"{volume.Pod.Metadata.Namespace}/{volume.ClaimName}", root.Path);
         if (!Directory.Exists(root.Path))
         {
-            bool hasExisted = isRecorded || ContainerRules.HasRun(volume.Pod) || WasUsedUnrecorded(volume)
-                || (await agent.Node.ReadAsync(cancellation)).Metadata.Annotations?.ContainsKey(KeyOf(volume)) == true;
-            Create(root, hasExisted);
+            CreateFolder();
+            throw new ConfigException(root.ErrorIfMissing!);
         }
 
         await (isRecorded ? Task.CompletedTask : ReportAsync(volume, cancellation));
@@ -63,14 +69,6 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
 
     private static string KeyOf(PodVolume volume) => NodeDirectories.CreationPrefix + volume.Name;
 
-    /// <summary>
-    /// Earlier releases made hostPath volumes and recorded nothing. One that was provisioned for a pod before this pod
-    /// existed has had another user.
-    /// </summary>
-    private static bool WasUsedUnrecorded(PodVolume volume) => volume.Persistent!.Spec.HostPath is not null
-        && volume.Claim!.Metadata.Annotations?.ContainsKey(VolumeMatching.SelectedNodeAnnotation) == true
-        && volume.Persistent.Metadata.CreationTimestamp < volume.Pod.Metadata.CreationTimestamp;
-
     /// <summary>Backup tools such as Velero read a volume at pods/UID/volumes/*/NAME.</summary>
     private static void ShowInPodFolder(PodVolume volume, string path)
     {
@@ -85,10 +83,36 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
         }
     }
 
-    private void Create(VolumeRoot root, bool hasExisted)
+    private async Task<bool> HasExistedAsync(PodVolume volume, CancellationToken cancellation) =>
+        ContainerRules.HasRun(volume.Pod)
+        || (await agent.Node.ReadAsync(cancellation)).Metadata.Annotations?.ContainsKey(KeyOf(volume)) == true
+        || (volume.Persistent!.Spec.HostPath is not null && await WasUsedUnrecordedAsync(volume, cancellation));
+
+    /// <summary>
+    /// Earlier releases made hostPath volumes and recorded nothing. One has had another user if it was provisioned for
+    /// a pod before this pod existed, or if a pod with its claim has run here since it was provisioned.
+    /// </summary>
+    private async Task<bool> WasUsedUnrecordedAsync(PodVolume volume, CancellationToken cancellation)
     {
-        // This keeps the node's users out.
-        string folder = Directory.CreateDirectory(FolderOf(agent.Settings), FileModes.ClosedFolder).FullName;
+        DateTimeOffset? provisioned = volume.Persistent!.Metadata.CreationTimestamp;
+        if (volume.Claim!.Metadata.Annotations?.ContainsKey(VolumeMatching.SelectedNodeAnnotation) == true
+            && provisioned < volume.Pod.Metadata.CreationTimestamp)
+        {
+            return true;
+        }
+
+        ObjectList<Pod> pods = await agent.Client.ListAsync<Pod>(
+            volume.Pod.Metadata.Namespace, new() { FieldSelector = $"spec.nodeName={agent.NodeName}" }, cancellation);
+        return pods.Items.Any(pod => ContainerRules.HasRun(pod) && pod.Status.StartTime >= provisioned
+            && (pod.Spec.Volumes ?? []).Exists(source => source.PersistentVolumeClaim?.ClaimName == volume.ClaimName));
+    }
+
+    /// <summary>Its mode keeps the node's users out, also of a volume that a person puts back.</summary>
+    private string CreateFolder() =>
+        Directory.CreateDirectory(FolderOf(agent.Settings), FileModes.ClosedFolder).FullName;
+
+    private void Create(VolumeRoot root)
+    {
         lock (CreationLock)
         {
             if (Directory.Exists(root.Path))
@@ -96,13 +120,8 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
                 return;
             }
 
-            if (hasExisted)
-            {
-                throw new ConfigException(root.ErrorIfMissing!);
-            }
-
             // Create it atomically with its mode: afterwards, containers may change the mode.
-            string draft = Directory.CreateDirectory(Path.Combine(folder, ".new")).FullName;
+            string draft = Directory.CreateDirectory(Path.Combine(CreateFolder(), ".new")).FullName;
             File.SetUnixFileMode(draft, FileModes.WritableFolder);
             Directory.Move(draft, root.Path);
         }

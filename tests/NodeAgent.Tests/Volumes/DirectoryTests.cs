@@ -52,12 +52,7 @@ public sealed class DirectoryTests
     public async Task Directory_ThatHasVanished_IsNotMadeAgain_AndItsPodWaits(string type)
     {
         await using VolumeNode node = await VolumeNode.StartAsync();
-        string path = $"{node.Data}/volumes/db";
-        await node.Cluster.BindAsync("db", TestClaims.Local(path, VolumeNode.Name).Replace("'local'", $"'{type}'"));
-        await AnnotateAsync(
-            node.Cluster.Client,
-            new PersistentVolume { Metadata = { Name = "db" } },
-            $"'{VolumeMatching.ProvisionedByAnnotation}':'{NodeDirectories.Provisioner}'");
+        string path = await ProvisionAsync(node, "db", type);
         await node.RunAsync("db");
         Pod first = await node.RunningAsync("db");
         await File.WriteAllTextAsync($"{path}/table", "rows");
@@ -68,10 +63,58 @@ public sealed class DirectoryTests
         Directory.Move(path, $"{node.Folder}/away");
         await node.RunAsync("second", "db");
         Assert.That((await node.Cluster.EventAsync("second", "FailedMount")).Message, Does.Contain("has vanished"));
+        await UntilAnnotatedAsync(node, "volumes.keelson/missing", $"default/db {path}");
         Directory.Move($"{node.Folder}/away", path);
         await node.RunningAsync("second");
         Assert.That($"{path}/table", Does.Exist);
+        await UntilAnnotatedAsync(node, "volumes.keelson/missing", null);
     }
+
+    [Test]
+    public async Task Directory_OfAnEarlierRelease_IsRecordedAtTheStart()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        string name = $"pvc-{Guid.NewGuid()}";
+        await node.StopAgentAsync();
+        DirectoryInfo directory = Directory.CreateDirectory(await ProvisionAsync(node, name, "hostPath"));
+        Directory.CreateDirectory($"{directory.FullName} (copy)");
+        await node.StartAgentAsync();
+        await UntilAnnotatedAsync(node, NodeDirectories.CreationPrefix + name, NodeDirectories.Done);
+
+        directory.Delete();
+        await node.RunAsync("db", name);
+        Assert.That((await node.Cluster.EventAsync("db", "FailedMount")).Message, Does.Contain("has vanished"));
+    }
+
+    [Test]
+    public async Task Directory_OfAnEarlierRelease_IsKnownByAnotherPodThatHasRun()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        string path = await ProvisionAsync(node, "db", "hostPath");
+        await node.RunAsync("db");
+        await node.RunningAsync("db");
+        var own = new Node { Metadata = { Name = VolumeNode.Name } };
+        await AnnotateAsync(node.Cluster.Client, own, $"'{NodeDirectories.CreationPrefix}db':null");
+
+        Directory.Delete(path);
+        await node.RunAsync("second", "db");
+        Assert.That((await node.Cluster.EventAsync("second", "FailedMount")).Message, Does.Contain("has vanished"));
+    }
+
+    private static async Task<string> ProvisionAsync(VolumeNode node, string name, string type)
+    {
+        string path = $"{node.Data}/volumes/{name}";
+        await node.Cluster.BindAsync(name, TestClaims.Local(path, VolumeNode.Name).Replace("'local'", $"'{type}'"));
+        await AnnotateAsync(
+            node.Cluster.Client,
+            new PersistentVolume { Metadata = { Name = name } },
+            $"'{VolumeMatching.ProvisionedByAnnotation}':'{NodeDirectories.Provisioner}'");
+        return path;
+    }
+
+    private static Task UntilAnnotatedAsync(VolumeNode node, string key, string? value) =>
+        TestClaims.UntilAsync(async () => value == (await node.Cluster.Client.GetAsync<Node>("", VolumeNode.Name))
+            .Metadata.Annotations!.GetValueOrDefault(key));
 
     private static Task<KubernetesObject> AnnotateAsync(ApiClient client, KubernetesObject value, string annotations) =>
         client.PatchAsync(
