@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Routes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.NodeAgent.Tests.Network;
 
@@ -203,7 +204,7 @@ public sealed class PodNetworkTests
     {
         RoutedMachine one = Join(1, "192.168.1.1/24");
         Join(2, "192.168.1.2/24");
-        var time = new SetTime();
+        var time = new FakeTimeProvider();
         var network = new PodNetwork(one.OptionsFor(Informer) with { Time = time });
         network.Sync(Nodes);
         _ = hasPod ? one.StartPod() : [];
@@ -213,7 +214,7 @@ public sealed class PodNetworkTests
 
         File.Delete(other);
         Assert.That(network.Sync(Nodes), Is.EqualTo(hasPod));
-        time.Seconds += 50;
+        time.Advance(TimeSpan.FromSeconds(50));
 
         Assert.That(network.Sync(Nodes) && network.IsOurs);
         Assert.That(one.State, Does.Contain("10.244.2.0/24"));
@@ -346,12 +347,5 @@ public sealed class PodNetworkTests
         var network = new PodNetwork(machine.OptionsFor(Informer, mode));
         network.Sync(Nodes);
         return network;
-    }
-
-    private sealed class SetTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 }

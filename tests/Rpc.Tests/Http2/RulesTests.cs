@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Keelson.Etcd.Client;
 using Keelson.Rpc.Server;
 using Keelson.Wire;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Rpc.Tests.Http2;
 
@@ -113,14 +114,14 @@ public sealed class RulesTests
     [Test]
     public async Task Call_WhoseTimeIsOverWhenItsTurnComes_IsNotMade()
     {
-        var time = new SteppedTime();
+        var time = new FakeTimeProvider();
         int made = 0;
         await using TestServer server = await TestServer.StartAsync(
             TestServer.Options with { Time = time },
             router => router.AddUnary(TestServer.Service, "Slow", new BriefFunction(() =>
             {
                 made++;
-                time.Step();
+                time.Advance(TimeSpan.FromSeconds(1));
             })));
         string headers = $":method=POST :scheme=http :path=/{TestServer.Service}/Slow content-type=application/grpc";
         byte[] body = Frame.Message([]);
@@ -298,16 +299,6 @@ public sealed class RulesTests
         byte[] first = [.. Frame.Preface, .. Frame.Write(FrameType.Settings, 0, 0, [])];
         await client.GetStream().WriteAsync(first.Concat(frames.SelectMany(static frame => frame)).ToArray());
         return client;
-    }
-
-    /// <summary>Goes on by a second at a time.</summary>
-    private sealed class SteppedTime : TimeProvider
-    {
-        private long _steps;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _steps) * TimestampFrequency;
-
-        public void Step() => Interlocked.Increment(ref _steps);
     }
 
     private sealed class BriefFunction(Action run) : IUnaryHandler

@@ -6,13 +6,14 @@ using Keelson.Etcd;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.Options;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.StoreServer.Tests.Access;
 
 /// <summary>Whose token it is, and how long.</summary>
 internal sealed class TokenTests
 {
-    private readonly SettableTime _time = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
     private string _directory = null!;
 
     [OneTimeSetUp]
@@ -40,11 +41,11 @@ internal sealed class TokenTests
         string token = tokens.Issue(state, "ann")!;
         for (int use = 0; use < 5; use++)
         {
-            _time.Now += TimeSpan.FromSeconds(60);
+            _time.Advance(TimeSpan.FromSeconds(60));
             Assert.That(await tokens.ReadAsync(state, token), Is.Not.Null);
         }
 
-        _time.Now += TimeSpan.FromSeconds(61);
+        _time.Advance(TimeSpan.FromSeconds(61));
         Assert.That(await tokens.ReadAsync(state, token), Is.Null);
     }
 
@@ -68,7 +69,7 @@ internal sealed class TokenTests
         string token = tokens.Issue(state, "ann")!;
         Assert.That(await tokens.ReadAsync(state, token), Is.EqualTo(new Caller("ann", 7)));
         Assert.That(await Jwt(method, "b").ReadAsync(state, token), Is.Null, "another key");
-        _time.Now += TimeSpan.FromMinutes(3);
+        _time.Advance(TimeSpan.FromMinutes(3));
         Assert.That(await tokens.ReadAsync(state, token), Is.Null, "expired");
     }
 
@@ -211,11 +212,4 @@ internal sealed class TokenTests
     /// <summary>PKCS #8 around the secret (RFC 8410, section 10.3).</summary>
     private static string Ed25519Pem(byte[] secret) => PemEncoding.WriteString(
         "PRIVATE KEY", [.. Convert.FromHexString("302e020100300506032b657004220420"), .. secret]);
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch.AddYears(56);
-
-        public override DateTimeOffset GetUtcNow() => Now;
-    }
 }

@@ -2,12 +2,15 @@ using System.Text;
 using System.Text.Json;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.StoreServer.Tests.Logging;
 
 /// <summary>Goal: every line is a JSON object in etcd's format, whatever is logged.</summary>
 internal sealed class JsonLineLoggerTests
 {
+    private static readonly FakeTimeProvider Time = new(new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
+
     [Test]
     public void Line_HasEtcdsShape()
     {
@@ -51,7 +54,7 @@ internal sealed class JsonLineLoggerTests
     public void Line_ForTheConsole_IsTextWithTheFactsBehindIt()
     {
         using var output = new MemoryStream();
-        using var logger = new JsonLineLogger(output, "info", "test", new FixedTime()) { IsConsole = true };
+        using var logger = new JsonLineLogger(output, "info", "test", Time) { IsConsole = true };
         logger.OptionWarning("x\ny");
         Assert.That(
             Encoding.UTF8.GetString(output.ToArray()),
@@ -61,15 +64,10 @@ internal sealed class JsonLineLoggerTests
     private static JsonElement[] Log(Action<ILogger> act, string level = "info")
     {
         using var output = new MemoryStream();
-        using var logger = new JsonLineLogger(output, level, "test", new FixedTime());
+        using var logger = new JsonLineLogger(output, level, "test", Time);
         act(logger);
         return [.. Encoding.UTF8.GetString(output.ToArray())
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => JsonDocument.Parse(line).RootElement)];
-    }
-
-    private sealed class FixedTime : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
     }
 }

@@ -17,13 +17,14 @@ using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.StoreServer.Tests.Serving;
 
 /// <summary>Goal: history is compacted exactly when the policy says so. The test advances the time.</summary>
 internal sealed class AutoCompactorTests
 {
-    private ManualTime _time = null!;
+    private FakeTimeProvider _time = null!;
     private ManualClock _clock = null!;
     private string _directory = null!;
     private Meter _meter = null!;
@@ -34,7 +35,7 @@ internal sealed class AutoCompactorTests
     public void SetUp()
     {
         _directory = Directory.CreateTempSubdirectory("keelson-compactor-").FullName;
-        (_time, _clock) = (new ManualTime(), new ManualClock());
+        (_time, _clock) = (new FakeTimeProvider(), new ManualClock());
         Open();
     }
 
@@ -170,16 +171,5 @@ internal sealed class AutoCompactorTests
             request.Bytes(1, Encoding.UTF8.GetBytes("key"));
             await _member.Engine.ProposeAsync(RequestKind.Put, request.WrittenMemory, null);
         }
-    }
-
-    private sealed class ManualTime : TimeProvider
-    {
-        private long _timestamp;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _timestamp;
-
-        public void Advance(TimeSpan duration) => _timestamp += duration.Ticks;
     }
 }
