@@ -37,26 +37,21 @@ internal sealed class ReplicaSetRules : RulesOf<ReplicaSet>
         WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, faults);
     }
 
-    protected override void CheckStatusChange(ReplicaSet value, ReplicaSet before, FieldFaults faults)
+    protected override void CheckStatusChange(ReplicaSet value, ReplicaSet before, FieldFaults faults) =>
+        CheckCounts(value.Status, faults);
+
+    /// <summary>Also used for replication controllers.</summary>
+    public static void CheckCounts(ReplicaSetStatus status, FieldFaults faults)
     {
-        ReplicaSetStatus status = value.Status;
+        (string, int)[] parts =
+        [
+            ("fullyLabeledReplicas", status.FullyLabeledReplicas),
+            ("readyReplicas", status.ReadyReplicas),
+            ("availableReplicas", status.AvailableReplicas),
+        ];
         ReplicaStatusRules.CheckCounts(
-            [
-                ("replicas", status.Replicas),
-                ("fullyLabeledReplicas", status.FullyLabeledReplicas),
-                ("readyReplicas", status.ReadyReplicas),
-                ("availableReplicas", status.AvailableReplicas),
-                ("observedGeneration", status.ObservedGeneration),
-            ],
-            faults);
-        ReplicaStatusRules.CheckParts(
-            status.Replicas,
-            [
-                ("fullyLabeledReplicas", status.FullyLabeledReplicas),
-                ("readyReplicas", status.ReadyReplicas),
-                ("availableReplicas", status.AvailableReplicas),
-            ],
-            faults);
+            [("replicas", status.Replicas), .. parts, ("observedGeneration", status.ObservedGeneration)], faults);
+        ReplicaStatusRules.CheckParts(status.Replicas, parts, faults);
         ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", faults);
     }
 }

@@ -29,26 +29,14 @@ internal sealed class ReplicationControllerRules : RulesOf<ReplicationController
         CheckWholeTwice(value, faults);
 
     protected override void CheckStatusChange(
-        ReplicationController value, ReplicationController before, FieldFaults faults)
-    {
-        ReplicationControllerStatus status = value.Status;
-        ReplicaStatusRules.CheckCounts(
-            [
-                ("replicas", status.Replicas),
-                ("fullyLabeledReplicas", status.FullyLabeledReplicas),
-                ("readyReplicas", status.ReadyReplicas),
-                ("availableReplicas", status.AvailableReplicas),
-                ("observedGeneration", status.ObservedGeneration),
-            ],
-            faults);
-        ReplicaStatusRules.CheckParts(
-            status.Replicas,
-            [
-                ("fullyLabeledReplicas", status.FullyLabeledReplicas),
-                ("readyReplicas", status.ReadyReplicas),
-                ("availableReplicas", status.AvailableReplicas),
-            ],
-            faults);
-        ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", faults);
-    }
+        ReplicationController value, ReplicationController before, FieldFaults faults) => ReplicaSetRules.CheckCounts(
+        new()
+        {
+            Replicas = value.Status.Replicas,
+            FullyLabeledReplicas = value.Status.FullyLabeledReplicas,
+            ReadyReplicas = value.Status.ReadyReplicas,
+            AvailableReplicas = value.Status.AvailableReplicas,
+            ObservedGeneration = value.Status.ObservedGeneration,
+        },
+        faults);
 }
