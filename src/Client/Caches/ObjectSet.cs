@@ -9,8 +9,6 @@ internal sealed class ObjectSet<T>
 
     public int Count => _objects.Count;
 
-    public IEnumerable<ObjectKey> Keys => _objects.Keys;
-
     public T? Find(ObjectKey key) => _objects.GetValueOrDefault(key);
 
     /// <returns>All objects; later changes are not visible in the list.</returns>

@@ -7,8 +7,6 @@ internal sealed class RecentMap<TKey, TValue>(int countMax)
     private readonly Dictionary<TKey, LinkedListNode<(TKey Key, TValue Value)>> _nodes = [];
     private readonly LinkedList<(TKey Key, TValue Value)> _byUse = new();
 
-    public int Count => _nodes.Count;
-
     public TValue? Find(TKey key)
     {
         if (!_nodes.TryGetValue(key, out LinkedListNode<(TKey Key, TValue Value)>? node))

@@ -29,8 +29,6 @@ internal sealed class PodQueue
 
     public int Count => _pods.Count;
 
-    public IEnumerable<QueuedPod> Pods => _pods.Values;
-
     public QueuedPod? Find(string uid) => _pods.GetValueOrDefault(uid);
 
     /// <summary>

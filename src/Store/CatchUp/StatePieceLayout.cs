@@ -1,5 +1,3 @@
-using Keelson.Store.Checkpoint;
-
 namespace Keelson.Store.CatchUp;
 
 /// <summary>Offsets of the fields of a piece (drawn in docs/formats/catch-up.md; a test compares them).</summary>
@@ -8,9 +6,6 @@ internal static class StatePieceLayout
     public const int KindOffset = 0;
     public const int DetailOffset = 1;
     public const int HeaderBytes = 8;
-
-    /// <summary>Begin: the metadata, encoded as in a root's body.</summary>
-    public const int BeginBytes = HeaderBytes + RootLayout.MetadataBytes;
 
     /// <summary>Begin, detail: the pieces continue from the receiver's position.</summary>
     public const byte Resumes = 1;

@@ -33,15 +33,6 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     public SparseIndexView Index(HistorySegment segment) =>
         segment.Index is { } index ? index.View : new SparseIndexView(Footer(segment));
 
-    /// <summary>
-    /// Loads the block that contains <paramref name="offset"/>, which is before <paramref name="end"/>.
-    /// </summary>
-    public HistoryBlock Load(HistorySegment segment, int offset, int end)
-    {
-        SparseIndexView index = Index(segment);
-        return LoadEntry(segment, index, index.FindOffset(offset), end);
-    }
-
     /// <summary>Loads the block that contains <paramref name="revision"/> if the segment has it.</summary>
     public HistoryBlock Load(HistorySegment segment, ChangeRevision revision, int end)
     {
@@ -63,7 +54,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     }
 
     /// <summary>
-    /// Like <see cref="Load(HistorySegment, int, int)"/>, and fetches blocks after it with the same read.
+    /// Loads the block that contains <paramref name="offset"/>, and fetches blocks after it with the same read.
     /// </summary>
     public HistoryBlock LoadAhead(HistorySegment segment, int offset, int end)
     {

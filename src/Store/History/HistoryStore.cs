@@ -114,9 +114,6 @@ internal sealed class HistoryStore : IDisposable
         }
     }
 
-    /// <summary>Bytes of cached blocks.</summary>
-    public long CacheBytes => Blocks.CacheBytes;
-
     internal HistoryBlocks Blocks { get; }
 
     internal HistoryView View => Volatile.Read(ref _view);

@@ -16,8 +16,6 @@ internal sealed class HistoryView(HistorySegment[] segments, HistoryChunk[] chun
 
     public HistoryChunk[] Chunks { get; } = chunks;
 
-    public bool InTail(ChangeRevision revision) => Chunks.Length > 0 && Chunks[0].First <= revision;
-
     /// <summary>The last segment that begins at or before <paramref name="revision"/>, or -1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int FindSegment(ChangeRevision revision)

@@ -7,9 +7,6 @@ internal readonly ref struct HistoryWrite
 {
     public required string FileName { get; init; }
 
-    /// <summary>Whether this write creates the file.</summary>
-    public bool IsNewFile => Offset == 0;
-
     public required long Offset { get; init; }
 
     public required ReadOnlySpan<byte> Bytes { get; init; }

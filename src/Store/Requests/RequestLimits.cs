@@ -4,8 +4,7 @@ namespace Keelson.Store.Requests;
 /// <param name="TxnOperationsMax">
 /// The maximum number of compares, of success operations and of failure operations, each (--max-txn-ops, etcd: 128).
 /// </param>
-/// <param name="RequestBytesMax">The maximum size of the encoded request (--max-request-bytes, etcd: 1.5 MiB).</param>
-internal readonly record struct RequestLimits(int TxnOperationsMax, int RequestBytesMax)
+internal readonly record struct RequestLimits(int TxnOperationsMax)
 {
     /// <summary>The maximum that etcd allows (lease/lessor.go, MaxLeaseTTL).</summary>
     public const long LeaseTtlSecondsMax = 9_000_000_000;
@@ -15,5 +14,5 @@ internal readonly record struct RequestLimits(int TxnOperationsMax, int RequestB
     /// </summary>
     public const int TxnDepthMax = 32;
 
-    public static readonly RequestLimits Default = new(128, 1_572_864);
+    public static readonly RequestLimits Default = new(128);
 }

@@ -7,6 +7,4 @@ namespace Keelson.Store.Tree;
 internal readonly record struct PageWrite(int Segment, long Offset, ReadOnlyMemory<byte> Bytes)
 {
     public string File => PageAddress.FileName(Segment);
-
-    public bool CreatesFile => Offset == 0;
 }

@@ -59,9 +59,6 @@ internal sealed class TreeCheckpoint : IDisposable
         _segmentEnd = open.Bytes;
     }
 
-    /// <summary>The number of pages handed out so far.</summary>
-    public int WrittenPages => _written.Count;
-
     /// <summary>
     /// The next piece; false when all have been taken. It is empty after many visits to pages that need not be written.
     /// </summary>

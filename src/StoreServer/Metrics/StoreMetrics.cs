@@ -43,7 +43,7 @@ internal sealed class StoreMetrics
         LeaseSeconds = meter.CreateBucketed(
             "etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.",
             Buckets.LeaseSeconds);
-        HashSeconds = meter.CreateBucketed(
+        _ = meter.CreateBucketed(
             "etcd_mvcc_hash_duration_seconds", "The latency distribution of storage hash operation.",
             Buckets.Hash);
         HashRevisionSeconds = meter.CreateBucketed(
@@ -57,8 +57,6 @@ internal sealed class StoreMetrics
     public WatchMetrics Watches { get; }
 
     public Histogram<double> LeaseSeconds { get; }
-
-    public Histogram<double> HashSeconds { get; }
 
     public Histogram<double> HashRevisionSeconds { get; }
 

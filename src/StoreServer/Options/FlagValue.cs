@@ -9,8 +9,6 @@ internal sealed record FlagValue(string Text)
 
     public long Number { get; private init; }
 
-    public double Real { get; private init; }
-
     public TimeSpan Duration { get; private init; }
 
     public IReadOnlyList<string> Words { get; private init; } = [];
@@ -28,8 +26,8 @@ internal sealed record FlagValue(string Text)
             FlagKind.Boolean => ParseBoolean(text) is { } boolean ? new FlagValue(text) { Boolean = boolean } : null,
             FlagKind.Signed => ParseNumber(text, long.MinValue, ref fault),
             FlagKind.Unsigned => ParseNumber(text, 0, ref fault),
-            FlagKind.Real => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double real)
-                ? new FlagValue(text) { Real = real }
+            FlagKind.Real => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
+                ? new FlagValue(text)
                 : null,
             FlagKind.Duration => GoDuration.TryParse(text, out TimeSpan duration)
                 ? new FlagValue(text) { Duration = duration }

@@ -40,7 +40,7 @@ internal sealed class HistoryImage
         var checkpoint = new HistoryCheckpoint(history, history.Position);
         while (checkpoint.TryTake(out HistoryWrite write))
         {
-            DiskOpenMode mode = write.IsNewFile ? DiskOpenMode.New : DiskOpenMode.Existing;
+            DiskOpenMode mode = write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing;
             using IDiskFile file = disk.Open(write.FileName, mode);
             file.Write(write.Offset, write.Bytes);
         }

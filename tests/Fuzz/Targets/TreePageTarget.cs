@@ -110,7 +110,7 @@ internal sealed class TreePageTarget : FuzzTarget
         using var checkpoint = new TreeCheckpoint(pages, [tree.Root]);
         while (checkpoint.TryTake(out PageWrite write))
         {
-            using IDiskFile file = disk.Open(write.File, write.CreatesFile ? DiskOpenMode.New : DiskOpenMode.Existing);
+            using IDiskFile file = disk.Open(write.File, write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing);
             file.Write(write.Offset, write.Bytes.Span);
         }
 

@@ -42,7 +42,7 @@ public sealed class HistoryCheckpointTests
         model.Check();
         found.AddRange(model.Walk(cursor, model.Current));
         Assert.That(found, Is.EqualTo(model.Changes));
-        Assert.That(model.History.CacheBytes, Is.LessThanOrEqualTo(HistoryModel.Tiny.CacheBytesMax));
+        Assert.That(model.History.Blocks.CacheBytes, Is.LessThanOrEqualTo(HistoryModel.Tiny.CacheBytesMax));
     }
 
     [FsCheck.NUnit.Property(MaxTest = 50)]

@@ -14,8 +14,6 @@ public sealed class ThreadSignalTests
         signal.Set();
         signal.Set();
         Assert.That(Returns(signal, Forever), Is.True);
-        signal.Set();
-        signal.Clear();
         signal.Wait(TimeSpan.FromMilliseconds(1));
         signal.Set();
         Assert.That(Returns(signal, Timeout.InfiniteTimeSpan), Is.True);

@@ -29,7 +29,7 @@ internal static class CheckpointHost
             return;
         }
 
-        using IDiskFile file = disk.Open(write.File, write.CreatesFile ? DiskOpenMode.New : DiskOpenMode.Existing);
+        using IDiskFile file = disk.Open(write.File, write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing);
         file.Write(write.Offset, write.Bytes.Span);
         file.Sync();
         disk.Sync();

@@ -177,7 +177,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>Slows writes down while checkpoints cannot keep up.</summary>
     public ProposalThrottle Throttle { get; }
 
-    public RequestLimits Limits => new(_options.TransactionOperationsMax, _options.RequestBytesMax);
+    public RequestLimits Limits => new(_options.TransactionOperationsMax);
 
     public StoreReaders Readers { get; }
 

@@ -23,9 +23,6 @@ internal sealed class ThreadSignal
     // The futex word. The kernel identifies it by its address, which cannot change while a thread sleeps in the call.
     private int _state;
 
-    /// <summary>Whether a signal waits to be cleared.</summary>
-    public bool IsSet => Volatile.Read(ref _state) == Signalled;
-
     /// <summary>Any thread.</summary>
     public void Set()
     {
@@ -34,9 +31,6 @@ internal sealed class ThreadSignal
             LinuxCalls.WakeOne(ref _state);
         }
     }
-
-    /// <summary>Discards earlier signals; called by the waiting thread before it checks for work anyway.</summary>
-    public void Clear() => Interlocked.Exchange(ref _state, Idle);
 
     /// <summary>Waits for <see cref="Set"/>, however long it takes; one thread only.</summary>
     public void WaitUntilSet()
