@@ -46,34 +46,6 @@ internal sealed partial class WatchHub
     }
 
     /// <summary>
-    /// Replaces the history by one received from another member, which may begin after the position of some watches.
-    /// Watches continue from their own positions; those that need compacted revisions end (etcd issue 15271: positions
-    /// are not moved).
-    /// </summary>
-    public void Install(HistoryStore history, Revision revision, Revision compactRevision)
-    {
-        Invariant.Require(revision.Value + 1 >= _next);
-        _history = history;
-        _liveCursor = new HistoryCursor(history);
-        _cursor = new HistoryCursor(history);
-        _liveCursorNext = -1;
-        long live = _next;
-        _next = revision.Value + 1;
-        Volatile.Write(ref _compactRevision, Math.Max(_compactRevision, compactRevision.Value));
-        foreach (Watcher watcher in _streams.Values.SelectMany(stream => stream.Watchers.Values).ToArray())
-        {
-            if (watcher.State == WatcherState.Live)
-            {
-                Leave(watcher);
-                watcher.Next = live;
-                Enter(watcher);
-            }
-        }
-
-        PromoteFuture();
-    }
-
-    /// <summary>
     /// One turn for lagging watches: serves the next watch of the next stream, and all others that need a part of the
     /// same scan. True while more turns are due.
     /// </summary>

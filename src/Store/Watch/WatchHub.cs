@@ -36,9 +36,9 @@ internal sealed partial class WatchHub
     private readonly PriorityQueue<Watcher, long> _future = new();
     private readonly LinkedList<WatchStream> _turns = [];
     private readonly Queue<WatchStream> _announced = new();
-    private HistoryStore _history;
-    private HistoryCursor _liveCursor;
-    private HistoryCursor _cursor;
+    private readonly HistoryStore _history;
+    private readonly HistoryCursor _liveCursor;
+    private readonly HistoryCursor _cursor;
     private Revision _acknowledged;
     private long _next;
     private long _compactRevision;

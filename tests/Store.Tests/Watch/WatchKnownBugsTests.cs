@@ -54,57 +54,6 @@ public sealed class WatchKnownBugsTests
     }
 
     [Test]
-    public void Issue15271_InstallOfAnotherHistory_MovesNoCursor()
-    {
-        // In etcd, restoring a snapshot changed the positions of all watches. This test has past, current and future
-        // ones, and one that is too old.
-        using var world = new WatchWorld(1);
-        WatchClient client = world.Open(1);
-        for (int revision = 2; revision <= 20; revision++)
-        {
-            world.Write($"/{revision}", "v");
-        }
-
-        WatchRecord past = client.Watch("/", "0", start: 15);
-        WatchRecord live = client.Watch("/", "0");
-        WatchRecord future = client.Watch("/", "0", start: 28);
-        WatchRecord farFuture = client.Watch("/", "0", start: 40);
-        WatchRecord old = client.Watch("/", "0", start: 5);
-        for (int revision = 21; revision <= 30; revision++)
-        {
-            world.Append([($"/{revision}", "v")]);
-        }
-
-        world.Hub.Install(world.History, new Revision(30), new Revision(10));
-        world.Hub.RequestProgress(client.Id);
-        world.Drain();
-        world.Hub.RequestProgress(client.Id);
-        world.Write("/31", "v");
-        world.Drain();
-        Assert.That(past.Changes.Select(change => change.Revision), Is.EqualTo(Range(15, 31)));
-        Assert.That(live.Changes.Select(change => change.Revision), Is.EqualTo(Range(21, 31)));
-        Assert.That(future.Changes.Select(change => change.Revision), Is.EqualTo(Range(28, 31)));
-        Assert.That(farFuture.Changes, Is.Empty);
-        Assert.That(old.Compacted?.CompactRevision.Value, Is.EqualTo(10));
-        Assert.That(client.ManualProgress, Is.Empty, "a future watch is not synced");
-        WatchGuarantees.CheckAll(world);
-    }
-
-    [Test]
-    public void Issue15271_InstallBeyondACompaction_EndsLiveWatches()
-    {
-        using var world = new WatchWorld(1);
-        WatchClient client = world.Open(1);
-        world.Write("/a", "1");
-        WatchRecord live = client.Watch("/", "0");
-        world.Append([("/a", "2")], [("/a", "3")], [("/a", "4")]);
-        world.Hub.Install(world.History, new Revision(5), new Revision(5));
-        world.Drain();
-        Assert.That(live.Compacted?.CompactRevision.Value, Is.EqualTo(5));
-        Assert.That(live.Changes, Is.Empty);
-    }
-
-    [Test]
     public void Issue20221_FutureStart_SilentUntilReached()
     {
         // In etcd, watches of a future revision received old events and progress notifications.
