@@ -55,7 +55,4 @@ internal static partial class ClientLogMessages
 
     [LoggerMessage(2034, LogLevel.Warning, "the addresses of the API servers could not be learned; trying again")]
     public static partial void ServersUnknown(this ILogger logger, string reason);
-
-    [LoggerMessage(2041, LogLevel.Error, "background work failed unexpectedly; starting it again")]
-    public static partial void LoopFailed(this ILogger logger, Exception exception);
 }

@@ -17,6 +17,7 @@ using Keelson.NodeAgent.Static;
 using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Volumes.Drivers;
 using Keelson.NodeAgent.Workers;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent;
 
@@ -210,9 +211,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
         removals.Observe(_agent.Node.Latest);
-        _plugins = new BackgroundLoops(_agent.Time, _agent.Logger, _stopPlugins.Token)
+        _plugins = new ServerLoops(_agent.Time, _agent.Logger, _stopPlugins.Token)
             .RunAsync(new PluginWatcher(_agent).RunAsync);
-        var loops = new BackgroundLoops(_agent.Time, _agent.Logger, _stop.Token);
+        var loops = new ServerLoops(_agent.Time, _agent.Logger, _stop.Token);
         _loops = Task.WhenAll(
             loops.RunAsync(images.RunAsync),
             loops.RunAsync(eviction.RunAsync),

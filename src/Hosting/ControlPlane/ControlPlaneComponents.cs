@@ -14,6 +14,7 @@ using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
+using Keelson.Rpc.Server;
 using Keelson.Scheduler;
 using Keelson.Store.Host;
 using Microsoft.Extensions.Logging;
@@ -82,7 +83,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         : null;
 
     private void Start(LeaderElector? elector, Func<CancellationToken, Task> work, ILogger logger) => _running.Add(
-        new BackgroundLoops(Time, logger, _stop.Token)
+        new ServerLoops(Time, logger, _stop.Token)
             .RunAsync(elector is null ? work : stop => elector.LeadAsync(work, stop)));
 
     private void StartControllers(ControlPlaneOptions options)

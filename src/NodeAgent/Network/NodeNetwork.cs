@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Balancers;
@@ -11,6 +10,7 @@ using Keelson.NodeAgent.Network.Proxy;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network;
 
@@ -178,7 +178,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     }
 
     private Task UntilStoppedAsync(Func<CancellationToken, Task> loop) =>
-        new BackgroundLoops(_options.Time, _options.Logger, _stop.Token).RunAsync(async stop =>
+        new ServerLoops(_options.Time, _options.Logger, _stop.Token).RunAsync(async stop =>
         {
             try
             {
