@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
@@ -18,7 +19,6 @@ namespace Keelson.Hosting.Nodes;
 internal sealed class NodeDrain(ApiClient client, string name, TextWriter progress, TimeProvider time)
 {
     private const string LeavingKey = "keelson/leaving";
-    private const string MirrorKey = "kubernetes.io/config.mirror";
 
     public static bool IsReady(Node node) =>
         node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
@@ -82,7 +82,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
 
     /// <summary>DaemonSet pods and static pods are not evicted; they end with the node.</summary>
     private static bool CanMove(Pod pod) => pod.Status.Phase is not ("Succeeded" or "Failed")
-        && pod.Metadata.Annotations?.ContainsKey(MirrorKey) != true
+        && pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) != true
         && pod.Metadata.OwnerReferences?.Exists(static one => one is { Controller: true, Kind: "DaemonSet" }) != true;
 
     private async Task PatchAsync(Node node, string patch) =>
