@@ -129,6 +129,8 @@ internal sealed record NodeFacts(string Name, string Version)
     public IReadOnlyList<string> Pressures { get; init; } = [];
 
     public bool IsCordoned { get; init; }
+
+    public IReadOnlyList<MissingVolume> MissingVolumes { get; init; } = [];
 }
 
 /// <param name="Name">A file, or who presents it.</param>

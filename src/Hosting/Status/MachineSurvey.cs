@@ -140,6 +140,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                    select one.Type,
             ],
             IsCordoned = node.Spec.Unschedulable,
+            MissingVolumes = MissingVolume.ReportedBy(node),
         };
     }
 

@@ -61,6 +61,18 @@ internal sealed class DiagnosisTests
             All is well.
             """));
 
+    [Test]
+    public void Volume_ThatHasVanished_IsAFault_WithMachineAndClaim()
+    {
+        var node = new Objects.CoreV1.Node { Metadata = { Name = "n1" } };
+        node.Metadata.Annotations = new() { ["volumes.keelson/missing"] = "shop/db /my data/pvc-1\nx\na/b /\e[2J" };
+        MachineFacts facts =
+            Well with { Nodes = [new("n1", Version) { MissingVolumes = MissingVolume.ReportedBy(node) }] };
+
+        Finding found = MachineDiagnosis.Of(facts).Single(static line => line.Severity != FindingSeverity.Ok);
+        Assert.That($"{found}", Does.Match("FAULT.*shop/db has vanished from n1.*\n.*mkdir .*./my data/pvc-1.`"));
+    }
+
     /// <param name="members">+ runs, - does not, l is a learner.</param>
     /// <param name="leader">Null if this machine's member does not respond.</param>
     /// <param name="expected">The lines that are not ok; * stands for any text.</param>
