@@ -25,6 +25,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     {
         _watches = watches;
         DeletableKinds.Follow(watches, this);
+        watches.Kinds.Cached += EnqueueUnresolved;
     }
 
     public string EventSource => "garbage-collector-controller";
@@ -94,6 +95,18 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         foreach (KubernetesObject dependent in DependentsOf(value))
         {
             Enqueue(dependent);
+        }
+    }
+
+    /// <summary>No event tells of an owner that was deleted before the cache of its kind had synced.</summary>
+    private void EnqueueUnresolved()
+    {
+        foreach (KubernetesObject item in _caches.All.SelectMany(static cache => cache.List("")))
+        {
+            if (item.Metadata.OwnerReferences?.Exists(owner => Find(item, owner) is null) == true)
+            {
+                Enqueue(item);
+            }
         }
     }
 

@@ -13,7 +13,7 @@ internal static class GarbagePlan
 
     /// <summary>
     /// An owner that is missing from the caches is checked again after this time: it may be deleted before they ever
-    /// see it. Nor does any event tell when the kind of an unknown owner comes.
+    /// see it.
     /// </summary>
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(30);
 

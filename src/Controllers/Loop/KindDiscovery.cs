@@ -139,6 +139,9 @@ internal sealed class KindDiscovery(
             // The informer says in its log why it cannot read the objects, and goes on trying.
         }
 
-        kinds.AreCached |= !cancellation.IsCancellationRequested;
+        if (!cancellation.IsCancellationRequested)
+        {
+            kinds.MarkCached();
+        }
     }
 }

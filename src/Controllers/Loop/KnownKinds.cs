@@ -25,10 +25,15 @@ internal sealed class KnownKinds
     public bool IsFollowed => _followers.Count > 0;
 
     /// <summary>False while the cache of a new kind is syncing, so that its objects seem not to exist.</summary>
-    public bool AreCached
+    public bool AreCached => _areCached;
+
+    /// <summary>Raised when the caches of new kinds have synced.</summary>
+    public event Action? Cached;
+
+    public void MarkCached()
     {
-        get => _areCached;
-        set => _areCached = value;
+        _areCached = true;
+        Cached?.Invoke();
     }
 
     /// <summary>Notifies the follower of the current kinds at once.</summary>

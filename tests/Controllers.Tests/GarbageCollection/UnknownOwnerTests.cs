@@ -42,4 +42,31 @@ public sealed class UnknownOwnerTests
         Assert.That(plan.Writes.SingleOrDefault(), goes ? Is.TypeOf<Write.Delete>() : Is.Null);
         Assert.That(plan.RequeueAfter is null, Is.EqualTo(goes));
     }
+
+    /// <summary>No event tells of an owner that was created and deleted before its kind was discovered.</summary>
+    [Test]
+    public async Task Object_IsCheckedAgain_OnceTheKindOfItsOwnerIsCached()
+    {
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect();
+        var item = new ConfigMap { Metadata = { Namespace = "default", Name = "a" } };
+        item.Metadata.OwnerReferences = [new() { ApiVersion = "v1", Kind = "Secret", Name = "b", Uid = "b" }];
+        await client.CreateAsync(item);
+        await using var informers = new SharedInformers(client, TimeProvider.System, NullLogger.Instance);
+        using var queue = new Workqueue<ObjectKey>(TimeProvider.System);
+        var kinds = new KnownKinds();
+        kinds.Change([ConfigMap.Definition]);
+        var collector = new GarbageCollector(new Watches(informers, queue, kinds));
+        informers.Start();
+        await informers.WaitForSyncAsync(CancellationToken.None);
+        await queue.TakeAsync(CancellationToken.None);
+        queue.Done(KindKeys.Of(item));
+
+        kinds.Change([ConfigMap.Definition, Secret.Definition]);
+        await new KindDiscovery(client, informers, kinds, TimeProvider.System, NullLogger.Instance)
+            .SyncAsync(CancellationToken.None);
+
+        Assert.That(queue.Count, Is.EqualTo(1));
+        Assert.That(collector.PlanFor(KindKeys.Of(item), Samples.Now).Writes[^1], Is.TypeOf<Write.Delete>());
+    }
 }
