@@ -10,7 +10,7 @@ public sealed record RangeCommand(KeyBounds Keys)
 
     /// <summary>
     /// A reply in key order ends with the key that makes it reach this size, as if by <see cref="Limit"/>; 0 for no
-    /// limit. etcd ignores it.
+    /// limit. etcd ignores it: there the client lowers <see cref="Limit"/> until a reply has at most 16 MiB.
     /// </summary>
     public long BytesMax { get; init; }
 

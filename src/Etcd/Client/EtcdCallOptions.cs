@@ -29,6 +29,9 @@ public sealed record EtcdCallOptions
 
     public RetryRule Retry { get; init; } = RetryRule.IfNeverSent;
 
+    /// <summary>Limits the response to <see cref="EtcdEndpoint.PageBytesMax"/>.</summary>
+    internal bool IsPage { get; init; }
+
     /// <summary>Creates the gRPC library's options for a call. The timeout begins now.</summary>
     public CallOptions ToCallOptions(CancellationToken cancellationToken) =>
         new(_headers, Timeout is { } timeout ? DateTime.UtcNow + timeout : null, cancellationToken);

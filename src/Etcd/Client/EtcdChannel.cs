@@ -39,7 +39,8 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
         {
             try
             {
-                using AsyncUnaryCall<TResponse> call = AsyncUnaryCall(method, null, settings, request);
+                CallInvoker invoker = options.IsPage ? Next().PageInvoker : Next().Invoker;
+                using AsyncUnaryCall<TResponse> call = invoker.AsyncUnaryCall(method, null, settings, request);
                 return await call.ResponseAsync;
             }
             catch (RpcException exception)
@@ -79,23 +80,23 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
 
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Next().BlockingUnaryCall(method, host, options, request);
+        Next().Invoker.BlockingUnaryCall(method, host, options, request);
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Next().AsyncUnaryCall(method, host, options, request);
+        Next().Invoker.AsyncUnaryCall(method, host, options, request);
 
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Next().AsyncServerStreamingCall(method, host, options, request);
+        Next().Invoker.AsyncServerStreamingCall(method, host, options, request);
 
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Next().AsyncClientStreamingCall(method, host, options);
+        Next().Invoker.AsyncClientStreamingCall(method, host, options);
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Next().AsyncDuplexStreamingCall(method, host, options);
+        Next().Invoker.AsyncDuplexStreamingCall(method, host, options);
 
     public void Dispose() => Array.ForEach(_endpoints, static endpoint => endpoint.Dispose());
 
@@ -117,7 +118,7 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
     }
 
     /// <summary>Returns the next server that is not skipped. If all are skipped, it returns the next one.</summary>
-    private CallInvoker Next()
+    private EtcdEndpoint Next()
     {
         uint turn = Interlocked.Increment(ref _turn);
         for (uint step = 0; step < _endpoints.Length; step++)
@@ -125,11 +126,11 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
             EtcdEndpoint endpoint = At(turn + (ulong)step);
             if (!endpoint.IsSkipped)
             {
-                return endpoint.Invoker;
+                return endpoint;
             }
         }
 
-        return At(turn).Invoker;
+        return At(turn);
     }
 
     private EtcdEndpoint At(ulong turn) => _endpoints[(int)(turn % (uint)_endpoints.Length)];

@@ -38,7 +38,9 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
     }
 
     public ValueTask<RpcResult<RangeReply>> RangeAsync(RangeCommand command, CancellationToken cancellationToken) =>
-        CallAsync(EtcdMethods.Range, command, cancellationToken);
+        command is { BytesMax: > 0 and < EtcdEndpoint.PageBytesMax, Limit: > 1 }
+            ? ReadPageAsync(command, cancellationToken)
+            : CallAsync(EtcdMethods.Range, command, cancellationToken);
 
     public async IAsyncEnumerable<WatchReply> WatchAsync(
         WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -76,6 +78,18 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
     private protected override ValueTask<RpcResult<TReply>> CallAsync<TCommand, TReply>(
         EtcdMethod<TCommand, TReply> method, TCommand command, CancellationToken cancellationToken) =>
         _channel.CallAsync(method.Definition, command, method.IsRead ? _read : _write, cancellationToken);
+
+    /// <summary>etcd cannot limit a range by size, so one that turns out too large is read with fewer keys.</summary>
+    private async ValueTask<RpcResult<RangeReply>> ReadPageAsync(
+        RangeCommand command, CancellationToken cancellationToken)
+    {
+        const int Divisor = 16;
+        RpcResult<RangeReply> page = await _channel.CallAsync(
+            EtcdMethods.Range.Definition, command, _read with { IsPage = true }, cancellationToken);
+        return page.Status.Code == Rpc.StatusCode.ResourceExhausted && page.Status != EtcdErrors.TooManyRequests
+            ? await RangeAsync(command with { Limit = Math.Max(1, command.Limit / Divisor) }, cancellationToken)
+            : page;
+    }
 
     /// <summary>Runs the watch on a single server.</summary>
     private async IAsyncEnumerable<WatchReply> WatchOneAsync(

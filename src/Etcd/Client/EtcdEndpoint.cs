@@ -9,38 +9,45 @@ namespace Keelson.Etcd.Client;
 /// <summary>A server and the connection to it, which is opened and reopened when a call needs it.</summary>
 internal sealed class EtcdEndpoint : IDisposable
 {
+    /// <summary>The largest response that <see cref="PageInvoker"/> accepts.</summary>
+    public const int PageBytesMax = 16 << 20;
+
     private readonly ReachabilityHandler _reachability;
     private readonly GrpcChannel _channel;
+    private readonly GrpcChannel _pageChannel;
 
     public EtcdEndpoint(Uri address, EtcdChannelOptions options)
     {
         _reachability = new ReachabilityHandler(CreateTransport(address, options), options);
-        _channel = GrpcChannel.ForAddress(
-            address.Scheme switch
-            {
-                "unix" => new Uri("http://localhost"),
-                "unixs" => new Uri("https://localhost"),
-                _ => address,
-            },
-            new GrpcChannelOptions
-            {
-                HttpHandler = _reachability,
-                // Like etcd's client, this one does not limit the size of messages.
-                MaxReceiveMessageSize = null,
-                MaxSendMessageSize = null,
-            });
+        // Like etcd's client, this one does not limit the size of messages.
+        _channel = CreateChannel(address, receivedBytesMax: null);
+        _pageChannel = CreateChannel(address, PageBytesMax);
         Invoker = _channel.CreateCallInvoker();
+        PageInvoker = _pageChannel.CreateCallInvoker();
     }
 
     public CallInvoker Invoker { get; }
+
+    /// <summary>Uses the same connection, but refuses a large response before receiving it.</summary>
+    public CallInvoker PageInvoker { get; }
 
     public bool IsSkipped => _reachability.IsSkipped;
 
     public void Dispose()
     {
         _channel.Dispose();
+        _pageChannel.Dispose();
         _reachability.Dispose();
     }
+
+    private GrpcChannel CreateChannel(Uri address, int? receivedBytesMax) => GrpcChannel.ForAddress(
+        address.Scheme switch
+        {
+            "unix" => new Uri("http://localhost"),
+            "unixs" => new Uri("https://localhost"),
+            _ => address,
+        },
+        new GrpcChannelOptions { HttpHandler = _reachability, MaxReceiveMessageSize = receivedBytesMax });
 
     private static SocketsHttpHandler CreateTransport(Uri address, EtcdChannelOptions options)
     {
