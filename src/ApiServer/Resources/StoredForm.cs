@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
@@ -78,6 +79,7 @@ internal class StoredForm
         byte[] stored = value is CustomObject ? WithShape(output.Written, shape) : output.Written.ToArray();
         output.Release();
         value.Metadata.ResourceVersion = version;
+        VerifiedValues.Add(stored);
         return stored;
     }
 
@@ -128,9 +130,8 @@ internal class StoredForm
             return _view.FromStored(source.Form.Decode(stored, revision));
         }
 
-        KubernetesObject value = IsOwn(stored)
-            ? (KubernetesObject)ObjectJson.ReadOwn(_kind, stored)
-            : RequireName(ReadForeign(stored));
+        KubernetesObject value =
+            RequireName(IsOwn(stored) ? (KubernetesObject)ObjectJson.ReadOwn(_kind, stored) : ReadForeign(stored));
         value.Metadata.ResourceVersion = Text(revision);
         return value;
     }
@@ -182,7 +183,7 @@ internal class StoredForm
     /// <inheritdoc cref="Decode" path="/exception"/>
     public KubernetesObject DecodeForTable(ReadOnlySpan<byte> stored, Revision revision) =>
         _view?.Stored is null && _kind.Custom is null && IsOwn(stored)
-            ? (KubernetesObject)ObjectJson.ReadForTable(_kind, stored)
+            ? (KubernetesObject)ObjectJson.ReadForTable(_kind, Verify(stored))
             : Decode(stored, revision);
 
     /// <summary>Writes a stored object as clients receive it.</summary>
@@ -201,6 +202,7 @@ internal class StoredForm
             return;
         }
 
+        Verify(stored);
         json.Raw(isItem && _kind.Custom is null ? "{\"metadata\":{"u8 : _servedHead);
         WriteVersion(json, revision);
         json.Raw(stored[_storedHead.Length..]);
@@ -218,6 +220,7 @@ internal class StoredForm
             return;
         }
 
+        Verify(stored);
         // The last brace of the head opens the metadata.
         int start = _storedHead.AsSpan().LastIndexOf((byte)'{');
         int end = start + JsonExtent.LengthOf(stored[start..]);
@@ -249,6 +252,35 @@ internal class StoredForm
 
         ObjectDefaults.Apply(value);
         return value;
+    }
+
+    /// <summary>Decodes a value with this server's head once, before it is first copied to a client.</summary>
+    /// <inheritdoc cref="Decode" path="/exception"/>
+    private ReadOnlySpan<byte> Verify(ReadOnlySpan<byte> own)
+    {
+        if (!VerifiedValues.Contains(own))
+        {
+            RequireJson(own);
+            RequireName((KubernetesObject)ObjectJson.ReadOwn(_kind, own));
+            VerifiedValues.Add(own);
+        }
+
+        return own;
+    }
+
+    /// <summary>The decoder of own values trusts the parts that it keeps as text, such as managed fields.</summary>
+    private static void RequireJson(ReadOnlySpan<byte> own)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(own, new JsonReaderOptions { MaxDepth = int.MaxValue });
+            reader.Read();
+            reader.Skip();
+        }
+        catch (JsonException exception)
+        {
+            throw new ObjectFormatException(exception.Message);
+        }
     }
 
     /// <summary>Any JSON object decodes as any kind, but one without a name is none of its objects.</summary>

@@ -66,8 +66,14 @@ public sealed class UnreadableValueTests
 
         using RangeReply good = (await server.Store.RangeAsync(
             new RangeCommand(KeyBounds.Single("/registry/secrets/default/a-good"u8.ToArray())), default)).Value!;
-        string cut = Encoding.UTF8.GetString(good.Values[0].Value.Span)[..^3];
-        foreach (string value in (string[])["", "text", "{}", "[]", "k8s\0\u0012\u007f", cut, WrongType])
+        string own = Encoding.UTF8.GetString(good.Values[0].Value.Span);
+        string[] damaged =
+        [
+            own[..^3], own + "}", own.Replace("\"Opaque\"", "7", StringComparison.Ordinal),
+            own.Replace("Opaque\"", "Opaque", StringComparison.Ordinal),
+            own.Replace("\"f:type\":", "\"f:type\"", StringComparison.Ordinal),
+        ];
+        foreach (string value in (string[])["", "text", "{}", "[]", "k8s\0\u0012\u007f", WrongType, .. damaged])
         {
             await PutAsync(server, "secrets/default/bad", value);
             foreach (string accept in Encodings)
