@@ -19,6 +19,7 @@ using Keelson.ApiServer.Quotas;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Stages;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Tokens;
 using Keelson.ApiServer.Usage;
@@ -44,104 +45,41 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ServerLoops _loops;
-    private readonly NodeClient _nodes;
-    private readonly ProxyVerb _proxy;
-    private readonly WebhookCaller _caller;
-    private readonly DynamicAdmission _dynamic;
-    private readonly Authorizer _authorizer;
-    private readonly Aggregator _aggregator;
-    private readonly CustomResources _custom;
-    private readonly NodeReadings _readings;
-    private readonly TokenSigner _signer;
-    private readonly ServiceAddresses _addresses;
-    private readonly NamespaceLimits _quotas;
-    private readonly EventHub _hub;
-    private readonly AccessSources _sources;
-    private readonly AccessControl _access;
-    private readonly AuthenticationTrust _trust;
-    private readonly ServerMetrics _metrics;
-    private readonly AuditTrail? _audit;
-    private readonly InFlightLimits _limits;
-    private readonly FlowObjects _flows;
-    private readonly ObjectCounts _counts;
-    private readonly ResourceEncryption _encryption;
-    private readonly HistoryCompactor _compactor;
-    private readonly RequestGate _gate;
-    private readonly ServedKinds _served;
-    private readonly TimeProvider _time;
+    private readonly ServerContext _context;
+    private readonly StorageStage _storage;
+    private readonly AuthorizationStage _authorization;
+    private readonly AdmissionStage _admission;
+    private readonly FilterStage _filters;
+    private readonly HandlerStage _handlers;
     private Task _running = Task.CompletedTask;
     private Task _initializing = Task.CompletedTask;
 
+    /// <summary>Each stage is built from those before it.</summary>
     private ApiServerCore(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)
     {
-        _time = time;
         _loops = new ServerLoops(time, logger, _stop.Token);
-        ServedKinds kinds = _served = KindTable.Create(time, options.EventLife);
-        _encryption = new ResourceEncryption(options.Encryption, kinds, () => _metrics!.Meter, time, logger);
-        var storage = new ObjectStorage(store, time) { Transformer = _encryption, Space = options.StoreSpace };
-        Kinds = new KindCatalog(kinds);
-        var policy = new PolicyView(storage, kinds, time, logger);
-        var names = new RandomNames(options.Random);
-        string[] ranges = [.. options.ServiceRanges.Select(static range => range.ToString())];
-        _addresses =
-            new ServiceAddresses(new(ranges, options.NodePorts, names, _encryption), store, kinds, time, logger);
-        _caller = new WebhookCaller(storage, names, time) { Connect = options.ProxyConnect };
-        _dynamic = CreateDynamicAdmission(options, storage, names, logger);
-        _aggregator = CreateAggregator(options, storage, names, logger);
-        _custom = CreateCustomResources(storage, names, logger);
-        _quotas = new NamespaceLimits(storage, time, logger);
-        _flows = new FlowObjects(storage, kinds, time, logger) { Writer = () => Writer! };
-        Writer = new ObjectWriter(
-            storage, new ObjectLifecycle(time, names), CreateAdmission(options, storage, policy, names))
+        _context = new ServerContext(options, time, logger);
+        _storage = new StorageStage(_context, store);
+        _authorization = new AuthorizationStage(_context, _storage);
+        _admission = new AdmissionStage(_context, _storage, _authorization);
+        _filters = new FilterStage(_context, _storage, _authorization, _admission.Writer);
+        _handlers = new HandlerStage(_context, _storage, _admission, _filters);
+        Application = new ApiApplication(_handlers.Dispatcher, _filters.Access, _filters.Limits, server, logger)
         {
-            Claims = _quotas.Before(_addresses.Writer),
-        };
-        _nodes = new NodeClient(options.Certificates.NodeClientTls()) { TrustsUnknown = options.TrustsUnknownNodes };
-        _proxy = new ProxyVerb(new ObjectReader(storage), names, _nodes, options.ProxyConnect);
-        _signer = new TokenSigner(options.Certificates.LoadTokenKey(), time, options.Access.ServiceAccounts);
-        _sources = new AccessSources(options.Access, options.Certificates.Clients, time, logger);
-        Authentication authentication = CreateAuthentication(options, storage, _signer, time);
-        var graph = new NodeGraph(storage, kinds, logger);
-        _readings = new NodeReadings(_nodes.ReadSummaryAsync, time, logger);
-        _hub = new EventHub(storage, kinds.All, time, logger)
-        {
-            WindowBytesMax = options.EventWindowBytes,
-            Follower = new ObjectFollowers(
-                _quotas.Follower, _dynamic.Follower, _flows.Follower, policy, graph, _aggregator, _custom.Catalog),
-        };
-        _authorizer = new Authorizer(policy, new NodeAuthorizer(graph, storage, _hub), _sources.Authorizers);
-        _access = new AccessControl(
-            policy, _authorizer, authentication, new BootstrapRoles(Writer, kinds, time, logger), time);
-        _trust = new AuthenticationTrust(Writer, kinds, options.Certificates) { OtherProxies = _sources.Proxies };
-        Kinds.Withdrawn += _hub.Keep;
-        _limits = CreateLimits(options);
-        _metrics = new ServerMetrics(Kinds, _limits);
-        _flows.Control = CreateFlowControl(options);
-        _audit = options.Audit is { } audit ? new AuditTrail(audit, _metrics.Meter, time, logger) : null;
-        var reviews = new ReviewDispatcher(policy, _authorizer, authentication, time);
-        Application = new ApiApplication(CreateDispatcher(storage, reviews), _access, _limits, server, logger)
-        {
-            Metrics = _metrics,
-            Gate = _gate = new RequestGate(options.StoreSpace),
-            Audit = _audit,
-            Flows = _flows.Control,
+            Metrics = _filters.Metrics,
+            Gate = _filters.Gate,
+            Audit = _filters.Audit,
+            Flows = _filters.Flows.Control,
             Time = time,
             RequestTimeout = options.RequestTimeout,
-        };
-        _counts = new ObjectCounts(_metrics.Meter, storage, Kinds);
-        _compactor = new HistoryCompactor(store, time, logger)
-        {
-            Interval = options.CompactionInterval,
-            BytesMax = options.HistoryBytesMax,
-            Written = () => _hub.WrittenBytes,
         };
     }
 
     /// <summary>The served kinds; they can change while the server runs.</summary>
-    public KindCatalog Kinds { get; }
+    public KindCatalog Kinds => _storage.Kinds;
 
-    public ObjectWriter Writer { get; }
+    public ObjectWriter Writer => _admission.Writer;
 
     /// <summary>Answers requests, whichever way they come.</summary>
     public ApiApplication Application { get; }
@@ -162,7 +100,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             await core.StartAsync();
             return core;
         }
-        catch (IOException exception) when (core._encryption.LastFault is { } fault)
+        catch (IOException exception) when (core._storage.Encryption.LastFault is { } fault)
         {
             await core.DisposeAsync();
             throw new IOException(
@@ -178,122 +116,41 @@ internal sealed class ApiServerCore : IAsyncDisposable
     }
 
     /// <inheritdoc cref="ApiServerNode.AddNode"/>
-    public void AddNode(string name, Func<byte[]> summarize) => _nodes.Summaries[name] = summarize;
+    public void AddNode(string name, Func<byte[]> summarize) => _handlers.Nodes.Summaries[name] = summarize;
 
     /// <summary>Makes this server an endpoint of the service "kubernetes", once it is known where it listens.</summary>
     public Task AnnounceAsync(System.Net.IPEndPoint own) =>
-        _addresses.AnnounceAsync(own, Writer, () => _gate.IsOpen);
+        _admission.Addresses.AnnounceAsync(own, Writer, () => _filters.Gate.IsOpen);
 
     public async ValueTask DisposeAsync()
     {
-        await _addresses.DisposeAsync();
+        await _admission.Addresses.DisposeAsync();
         await _stop.CancelAsync();
         await _initializing;
         await _running;
-        await _hub.DisposeAsync();
-        await _aggregator.DisposeAsync();
-        await _access.DisposeAsync();
-        _readings.Dispose();
-        _signer.Dispose();
-        _proxy.Dispose();
-        _caller.Dispose();
-        _nodes.Dispose();
-        _audit?.Dispose();
-        _metrics.Dispose();
+        await _storage.Hub.DisposeAsync();
+        await _handlers.DisposeAsync();
+        await _filters.DisposeAsync();
+        _admission.Dispose();
+        _context.Meter.Dispose();
         _stop.Dispose();
     }
 
-    /// <summary>The admission plugins in their order. A missing namespace is reported before any other error.</summary>
-    private AdmissionChain CreateAdmission(
-        ApiServerOptions options, ObjectStorage storage, PolicyView policy, RandomNames names) => new(
-    [
-        .. _dynamic.After(
-        [
-            new LeaseFencing(storage), new NamespaceLifecycle(storage), _custom.Plugin, .. _quotas.Plugins,
-            new PodServiceAccount(storage, names), new NodeRestriction(storage), new PodPriority(storage, _time),
-            .. options.TaintsNewNodes ? new[] { new NewNodeTaint() } : [],
-            new PodSecurityAdmission(storage), new PodTolerations(), new PodRuntimeClass(storage),
-            new DefaultStorageClass(storage), new StorageInUse(), new ClaimResize(storage),
-            new CreateOnUpdate(() => _authorizer), new RoleAdmission(policy, () => _authorizer),
-            new DeviceAdminAccess(storage), new CertificateAdmission(() => _authorizer),
-            new DefaultIngressClass(storage),
-        ]),
-        _aggregator, .. _addresses.Plugins, _flows,
-    ]);
-
-    /// <summary>With flow control they only count requests, and guard the memory of responses.</summary>
-    private static InFlightLimits CreateLimits(ApiServerOptions options) => options.HasFlowControl
-        ? new(int.MaxValue, int.MaxValue) { Unsent = options.UnsentAnswers }
-        : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };
-
-    private FlowControl? CreateFlowControl(ApiServerOptions options) => options.HasFlowControl
-        ? new((long)options.ReadsInFlightMax + options.WritesInFlightMax, options.ThreadsPerFlow, _metrics.Meter, _time)
-        : null;
-
-    private DynamicAdmission CreateDynamicAdmission(
-        ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
-        new MatchServices(storage, Kinds, _time, logger)
-        {
-            Authorizer = () => _authorizer,
-            Series = new AdmissionSeries(() => _metrics.Meter),
-        },
-        _caller,
-        names)
-        {
-            ChecksTypes = options.ChecksPolicyTypes,
-        };
-
-    private Aggregator CreateAggregator(
-        ApiServerOptions options, ObjectStorage storage, RandomNames names, ILogger logger) => new(
-        new AggregationServices(storage, () => Writer, _served, _time, logger)
-        {
-            Identity = options.Certificates.LoadFrontProxy(),
-            Connect = options.ProxyConnect,
-        },
-        names);
-
-    private CustomResources CreateCustomResources(ObjectStorage storage, RandomNames names, ILogger logger) => new(
-        new DefinitionServices(storage, Kinds, () => Writer, _time, logger) { Webhooks = _caller, Random = names },
-        _aggregator.Registered);
-
-    private Dispatcher CreateDispatcher(ObjectStorage storage, ReviewDispatcher reviews)
-    {
-        var services = new VerbServices(storage, _hub, Writer, _time)
-        {
-            Tokens = new TokenIssuer(storage, _signer, _time),
-            Review = _dynamic,
-            Nodes = _nodes,
-            Proxy = _proxy,
-        };
-        return new Dispatcher(Kinds, services, new ResourceVerbs(_served, services), reviews)
-        {
-            Aggregator = _aggregator,
-            Definitions = _custom.Catalog,
-            Usage = new UsageApi(services, _served, _readings),
-        };
-    }
-
-    private Authentication CreateAuthentication(
-        ApiServerOptions options, ObjectStorage storage, TokenSigner signer, TimeProvider time) => new(
-        new ClientCertificates(options.Certificates.Clients, time),
-        _sources,
-        [
-            .. options.TokenFile is { } file ? new[] { new TokenFile(File.ReadLines(file)) } : [],
-            .. _sources.Issuers is { } issuers ? new[] { issuers } : [],
-            new BootstrapAuthenticator(new(storage), signer.Options.Audiences, time),
-            new TokenSecretAuthenticator(new(storage), signer, Writer, _served.Find(Secret.Definition), time),
-            new ServiceAccountAuthenticator(storage, signer, time),
-            .. _sources.Tokens is { } webhook ? new[] { webhook } : [],
-        ])
-        {
-            Audiences = signer.Options.Audiences,
-        };
-
     private async Task StartAsync()
     {
-        bool isHealthy = await _encryption.StartAsync();
-        _running = Task.WhenAll(_encryption.RunAsync(_loops), _custom.RunAsync(_stop.Token));
-        _hub.Start();
+        bool isHealthy = await _storage.Encryption.StartAsync();
+        _running = Task.WhenAll(
+            _storage.Encryption.RunAsync(_loops),
+            _admission.Definitions.RunAsync(Writer, _handlers.Aggregator.Registered, _stop.Token));
+        // Requests are served once RBAC has been read, so admission and flow control are read before it.
+        _storage.Hub.Start(
+            _admission.Quotas.Follower,
+            _admission.Dynamic.Follower,
+            _filters.Flows.Follower,
+            _authorization.Rbac,
+            _authorization.Nodes,
+            _handlers.Aggregator,
+            _admission.Definitions.Catalog);
         if (isHealthy)
         {
             await InitializeAsync(_stop.Token);
@@ -302,33 +159,33 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
         // The objects that a start needs may be encrypted. Until the plugin is back, the gate tells clients so.
         _initializing = _loops.RunAsync(InitializeAsync);
-        await Task.WhenAny(_initializing, Task.Delay(DegradedStartDelay, _time));
-        if (_encryption.LastFault is null)
+        await Task.WhenAny(_initializing, Task.Delay(DegradedStartDelay, _context.Time));
+        if (_storage.Encryption.LastFault is null)
         {
-            await Task.WhenAny(_initializing, Task.Delay(SlowStartDelay, _time));
+            await Task.WhenAny(_initializing, Task.Delay(SlowStartDelay, _context.Time));
         }
     }
 
     private async Task InitializeAsync(CancellationToken stopping)
     {
         // Some default roles belong to these namespaces.
-        bool isComplete = await SystemObjects.CreateAsync(Writer, _served, _time, stopping);
-        await _addresses.StartAsync(stopping);
-        await _access.StartAsync(stopping);
-        await Task.WhenAll(_trust.WriteAsync(stopping), _flows.RestoreAsync(stopping));
-        _gate.Open();
+        bool isComplete = await SystemObjects.CreateAsync(Writer, _storage.BuiltIn, _context.Time, stopping);
+        await _admission.Addresses.StartAsync(stopping);
+        await _filters.Access.StartAsync(stopping);
+        await Task.WhenAll(_filters.Trust.WriteAsync(stopping), _filters.Flows.RestoreAsync(stopping));
+        _filters.Gate.Open();
         _running = Task.WhenAll(
             _running,
             isComplete
                 ? Task.CompletedTask
-                : _loops.RunAsync(stop => SystemObjects.TrackTokensAsync(Writer, _served, _time, stop)),
-            _sources.RunAsync(_loops),
-            _flows.RunAsync(_loops),
-            _loops.RunAsync(stop => _limits.RunAsync(_time, stop)),
-            _loops.RunAsync(stop => _counts.RunAsync(_time, stop)),
-            _loops.RunAsync(_compactor.RunAsync),
-            _loops.RunAsync(stop => _trust.RunAsync(_time, stop)),
-            _dynamic.RunAsync(Writer, _loops),
-            _audit is null ? Task.CompletedTask : _loops.RunAsync(_audit.RunAsync));
+                : _loops.RunAsync(stop => SystemObjects.TrackTokensAsync(Writer, _storage.BuiltIn, _context.Time, stop)),
+            _authorization.Sources.RunAsync(_loops),
+            _filters.Flows.RunAsync(_loops),
+            _loops.RunAsync(stop => _filters.Limits.RunAsync(_context.Time, stop)),
+            _loops.RunAsync(stop => _storage.Counts.RunAsync(_context.Time, stop)),
+            _loops.RunAsync(_storage.Compactor.RunAsync),
+            _loops.RunAsync(stop => _filters.Trust.RunAsync(_context.Time, stop)),
+            _admission.Dynamic.RunAsync(Writer, _loops),
+            _filters.Audit is null ? Task.CompletedTask : _loops.RunAsync(_filters.Audit.RunAsync));
     }
 }

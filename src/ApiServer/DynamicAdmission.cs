@@ -5,6 +5,7 @@ using Keelson.ApiServer.Outbound;
 using Keelson.ApiServer.Policies;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Webhooks;
 using Keelson.Objects.AdmissionregistrationV1;
@@ -40,6 +41,9 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     public IObjectFollower Follower => new ObjectFollowers(
         _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
 
+    public IWriteObserver[] Observers =>
+        [_webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings];
+
     private bool Mutates => _webhooks.Mutating.All.Length > 0;
 
     private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
@@ -49,11 +53,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     public IAdmissionPlugin[] After(IAdmissionPlugin[] builtIn)
     {
         _builtIn = new AdmissionChain(builtIn);
-        return
-        [
-            .. builtIn, new ParameterAccess(_services, _policies.Policies), this, new RepeatedOwners(),
-            _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings,
-        ];
+        return [.. builtIn, new ParameterAccess(_services, _policies.Policies), this, new RepeatedOwners()];
     }
 
     public Task RunAsync(ObjectWriter writer, ServerLoops loops) => Task.WhenAll(

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Access;
 /// Approving or signing a CSR needs that permission for its signer, and nobody may request a client certificate for
 /// system:masters (kubernetes, plugin/pkg/admission/certificates: approval, signing and subjectrestriction).
 /// </summary>
-internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmissionPlugin
+internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPlugin
 {
     private const string ClientSigner = "kubernetes.io/kube-apiserver-client";
 
@@ -50,8 +50,8 @@ internal sealed class CertificateAdmission(Func<Authorizer> authorizer) : IAdmis
             Name = signer,
         };
         AccessRequest forDomain = question with { Name = $"{signer.Split('/')[0]}/*" };
-        return (await authorizer().DecideAsync(question, write.Cancellation)).IsAllowed
-            || (await authorizer().DecideAsync(forDomain, write.Cancellation)).IsAllowed
+        return (await authorizer.DecideAsync(question, write.Cancellation)).IsAllowed
+            || (await authorizer.DecideAsync(forDomain, write.Cancellation)).IsAllowed
             ? null
             : $"user not permitted to {verb} requests with signerName \"{signer}\"";
     }

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Access;
 /// An update can create a missing object, but only if the user may create it (apiserver,
 /// pkg/endpoints/handlers/update.go: withAuthorization).
 /// </summary>
-internal sealed class CreateOnUpdate(Func<Authorizer> authorizer) : IAdmissionPlugin
+internal sealed class CreateOnUpdate(Authorizer authorizer) : IAdmissionPlugin
 {
     public async ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
     {
@@ -28,6 +28,6 @@ internal sealed class CreateOnUpdate(Func<Authorizer> authorizer) : IAdmissionPl
             Namespace = write.Namespace,
             Name = write.Name,
         };
-        return question.FindRefusal(await authorizer().DecideAsync(question, write.Cancellation));
+        return question.FindRefusal(await authorizer.DecideAsync(question, write.Cancellation));
     }
 }

@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Access;
 /// that each change replaces.
 /// </summary>
 internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeProvider time, ILogger logger)
-    : IObjectFollower
+    : IObjectFollower, IWriteObserver
 {
     /// <summary>Changes usually arrive within milliseconds.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
@@ -37,11 +37,9 @@ internal sealed class PolicyView(ObjectStorage storage, ServedKinds kinds, TimeP
     /// Waits until a write is in effect on this server, so that the client's next request sees that. After the timeout
     /// the client gets its response anyway; the write is stored and takes effect later.
     /// </summary>
-    /// <param name="kind">Kinds that grant nothing are not waited for.</param>
-    /// <param name="revision">Of the write.</param>
-    public async ValueTask SettleAsync(KindDescription kind, Revision revision)
+    public async ValueTask SettleAsync(WriteRequest write, Revision revision)
     {
-        if (Grants(kind))
+        if (Grants(write.Kind.Description))
         {
             await _waiters.WaitAsync(revision, () => Reached, SettleTimeout, CancellationToken.None);
         }

@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Access;
 /// No user grants rights that they do not have: to write a role, a user must hold all its rules or be allowed to
 /// "escalate" it; to bind one, hold its rules or be allowed to "bind" it (kubernetes, pkg/registry/rbac: policybased).
 /// </summary>
-internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authorizer) : IAdmissionPlugin
+internal sealed class RoleAdmission(PolicyView policy, Authorizer authorizer) : IAdmissionPlugin
 {
     private const string Group = "rbac.authorization.k8s.io";
 
@@ -28,9 +28,6 @@ internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authoriz
             || (request.Before is { } before && GrantsSame(request.Value, before));
         return grantsNothing ? default : CheckGrantAsync(request.Value, request.Before, request.Write);
     }
-
-    public ValueTask SettleAsync(WriteRequest write, Revision revision) =>
-        policy.SettleAsync(write.Kind.Description, revision);
 
     private async ValueTask<StatusError?> CheckGrantAsync(
         KubernetesObject value, KubernetesObject? before, WriteRequest request)
@@ -97,7 +94,7 @@ internal sealed class RoleAdmission(PolicyView policy, Func<Authorizer> authoriz
             Namespace = request.Namespace,
             Name = name,
         };
-        return (await authorizer().DecideAsync(question, request.Cancellation)).IsAllowed;
+        return (await authorizer.DecideAsync(question, request.Cancellation)).IsAllowed;
     }
 
     private StatusError? CheckHeld(KubernetesObject value, IReadOnlyList<PolicyRule> rules, WriteRequest request)

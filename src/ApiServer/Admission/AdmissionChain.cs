@@ -38,14 +38,6 @@ internal sealed class AdmissionChain(IReadOnlyList<IAdmissionPlugin> plugins)
         return null;
     }
 
-    public async ValueTask SettleAsync(WriteRequest write, Revision revision)
-    {
-        foreach (IAdmissionPlugin plugin in plugins)
-        {
-            await plugin.SettleAsync(write, revision);
-        }
-    }
-
     public void Abandon(AdmissionRequest request)
     {
         for (int index = 0; index < plugins.Count; index++)

@@ -14,8 +14,8 @@ namespace Keelson.ApiServer.Admission;
 /// <item>The attempt is stored only if <see cref="AdmissionRequest.Before"/> and all keys given to
 /// <see cref="AdmissionRequest.Require"/> are unchanged, and in one transaction with what
 /// <see cref="AdmissionRequest.Add"/> was given. Anything else that a plugin has read may be outdated by then.</item>
-/// <item>Every attempt that reaches the plugins ends with <see cref="SettleAsync"/> or <see cref="Abandon"/>. After a
-/// failure of the store, an abandoned write may have been stored all the same.</item>
+/// <item>Every attempt that reaches the plugins is stored or ends with <see cref="Abandon"/>. After a failure of the
+/// store, an abandoned write may have been stored all the same.</item>
 /// </list>
 /// One instance serves all requests at the same time. Dry runs are admitted too, and must leave nothing behind.
 /// </remarks>
@@ -30,11 +30,6 @@ internal interface IAdmissionPlugin
     /// Called after the kind's own rules; must not change the object. Returns null to let the write go on.
     /// </summary>
     ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => default;
-
-    /// <summary>
-    /// Called after the write. Waits until it is in effect on this server, so that the client's next request sees that.
-    /// </summary>
-    ValueTask SettleAsync(WriteRequest write, Revision revision) => default;
 
     /// <summary>
     /// Called when an attempt ends and the store has not confirmed it: it was refused, lost to a concurrent write,

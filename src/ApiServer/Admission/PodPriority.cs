@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Admission;
 /// Gives pods the number that their priority class stands for. At most one class is the default (kubernetes,
 /// plugin/pkg/admission/priority).
 /// </summary>
-internal sealed class PodPriority(ObjectStorage storage, TimeProvider time) : PodPlugin, IAdmissionPlugin
+internal sealed class PodPriority(ObjectStorage storage, TimeProvider time) : PodPlugin, IAdmissionPlugin, IWriteObserver
 {
     /// <summary>Another server may have made a class the default.</summary>
     private static readonly TimeSpan DefaultAgeMax = TimeSpan.FromSeconds(1);
@@ -52,7 +52,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time) : Po
             : null;
     }
 
-    ValueTask IAdmissionPlugin.SettleAsync(WriteRequest write, Revision revision)
+    public ValueTask SettleAsync(WriteRequest write, Revision revision)
     {
         if (write.Kind.Description == PriorityClass.Definition)
         {

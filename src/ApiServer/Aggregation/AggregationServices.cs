@@ -10,12 +10,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Aggregation;
 
-/// <summary>
-/// The dependencies of the aggregator. The writer is created later, because its admission chain includes the
-/// aggregator.
-/// </summary>
+/// <summary>The dependencies of the aggregator.</summary>
 internal sealed record AggregationServices(
-    ObjectStorage Storage, Func<ObjectWriter> Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
+    ObjectStorage Storage, ObjectWriter Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
 {
     /// <summary>The client certificate by which aggregated servers recognise this one.</summary>
     public required RotatingCertificate Identity { get; init; }

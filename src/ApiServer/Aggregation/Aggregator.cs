@@ -18,7 +18,7 @@ namespace Keelson.ApiServer.Aggregation;
 /// Passes requests on to the servers that APIServices name. The versions of this server's own kinds stay its own, so no
 /// APIService can make a cluster unusable.
 /// </summary>
-internal sealed class Aggregator : IObjectFollower, IAdmissionPlugin, IAsyncDisposable
+internal sealed class Aggregator : IObjectFollower, IWriteObserver, IAsyncDisposable
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
 

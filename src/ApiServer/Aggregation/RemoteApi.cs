@@ -98,7 +98,7 @@ internal sealed class RemoteApi
     private async Task<bool> WriteStatusAsync(Availability found, CancellationToken stop)
     {
         bool hasChanged = false;
-        ApiResult<WriteResult> written = await _services.Writer().UpdateAsync(
+        ApiResult<WriteResult> written = await _services.Writer.UpdateAsync(
             stored =>
             {
                 var service = (APIService)stored.Clone();

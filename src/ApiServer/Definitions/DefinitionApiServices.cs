@@ -13,9 +13,8 @@ namespace Keelson.ApiServer.Definitions;
 /// </summary>
 /// <param name="catalog">The definitions.</param>
 /// <param name="registered">All APIServices.</param>
-/// <param name="services">Has the writer.</param>
 internal sealed class DefinitionApiServices(
-    DefinitionCatalog catalog, ObjectCache<APIService> registered, DefinitionServices services)
+    DefinitionCatalog catalog, ObjectCache<APIService> registered, DefinitionServices services, ObjectWriter writer)
 {
     private const string Managed = "true";
 
@@ -37,14 +36,14 @@ internal sealed class DefinitionApiServices(
                 && service.Metadata.Labels?.GetValueOrDefault(SystemObjects.ManagedLabel) == Managed)
             {
                 var options = new DeleteOptions { Preconditions = new() { Uid = service.Metadata.Uid } };
-                errors.Add((await services.Writer().DeleteAsync(options, Write(service.Metadata.Name, stop))).Error);
+                errors.Add((await writer.DeleteAsync(options, Write(service.Metadata.Name, stop))).Error);
             }
         }
 
         foreach ((string group, string version) in wanted.Order())
         {
             APIService service = SystemObjects.LocalService(group, version, Managed);
-            errors.Add((await services.Writer().CreateAsync(service, Write("", stop))).Error);
+            errors.Add((await writer.CreateAsync(service, Write("", stop))).Error);
         }
 
         return errors.TrueForAll(static error => error is null or { Reason: "AlreadyExists" or "NotFound" });

@@ -10,7 +10,8 @@ namespace Keelson.ApiServer.Definitions;
 /// Objects cannot be created once their definition is being deleted. The definition is a condition of the creation, so
 /// no object appears after the cleanup. Also delays the response to a write of a definition until it is in effect.
 /// </summary>
-internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStorage storage) : IAdmissionPlugin
+internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStorage storage)
+    : IAdmissionPlugin, IWriteObserver
 {
     private static readonly KindDescription Kind = CustomResourceDefinition.Definition;
     private static readonly StoredForm Form = new(Kind);

@@ -7,12 +7,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Definitions;
 
-/// <summary>
-/// The dependencies of the code that serves definitions. The writer is created later, because its admission chain
-/// includes that code.
-/// </summary>
-internal sealed record DefinitionServices(
-    ObjectStorage Storage, KindCatalog Kinds, Func<ObjectWriter> Writer, TimeProvider Time, ILogger Logger)
+/// <summary>The dependencies of the code that serves definitions.</summary>
+internal sealed record DefinitionServices(ObjectStorage Storage, KindCatalog Kinds, TimeProvider Time, ILogger Logger)
 {
     /// <summary>Reaches the webhooks that convert objects.</summary>
     public required WebhookCaller Webhooks { get; init; }

@@ -12,7 +12,8 @@ namespace Keelson.ApiServer.Definitions;
 /// Writes the status of definitions, one after the other, so that each sees the names that the earlier ones took. Every
 /// API server does so; the second one finds nothing left to write.
 /// </summary>
-internal sealed class DefinitionStatusWriter(DefinitionCatalog catalog, DefinitionServices services)
+internal sealed class DefinitionStatusWriter(
+    DefinitionCatalog catalog, DefinitionServices services, ObjectWriter writer)
 {
     /// <summary>The revision at which a definition was last found complete, so that most need no plan.</summary>
     private Dictionary<string, Revision> _settled = [];
@@ -54,7 +55,7 @@ internal sealed class DefinitionStatusWriter(DefinitionCatalog catalog, Definiti
 
     private async Task<bool> WriteAsync(string name, CancellationToken stop)
     {
-        ApiResult<WriteResult> written = await services.Writer().UpdateAsync(
+        ApiResult<WriteResult> written = await writer.UpdateAsync(
             stored =>
             {
                 var definition = (CustomResourceDefinition)stored.Clone();

@@ -9,8 +9,7 @@ namespace Keelson.ApiServer.Encryption;
 /// Under upstream's names (apiserver, pkg/storage/value/metrics.go and encrypt/envelope/metrics). Users and plugins
 /// choose the values of labels, so the number of series is limited.
 /// </summary>
-/// <param name="meter">The server's; it is made later.</param>
-internal sealed class EncryptionMetrics(Func<Meter> meter)
+internal sealed class EncryptionMetrics(Meter meter)
 {
     public const string ToStorage = "to_storage";
     public const string FromStorage = "from_storage";
@@ -70,7 +69,7 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         Count(new(KeyUses, direction, provider, hash));
 
     /// <summary>The hash shows whether all masters have the same file.</summary>
-    public void Describe(Func<string> hash) => meter().CreateObservableGauge(
+    public void Describe(Func<string> hash) => meter.CreateObservableGauge(
         "apiserver_encryption_config_controller_last_config_info",
         () => new Measurement<long>(1, new KeyValuePair<string, object?>("hash", hash())),
         null,
@@ -98,8 +97,8 @@ internal sealed class EncryptionMetrics(Func<Meter> meter)
         lock (_adding)
         {
             return _all.Count >= SeriesMax ? null : _all.GetOrAdd(series, _ => bounds is null
-                ? meter().CreateCounter<long>(name, null, help, Labels.Of(labels))
-                : meter().CreateBucketed(name, help, bounds, labels));
+                ? meter.CreateCounter<long>(name, null, help, Labels.Of(labels))
+                : meter.CreateBucketed(name, help, bounds, labels));
         }
     }
 

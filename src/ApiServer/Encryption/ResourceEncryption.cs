@@ -35,12 +35,11 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     /// <param name="options">Null if nothing is encrypted.</param>
     /// <param name="kinds">Those that are built in.</param>
-    /// <param name="meter">The server's; it is made later.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">Receives what fails.</param>
     /// <exception cref="FormatException">The configuration is invalid.</exception>
     public ResourceEncryption(
-        EncryptionOptions? options, ServedKinds kinds, Func<Meter> meter, TimeProvider time, ILogger logger)
+        EncryptionOptions? options, ServedKinds kinds, Meter meter, TimeProvider time, ILogger logger)
     {
         (_options, _kinds, _time, _logger) = (options, kinds, time, logger);
         _metrics = new EncryptionMetrics(meter);

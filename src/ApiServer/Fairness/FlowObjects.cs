@@ -17,7 +17,7 @@ namespace Keelson.ApiServer.Fairness;
 /// Follows the flow schemas and priority levels, keeps the default ones in the store, and writes into each schema's
 /// status whether its level exists (kubernetes, pkg/registry/flowcontrol/rest/storage_flowcontrol.go).
 /// </summary>
-internal sealed class FlowObjects : IAdmissionPlugin
+internal sealed class FlowObjects : IWriteObserver
 {
     private const string SpecManager = "api-priority-and-fairness-config-producer-v1";
     private const string StatusManager = "api-priority-and-fairness-config-consumer-v1";
@@ -41,12 +41,11 @@ internal sealed class FlowObjects : IAdmissionPlugin
     }
 
     /// <summary>Notified of every change; null if flow control is off.</summary>
-    public FlowControl? Control { get; set; }
+    public FlowControl? Control { get; init; }
 
     public IObjectFollower Follower => new ObjectFollowers(_levels, _schemas);
 
-    /// <summary>It is made later, since this is one of its plugins.</summary>
-    public required Func<ObjectWriter> Writer { get; init; }
+    public required ObjectWriter Writer { get; init; }
 
     /// <summary>Delays the response to a user's write until it is in effect and the statuses reflect it.</summary>
     public async ValueTask SettleAsync(WriteRequest write, Revision revision)
@@ -107,11 +106,11 @@ internal sealed class FlowObjects : IAdmissionPlugin
         WriteRequest request = RequestFor(expected, stop) with { Manager = SpecManager };
         if (all.FirstOrDefault(one => one.Metadata.Name == expected.Metadata.Name) is not { } found)
         {
-            Report(request, await Writer().CreateAsync(expected.Clone(), request));
+            Report(request, await Writer.CreateAsync(expected.Clone(), request));
         }
         else if (!FlowMaintenance.Restore(found, expected).DeepEquals(found))
         {
-            Report(request, await Writer().UpdateAsync(stored => FlowMaintenance.Restore(stored, expected), request));
+            Report(request, await Writer.UpdateAsync(stored => FlowMaintenance.Restore(stored, expected), request));
         }
     }
 
@@ -123,7 +122,7 @@ internal sealed class FlowObjects : IAdmissionPlugin
     private async Task WriteStatusAsync(FlowSchema schema, CancellationToken stop)
     {
         WriteRequest request = RequestFor(schema, stop) with { Subresource = "status", Manager = StatusManager };
-        Report(request, await Writer().UpdateAsync(stored => Describe((FlowSchema)stored), request));
+        Report(request, await Writer.UpdateAsync(stored => Describe((FlowSchema)stored), request));
     }
 
     private FlowSchema Describe(FlowSchema schema)

@@ -30,6 +30,7 @@ internal sealed class EventHub : IAsyncDisposable
 
     /// <summary>Copy-on-write. A FrozenDictionary would take milliseconds to build for each new kind.</summary>
     private volatile Dictionary<string, KindFeed> _feeds;
+    private ObjectFollowers _followers = new();
     private Task _running = Task.CompletedTask;
     private long _keptBytes;
     private long _reached;
@@ -42,7 +43,7 @@ internal sealed class EventHub : IAsyncDisposable
         _waiters = new RevisionWaiters(time);
         _logger = logger;
         _late =
-            new LateObjects(storage, _applyLock, (feed, storeEvent) => Follower!.Apply(feed.Kind, storeEvent), time);
+            new LateObjects(storage, _applyLock, (feed, storeEvent) => _followers.Apply(feed.Kind, storeEvent), time);
         _feeds = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
             group => group.Key,
             group => new KindFeed(group.First(), new EventLog(group.Key, default), storage));
@@ -52,9 +53,6 @@ internal sealed class EventHub : IAsyncDisposable
     /// Memory for events. Watches that resume before the oldest one read the store's history instead.
     /// </summary>
     public required long WindowBytesMax { get; init; }
-
-    /// <summary>Notified of every event before all others.</summary>
-    public required IObjectFollower Follower { get; init; }
 
     /// <summary>Every event up to this revision is in the logs.</summary>
     public Revision Reached => new(Volatile.Read(ref _reached));
@@ -96,8 +94,10 @@ internal sealed class EventHub : IAsyncDisposable
         }
     }
 
-    public void Start()
+    /// <param name="followers">Notified of every event in this order, before all watches.</param>
+    public void Start(params IObjectFollower[] followers)
     {
+        _followers = new ObjectFollowers(followers);
         var loops = new ServerLoops(_time, _logger, _stopping.Token);
         _running = Task.WhenAll(loops.RunAsync(RunAsync), loops.RunAsync(TickAsync));
     }
@@ -165,7 +165,7 @@ internal sealed class EventHub : IAsyncDisposable
     {
         _late.Clear();
         if (await _storage.ReadRevisionAsync(cancellation) is not { IsOK: true, Value: var now }
-            || !await Follower.BeginAsync(now.Revision, cancellation))
+            || !await _followers.BeginAsync(now.Revision, cancellation))
         {
             return false;
         }

@@ -8,14 +8,14 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Hub;
 
 /// <summary>
-/// All objects of one kind, decoded, at the hub's revision; for kinds with few objects. As an admission plugin it makes
-/// a write of that kind wait until the cache has it.
+/// All objects of one kind, decoded, at the hub's revision; for kinds with few objects. A write of that kind waits
+/// until the cache has it.
 /// </summary>
 /// <param name="storage">Has them.</param>
 /// <param name="time">The clock.</param>
 /// <param name="unreadable">Gets the key of each object that cannot be decoded; it counts as missing.</param>
 internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, Action<Exception, string> unreadable)
-    : IObjectFollower, IAdmissionPlugin
+    : IObjectFollower, IWriteObserver
     where T : KubernetesObject, IDescribedKind
 {
     private static readonly StoredForm Form = new(T.Definition);

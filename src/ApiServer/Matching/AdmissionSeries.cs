@@ -7,8 +7,7 @@ namespace Keelson.ApiServer.Matching;
 /// <summary>
 /// The metrics of webhooks and policies. Their labels have names that users choose, so their number is limited.
 /// </summary>
-/// <param name="meter">The server's; it is made later.</param>
-internal sealed class AdmissionSeries(Func<Meter> meter)
+internal sealed class AdmissionSeries(Meter meter)
 {
     private const int SeriesMax = 10_000;
 
@@ -34,8 +33,8 @@ internal sealed class AdmissionSeries(Func<Meter> meter)
         lock (_adding)
         {
             return _all.Count >= SeriesMax ? null : _all.GetOrAdd(key, _ =>
-                metric.Bounds is { } bounds ? meter().CreateBucketed(metric.Name, metric.Help, bounds, labels)
-                : meter().CreateCounter<long>(metric.Name, null, metric.Help, Labels.Of(labels)));
+                metric.Bounds is { } bounds ? meter.CreateBucketed(metric.Name, metric.Help, bounds, labels)
+                : meter.CreateCounter<long>(metric.Name, null, metric.Help, Labels.Of(labels)));
         }
     }
 }

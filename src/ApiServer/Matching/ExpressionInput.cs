@@ -33,7 +33,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
         {
             AdmissionExpression? expression = expressions[index];
             CelResult? found = expression?.Program?.Evaluate(
-                bindings ??= Bind(answers = new(Services.Authorizer(), Versioned.Submission.Write), budget), budget);
+                bindings ??= Bind(answers = new(Services.Authorizer, Versioned.Submission.Write), budget), budget);
             // Authorizer calls cost so much of the budget that an expression makes only a few.
             while (found?.Question is { } question)
             {

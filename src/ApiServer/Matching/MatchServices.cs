@@ -10,7 +10,7 @@ internal sealed record MatchServices(ObjectStorage Storage, KindCatalog Kinds, T
 {
     private readonly Derived<KindIndex> _index = new(static kinds => new KindIndex(kinds));
 
-    public required Func<Authorizer> Authorizer { get; init; }
+    public required Authorizer Authorizer { get; init; }
 
     public required AdmissionSeries Series { get; init; }
 

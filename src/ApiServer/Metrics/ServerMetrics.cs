@@ -16,20 +16,19 @@ internal sealed class ServerMetrics : IDisposable
 {
     public const string Path = "/metrics";
 
+    private readonly Meter _meter;
     private readonly KindCatalog _kinds;
     private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
     private readonly PrometheusExporter _exporter;
 
-    public ServerMetrics(KindCatalog kinds, InFlightLimits limits)
+    public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
     {
-        _kinds = kinds;
-        _exporter = new PrometheusExporter(Meter);
-        ProcessMetrics.AddTo(Meter);
+        (_meter, _kinds) = (meter, kinds);
+        _exporter = new PrometheusExporter(meter);
+        ProcessMetrics.AddTo(meter);
         AddSlots("readOnly", limits.Reads);
         AddSlots("mutating", limits.Writes);
     }
-
-    public Meter Meter { get; } = new("Keelson.ApiServer");
 
     /// <summary>
     /// The metrics for a request; null for unknown paths, because clients could create any number of series with them.
@@ -39,7 +38,7 @@ internal sealed class ServerMetrics : IDisposable
         var labels = RequestLabels.Of(info, request);
         return _series.TryGetValue(labels, out RequestSeries? found) ? found
             : !IsServed(info) ? null
-            : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), Meter);
+            : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), _meter);
     }
 
     /// <summary>Renders all metrics.</summary>
@@ -48,11 +47,7 @@ internal sealed class ServerMetrics : IDisposable
         ContentType = PrometheusExporter.ContentType,
     };
 
-    public void Dispose()
-    {
-        _exporter.Dispose();
-        Meter.Dispose();
-    }
+    public void Dispose() => _exporter.Dispose();
 
     private bool IsServed(RequestInfo info) => !info.IsResource
         ? info.Path is "/healthz" or "/livez" or "/readyz" or Path
@@ -61,7 +56,7 @@ internal sealed class ServerMetrics : IDisposable
     private static bool IsReview(RequestInfo info) =>
         info.Subresource.Length == 0 && ReviewDispatcher.Find(info) is not null;
 
-    private void AddSlots(string kind, InFlightSlots slots) => Meter.CreateObservableGauge(
+    private void AddSlots(string kind, InFlightSlots slots) => _meter.CreateObservableGauge(
         "apiserver_current_inflight_requests",
         () => (long)slots.RecentPeak,
         null,

@@ -60,7 +60,7 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
     }
 
     private async ValueTask<bool> IsAllowedAsync(AccessRequest question, AdmissionRequest request) =>
-        (await services.Authorizer().DecideAsync(question, request.Write.Cancellation)).IsAllowed;
+        (await services.Authorizer.DecideAsync(question, request.Write.Cancellation)).IsAllowed;
 
     /// <summary>A group or resource that is not known yet could be any, so the user needs access to "*".</summary>
     private AccessRequest RequestFor(AdmissionRequest request, string verb, ParamKind? kind)

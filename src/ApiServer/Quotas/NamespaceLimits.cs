@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Logging;
@@ -15,8 +16,10 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
 
     public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
 
-    /// <summary>These plugins come early in the chain, so that later ones see the containers' defaults.</summary>
-    public IReadOnlyList<IAdmissionPlugin> Plugins => [new LimitRanger(_ranges), _ranges, _quotas];
+    public IWriteObserver[] Observers => [_ranges, _quotas];
+
+    /// <summary>It comes early in the chain, so that later plugins see the containers' defaults.</summary>
+    public IAdmissionPlugin Plugin => new LimitRanger(_ranges);
 
     /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>
     public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, next);

@@ -22,10 +22,13 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     private const int TooLargeCode = 413;
 
     private readonly WritePreparation _preparation = new(lifecycle, admission);
-    private readonly WriteCommit _commit = new(storage, admission);
+    private readonly WriteCommit _commit = new(storage);
 
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get => _commit.Claims; init => _commit.Claims = value; }
+
+    /// <summary>Call it before the first write.</summary>
+    public void AddObservers(params IEnumerable<IWriteObserver> observers) => _commit.Observers.AddRange(observers);
 
     /// <summary>Creates an object under its given or a generated name.</summary>
     public ValueTask<ApiResult<WriteResult>> CreateAsync(KubernetesObject value, WriteRequest request) =>

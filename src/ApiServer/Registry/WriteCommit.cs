@@ -6,10 +6,12 @@ using Keelson.ApiServer.Storage;
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>Stores a prepared object, in one transaction with what the plugins require and add.</summary>
-internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admission)
+internal sealed class WriteCommit(ObjectStorage storage)
 {
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get; set; }
+
+    public List<IWriteObserver> Observers { get; } = [];
 
     /// <summary>Null if the object, or a key that a plugin required, has changed since it was read.</summary>
     public async ValueTask<ApiResult<WriteResult>?> RunAsync(WriteAttempt attempt)
@@ -51,7 +53,10 @@ internal sealed class WriteCommit(ObjectStorage storage, AdmissionChain admissio
         if (!request.IsDryRun)
         {
             attempt.IsStored = true;
-            await admission.SettleAsync(request, outcome.Value.Revision);
+            foreach (IWriteObserver observer in Observers)
+            {
+                await observer.SettleAsync(request, outcome.Value.Revision);
+            }
         }
 
         return new WriteResult(new StoredObject(request.Kind, shown.Value, outcome.Value.Revision), admitted.Value)

@@ -86,7 +86,7 @@ public sealed class PolicyViewTests
             new ObjectStorage(_server.Store, TimeProvider.System), KindTable.Create(TimeProvider.System),
             TimeProvider.System, NullLogger.Instance);
         Assert.That(await view.BeginAsync(default, CancellationToken.None), Is.True);
-        var plugin = new CreateOnUpdate(() => new Authorizer(view, nodes: null!, chain: null));
+        var plugin = new CreateOnUpdate(new Authorizer(view, nodes: null!, chain: null));
         var request = new WriteRequest(new ServedKind(ConfigMap.Definition, ObjectStrategy.Default), "a", "m")
         {
             User = new UserInfo("ann", []),

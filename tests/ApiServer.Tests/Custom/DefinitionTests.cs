@@ -196,7 +196,7 @@ public sealed class DefinitionTests
         TimeProvider time = TimeProvider.System;
         var kinds = new KindCatalog(KindTable.Create(time));
         var services = new DefinitionServices(
-            new ObjectStorage(_server.Store, time), kinds, static () => null!, time, NullLogger.Instance)
+            new ObjectStorage(_server.Store, time), kinds, time, NullLogger.Instance)
         {
             Webhooks = null!,
             Random = new RandomNames(null),

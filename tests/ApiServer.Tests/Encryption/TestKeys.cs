@@ -56,7 +56,7 @@ internal sealed class TestKeys : ILogger, IAsyncDisposable
     public ResourceEncryption Open(TimeProvider time, params string[] entries)
     {
         Write(entries);
-        return new ResourceEncryption(new(FilePath) { Reloads = true }, Kinds, () => _meter, time, this);
+        return new ResourceEncryption(new(FilePath) { Reloads = true }, Kinds, _meter, time, this);
     }
 
     /// <summary>One more server over the same store; without entries it has no configuration.</summary>

@@ -36,9 +36,8 @@ public sealed class ObjectFollowerTests
         _hub = new EventHub(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
         {
             WindowBytesMax = 1 << 20,
-            Follower = _policy,
         };
-        _hub.Start();
+        _hub.Start(_policy);
         await _hub.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
     }
 

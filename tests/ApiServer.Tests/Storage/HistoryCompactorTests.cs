@@ -111,7 +111,6 @@ public sealed class HistoryCompactorTests
         await using var hub = new EventHub(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
         {
             WindowBytesMax = 0,
-            Follower = new PolicyView(storage, kinds, TimeProvider.System, NullLogger.Instance),
         };
         hub.Start();
         await hub.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);

@@ -23,7 +23,7 @@ internal static class FloorLaw
             ["Outbound", "PodSecurity"], ["Hub", "Registry", "Representations"],
             ["Addresses", "Audit", "Discovery", "Encryption", "Fairness", "Quotas", "Verbs"],
             ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Matching"], ["Policies", "Webhooks"],
-            ["Metrics"], ["Edge"], [Floors.Top]),
+            ["Metrics"], ["Edge"], ["ApiServerOptions.cs", "DynamicAdmission.cs"], ["Stages"], [Floors.Top]),
         new("Keelson.Base", [Floors.Top], ["Identity"], ["Codec", "Memory", "Seams"]),
         new("Keelson.Cel",
             ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Floors.Top]),
