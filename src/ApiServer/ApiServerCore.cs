@@ -1,31 +1,8 @@
-using Keelson.ApiServer.Access;
-using Keelson.ApiServer.Access.Bootstrap;
-using Keelson.ApiServer.Access.Nodes;
-using Keelson.ApiServer.Access.Reviews;
-using Keelson.ApiServer.Addresses;
-using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.Aggregation;
-using Keelson.ApiServer.Audit;
-using Keelson.ApiServer.Definitions;
-using Keelson.ApiServer.Edge;
-using Keelson.ApiServer.Encryption;
-using Keelson.ApiServer.Fairness;
-using Keelson.ApiServer.Hub;
-using Keelson.ApiServer.Matching;
-using Keelson.ApiServer.Metrics;
-using Keelson.ApiServer.Outbound;
-using Keelson.ApiServer.PodSecurity;
-using Keelson.ApiServer.Quotas;
+using Keelson.ApiServer.Pipeline;
+using Keelson.ApiServer.Pipeline.Stages;
 using Keelson.ApiServer.Registry;
-using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
-using Keelson.ApiServer.Stages;
-using Keelson.ApiServer.Storage;
-using Keelson.ApiServer.Tokens;
-using Keelson.ApiServer.Usage;
-using Keelson.ApiServer.Verbs;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Etcd;
-using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
@@ -178,8 +155,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _running,
             isComplete
                 ? Task.CompletedTask
-                : _loops.RunAsync(stop => SystemObjects.TrackTokensAsync(Writer, _storage.BuiltIn, _context.Time, stop)),
-            _authorization.Sources.RunAsync(_loops),
+                : _loops.RunAsync(
+                    stop => SystemObjects.TrackTokensAsync(Writer, _storage.BuiltIn, _context.Time, stop)),
+            _authorization.RunAsync(_loops),
             _filters.Flows.RunAsync(_loops),
             _loops.RunAsync(stop => _filters.Limits.RunAsync(_context.Time, stop)),
             _loops.RunAsync(stop => _storage.Counts.RunAsync(_context.Time, stop)),

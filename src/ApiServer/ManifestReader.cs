@@ -1,4 +1,4 @@
-using Keelson.ApiServer.Representations;
+using Keelson.ApiServer.Serializers;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.Rules;

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.Discovery;
+using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.Objects;
 
 namespace Keelson.ApiServer.Tests;

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Certificates;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Etcd;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Base.Identity;
 using Keelson.Objects;
 

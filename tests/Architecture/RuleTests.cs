@@ -125,12 +125,17 @@ public sealed class RuleTests
     [TestCase("src/Rpc/Server/Connections/A.cs", "using Keelson.Rpc.Server.Http2; class A { }", "floor")]
     [TestCase("src/Rpc/Framing/A.cs", "using Keelson.Rpc.Server; class A { }", "floor")]
     [TestCase("src/Raft/Log/A.cs", "using Keelson.Raft.Messages; class A { }", "floor")]
+    [TestCase("src/ApiServer/Admission/A.cs", "using Keelson.ApiServer.Registry.Resources; class A { }", "")]
+    [TestCase("src/ApiServer/Admission/A.cs", "using Keelson.ApiServer.Registry.Strategies; class A { }", "floor")]
+    [TestCase("src/ApiServer/Registry/Resources/A.cs", "class A { ObjectWriter? b; }", "floor")]
+    [TestCase("src/ApiServer/Registry/Strategies/A.cs", "class A { ObjectWriter? b; }", "")]
     public void Floor_Sample_IsJudged(string path, string text, string rule)
     {
         SourceFile[] files =
         [
             Sample(path, text), Sample("src/StoreServer/StoreNode.cs", "class StoreNode { }"),
             Sample("src/Store/KeyValue.cs", "class KeyValue { }"), Sample("src/Store/Mvcc/B.cs", "class B { }"),
+            Sample("src/ApiServer/Registry/ObjectWriter.cs", "class ObjectWriter { }"),
         ];
         Assert.That(FloorLaw.Check(files).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
     }

@@ -1,6 +1,7 @@
 using BenchmarkDotNet.Attributes;
-using Keelson.ApiServer.Access;
-using Keelson.ApiServer.Access.Bootstrap;
+using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Authorization.Bootstrap;
+using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Requests;
 
 namespace Keelson.Bench.Micro.Benchmarks;

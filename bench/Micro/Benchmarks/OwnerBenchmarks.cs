@@ -1,7 +1,7 @@
 using System.Text;
 using BenchmarkDotNet.Attributes;
 using Keelson.ApiServer.Registry;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 

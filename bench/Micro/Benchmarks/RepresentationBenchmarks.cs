@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using BenchmarkDotNet.Attributes;
-using Keelson.ApiServer.Representations;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Objects;

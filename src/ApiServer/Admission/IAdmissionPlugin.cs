@@ -1,5 +1,4 @@
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 
 namespace Keelson.ApiServer.Admission;
 

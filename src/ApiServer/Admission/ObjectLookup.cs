@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.Admission;

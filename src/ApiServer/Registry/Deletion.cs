@@ -1,5 +1,5 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Registry;

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Registry;

@@ -1,5 +1,5 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;

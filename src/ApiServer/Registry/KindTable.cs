@@ -1,4 +1,5 @@
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Registry.Strategies;
 using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.ApiregistrationV1;
@@ -120,7 +121,7 @@ internal static class KindTable
     [
         new(ControllerRevision.Definition, Plain),
         new(DaemonSet.Definition, new DaemonSetStrategy()),
-        new(Deployment.Definition, new DeploymentStrategy()),
+        new(Deployment.Definition, new Strategies.DeploymentStrategy()),
         new(ReplicaSet.Definition, new StatusStrategy<ReplicaSet>(static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,

@@ -1,7 +1,7 @@
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.Managers;
+using Keelson.ApiServer.Registry.ManagedFields;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.Json;

@@ -1,5 +1,6 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Registry;

@@ -1,5 +1,5 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Credentials;

@@ -1,6 +1,6 @@
-using Keelson.ApiServer.Managers;
+using Keelson.ApiServer.Registry.ManagedFields;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Registry;

@@ -1,7 +1,8 @@
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.Managers;
+using Keelson.ApiServer.Admission.Plugins;
+using Keelson.ApiServer.Registry.ManagedFields;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Resources;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;

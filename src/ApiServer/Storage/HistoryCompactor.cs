@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.Logging;
+using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Addresses;
+using Keelson.ApiServer.Registry.Services;
 
 namespace Keelson.ApiServer.Tests.Addresses;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.Tests.Custom;
+using Keelson.ApiServer.Tests.Extensions;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using static Keelson.ApiServer.Tests.Encryption.TestKeys;

@@ -1,6 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.Encryption;
-using Keelson.ApiServer.Encryption.Configuration;
+using Keelson.ApiServer.Storage.Encryption;
 using static Keelson.ApiServer.Tests.Encryption.TestKeys;
 
 namespace Keelson.ApiServer.Tests.Encryption;

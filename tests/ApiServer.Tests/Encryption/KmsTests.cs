@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.Encryption;
 using Keelson.ApiServer.Storage;
-using Keelson.ApiServer.Tests.Custom;
+using Keelson.ApiServer.Storage.Encryption;
+using Keelson.ApiServer.Tests.Extensions;
 using Keelson.Etcd;
 using static Keelson.ApiServer.Tests.Encryption.TestKeys;
 

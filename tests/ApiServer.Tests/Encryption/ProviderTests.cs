@@ -1,7 +1,7 @@
 using System.Text;
-using Keelson.ApiServer.Encryption;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Storage.Encryption;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
 using static Keelson.ApiServer.Tests.Encryption.TestKeys;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
-using Keelson.ApiServer.Encryption.Kms.Messages;
+using Keelson.ApiServer.Storage.Encryption.Messages;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.Streams;
+using Keelson.ApiServer.Transport;
 using Keelson.Rpc.Certificates;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;

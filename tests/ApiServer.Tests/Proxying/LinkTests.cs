@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Keelson.ApiServer.Streams;
+using Keelson.ApiServer.Transport;
 
 namespace Keelson.ApiServer.Tests.Proxying;
 

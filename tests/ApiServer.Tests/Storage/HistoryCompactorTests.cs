@@ -1,8 +1,7 @@
-using Keelson.ApiServer.Access;
-using Keelson.ApiServer.Hub;
 using Keelson.ApiServer.Registry;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;

@@ -10,7 +10,7 @@ namespace Keelson.Architecture.Rules;
 /// <remarks>
 /// A floor lists folders, and files in the namespace's root. For example, in Keelson.Store <c>Bytes.cs</c> is a root
 /// file on a floor below all folders; <c>KeyValueStore.cs</c> is one too, but no floor lists it, so it is on
-/// <see cref="Floors.Top"/>.
+/// <see cref="Floors.Top"/>. A nested folder belongs to its parent unless it is listed itself.
 /// </remarks>
 internal static class FloorLaw
 {
@@ -18,12 +18,19 @@ internal static class FloorLaw
     private static readonly Floors[] All =
     [
         new("Keelson.ApiServer",
-            ["Certificates", "Logging", "Requests"], ["Storage", "Streams"], ["Resources"],
-            ["Admission", "Managers", "Tokens"],
-            ["Outbound", "PodSecurity"], ["Hub", "Registry", "Representations"],
-            ["Addresses", "Audit", "Discovery", "Encryption", "Fairness", "Quotas", "Verbs"],
-            ["Access", "Aggregation", "Definitions", "OpenApi", "Usage"], ["Matching"], ["Policies", "Webhooks"],
-            ["Metrics"], ["Edge"], ["ApiServerOptions.cs", "DynamicAdmission.cs"], ["Stages"], [Floors.Top]),
+            ["AccessOptions.cs", "AuditOptions.cs", "EncryptionOptions.cs", "OidcOptions.cs", "PortRange.cs",
+                "RequestHeaderOptions.cs", "ReviewWebhookOptions.cs", "ServiceAccountOptions.cs", "Requests"],
+            ["Storage", "Transport"],
+            ["CertificateFiles.cs", "NodeCertificates.cs", "ServingTls.cs", "Registry/Resources"],
+            ["Admission", "Authentication/Tokens", "Registry/ManagedFields", "Serializers", "Transport/Webhooks"],
+            ["Admission/Plugins", "Admission/PodSecurity", "Handlers/Discovery", "Pipeline/Audit",
+                "Storage/Encryption", "WatchCache"],
+            ["Admission/Quotas", "Handlers/OpenApi", "Registry"],
+            ["Extensions/Aggregation", "Extensions/CustomResources", "FlowControl", "Handlers", "Registry/Services"],
+            ["Authentication", "Extensions/ResourceMetrics"], ["Authorization"],
+            ["Admission/Matching", "Admission/Permissions"], ["Handlers/Reviews"],
+            ["Admission/Policies", "Admission/Webhooks", "ApiServerOptions.cs", "Pipeline/Metrics"], ["Pipeline"],
+            ["Pipeline/Stages"], [Floors.Top]),
         new("Keelson.Base", [Floors.Top], ["Identity"], ["Codec", "Memory", "Seams"]),
         new("Keelson.Cel",
             ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Floors.Top]),
@@ -110,14 +117,15 @@ internal static class FloorLaw
 
     private static IEnumerable<RuleViolation> Check(SourceFile[] files, Floors floors)
     {
-        // Folders can use root types without a using directive, so such uses are found by name.
-        HashSet<string> names = [.. files.Where(file => floors.FolderOf(file) is null)
-            .SelectMany(static file => file.TopLevelTypes).Select(SourceFile.TypeName)];
-        names.UnionWith(files.Select(floors.FolderOf).OfType<string>());
-        return files.SelectMany(file => Check(file, floors, names));
+        ILookup<string, SourceFile> types = files
+            .SelectMany(static file => file.TopLevelTypes.Select(type => (Name: SourceFile.TypeName(type), File: file)))
+            .ToLookup(static type => type.Name, static type => type.File);
+        HashSet<string> folders = [.. files.Select(floors.FolderOf).OfType<string>()];
+        return files.SelectMany(file => Check(file, floors, types, folders));
     }
 
-    private static IEnumerable<RuleViolation> Check(SourceFile file, Floors floors, HashSet<string> names)
+    private static IEnumerable<RuleViolation> Check(
+        SourceFile file, Floors floors, ILookup<string, SourceFile> types, HashSet<string> folders)
     {
         string place = floors.EntryOf(file);
         if (!floors.IsListed(place))
@@ -134,13 +142,18 @@ internal static class FloorLaw
         string? Used(NameSyntax name) => name switch
         {
             // Generated namespaces have no files here, and so no floor.
-            QualifiedNameSyntax { Left: var left, Right.Identifier.Text: var text }
-                when left.ToString() == floors.Namespace && (floors.IsListed(text) || names.Contains(text)) =>
-                floors.EntryOf(text),
-            IdentifierNameSyntax { Identifier.Text: var text } identifier
-                when names.Contains(text) && IsTypeOrNamespace(identifier, members) => floors.EntryOf(text),
+            QualifiedNameSyntax { Parent: not (QualifiedNameSyntax or BaseNamespaceDeclarationSyntax) }
+                when floors.FolderIn(name.ToString()) is { } first => floors.IsListed(first) ? first : Find(first),
+            IdentifierNameSyntax identifier when IsTypeOrNamespace(identifier, members) =>
+                Find(identifier.Identifier.Text),
             _ => null,
         };
+
+        // The types of enclosing folders need no using directive, so their uses are found by name.
+        string? Find(string name) =>
+            types[name].FirstOrDefault(other => Floors.Encloses(other, file)) is { } declaring
+                ? floors.EntryOf(declaring)
+                : folders.Contains(name) ? name : null;
     }
 
     /// <summary>

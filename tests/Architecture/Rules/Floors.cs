@@ -14,11 +14,24 @@ internal sealed class Floors(string name, params string[][] levels)
         file.Path.StartsWith("src/", StringComparison.Ordinal)
         && $"{NamespaceOf(file)}.".StartsWith($"{name}.", StringComparison.Ordinal);
 
+    /// <summary>Whether a file is in the folder of another, or above it.</summary>
+    public static bool Encloses(SourceFile outer, SourceFile inner) =>
+        $"{NamespaceOf(inner)}.".StartsWith($"{NamespaceOf(outer)}.", StringComparison.Ordinal);
+
     /// <summary>The folder that contains a file; null for a file in the namespace's root.</summary>
-    public string? FolderOf(SourceFile file)
+    public string? FolderOf(SourceFile file) => FolderIn(NamespaceOf(file));
+
+    /// <summary>The innermost listed folder in a qualified name, or else its first part below the namespace.</summary>
+    public string? FolderIn(string qualified)
     {
-        string[] below = NamespaceOf(file)[name.Length..].Split('.', StringSplitOptions.RemoveEmptyEntries);
-        return below.Length == 0 ? null : below[0];
+        if (!qualified.StartsWith($"{name}.", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        string[] parts = qualified[(name.Length + 1)..].Split('.');
+        return Enumerable.Range(1, parts.Length).Select(count => string.Join('/', parts[..count]))
+            .LastOrDefault(IsListed, parts[0]);
     }
 
     /// <summary>
@@ -31,9 +44,6 @@ internal sealed class Floors(string name, params string[][] levels)
         var folder when IsListed($"{folder}/{file.Name}.cs") => $"{folder}/{file.Name}.cs",
         var folder => folder,
     };
-
-    /// <summary>The entry under which a folder or a root type is listed.</summary>
-    public string EntryOf(string folderOrType) => IsListed(folderOrType) ? folderOrType : FileOf(folderOrType);
 
     public bool IsListed(string place) => FloorOf(place) >= 0;
 

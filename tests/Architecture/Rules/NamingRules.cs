@@ -10,6 +10,21 @@ internal static class NamingRules
     // Words without meaning.
     private static readonly string[] BannedWords = ["Utils", "Util", "Utilities", "Helpers", "Helper", "Manager"];
 
+    // Kubernetes' own terms.
+    private static readonly string[] UpstreamNames = ["ControllerRefManager", "FieldManager"];
+
+    // Public types keep the namespace in which they were released, wherever their files are.
+    private static readonly string[] ReleasedNames =
+    [
+        "Keelson.ApiServer.Access.NodeCertificates", "Keelson.ApiServer.Access.Options.AccessOptions",
+        "Keelson.ApiServer.Access.Options.OidcOptions", "Keelson.ApiServer.Access.Options.RequestHeaderOptions",
+        "Keelson.ApiServer.Access.Options.ReviewWebhookOptions", "Keelson.ApiServer.Addresses.PortRange",
+        "Keelson.ApiServer.Audit.AuditOptions", "Keelson.ApiServer.Certificates.CertificateFiles",
+        "Keelson.ApiServer.Encryption.EncryptionOptions", "Keelson.ApiServer.Tokens.ServiceAccountOptions",
+        "Keelson.Objects.Rules.KindRules", "Keelson.Objects.Rules.ObjectMetaRules",
+        "Keelson.Objects.Warnings.KindWarnings", "Keelson.Objects.Warnings.PodWarnings",
+    ];
+
     public static IEnumerable<RuleViolation> All(SourceFile file) =>
         Namespace(file).Concat(OneType(file)).Concat(Banned(file)).Concat(NamespaceWord(file));
 
@@ -18,7 +33,7 @@ internal static class NamingRules
         string expected = file.Folder.Length == 0 ? file.Project : $"{file.Project}.{file.Folder.Replace('/', '.')}";
         foreach (BaseNamespaceDeclarationSyntax space in file.Root.Members.OfType<BaseNamespaceDeclarationSyntax>())
         {
-            if (space.Name.ToString() != expected)
+            if (space.Name.ToString() != expected && !ReleasedNames.Contains($"{space.Name}.{file.Name}"))
             {
                 yield return file.ViolationAt("namespace", file.LineOf(space), space.Name.ToString(),
                     $"namespaces equal folders: write `namespace {expected};` or move the file");
@@ -55,7 +70,7 @@ internal static class NamingRules
         IEnumerable<(string Name, int Line)> names = file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
             .Select(type => (type.Identifier.Text, file.LineOf(type.Identifier)))
             .Concat(file.Folder.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(part => (part, 1)));
-        foreach ((string name, int line) in names)
+        foreach ((string name, int line) in names.Where(static found => !UpstreamNames.Contains(found.Name)))
         {
             if (BannedWords.FirstOrDefault(word => name.EndsWith(word, StringComparison.Ordinal)) is { } word)
             {

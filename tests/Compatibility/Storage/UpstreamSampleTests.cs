@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Registry;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Tests;
 using Keelson.Etcd;

@@ -1,6 +1,6 @@
 using System.Text;
-using Keelson.ApiServer.Representations;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
 using Keelson.Fuzz.Driver;
 
 namespace Keelson.Fuzz.Targets;

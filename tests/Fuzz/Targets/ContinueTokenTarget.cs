@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
-using Keelson.ApiServer.Verbs;
+using Keelson.ApiServer.Handlers;
 using Keelson.Fuzz.Driver;
 
 namespace Keelson.Fuzz.Targets;

@@ -1,6 +1,6 @@
 using System.Text;
+using Keelson.ApiServer.Handlers;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Verbs;
 using Keelson.Fuzz.Driver;
 using Keelson.Objects;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.Hub;
+using Keelson.ApiServer.WatchCache;
 using Keelson.Fuzz.Driver;
 using Keelson.Objects.CoreV1;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Keelson.ApiServer.Representations;
+using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
 using Keelson.Fuzz.Driver;
 using Keelson.Objects.Json;

@@ -1,7 +1,7 @@
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Controllers;

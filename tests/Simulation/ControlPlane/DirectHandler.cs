@@ -1,6 +1,6 @@
 using System.Net;
-using Keelson.ApiServer.Access;
-using Keelson.ApiServer.Edge;
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Pipeline;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

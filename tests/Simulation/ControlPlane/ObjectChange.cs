@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.Resources;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;

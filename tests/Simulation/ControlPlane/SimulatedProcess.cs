@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.ApiServer;
-using Keelson.ApiServer.Access;
+using Keelson.ApiServer.Authentication;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Objects;

@@ -1,0 +1,108 @@
+using Keelson.Cel;
+using Keelson.Cel.Evaluation;
+using Keelson.Cel.Values;
+using Keelson.Validation.Admissionregistration;
+
+namespace Keelson.ApiServer.Admission.Matching;
+
+/// <summary>
+/// What the expressions of a webhook or a policy are evaluated on (apiserver, pkg/admission/plugin/cel/activation.go).
+/// </summary>
+internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices Services)
+{
+    public const string OverBudget =
+        "validation failed due to running out of cost budget, no further validation rules will be run";
+
+    public CelValue Params { get; init; } = CelNull.Instance;
+
+    public Func<CelValue> NamespaceObject { get; init; } = static () => CelNull.Instance;
+
+    public IReadOnlyDictionary<string, CelProgram>? Variables { get; init; }
+
+    /// <summary>Null if the budget did not suffice. An error has upstream's whole message.</summary>
+    /// <param name="expressions">A null expression evaluates to null.</param>
+    /// <param name="budget">Pays for the variables too.</param>
+    public async ValueTask<CelValue[]?> EvaluateAsync(
+        IReadOnlyList<AdmissionExpression?> expressions, CelBudget budget)
+    {
+        var results = new CelValue[expressions.Count];
+        CelBindings? bindings = null;
+        AuthorizerAnswers? answers = null;
+        for (int index = 0; index < results.Length; index++)
+        {
+            AdmissionExpression? expression = expressions[index];
+            CelResult? found = expression?.Program?.Evaluate(
+                bindings ??= Bind(answers = new(Services.Authorizer, Versioned.Submission.Write), budget), budget);
+            // Authorizer calls cost so much of the budget that an expression makes only a few.
+            while (found?.Question is { } question)
+            {
+                await answers!.AskAsync(question);
+                found = expression!.Program!.Evaluate(bindings!, budget);
+            }
+
+            results[index] = expression is null ? CelNull.Instance
+                : found switch
+                {
+                    null => new CelError($"compilation error: {expression.Fault}"),
+                    { Error: { } error } =>
+                        new CelError($"expression '{expression.Source}' resulted in error: {error}"),
+                    { } result => result.Value,
+                };
+            if (budget.IsExceeded)
+            {
+                return null;
+            }
+        }
+
+        return results;
+    }
+
+    /// <summary>
+    /// Whether all match conditions hold. A false one takes precedence over errors in others (apiserver,
+    /// pkg/admission/plugin/webhook/matchconditions).
+    /// </summary>
+    /// <param name="conditions">Compiled.</param>
+    /// <param name="labels">Name, kind and type of their owner, for metrics.</param>
+    public async ValueTask<(bool Holds, string? Fault)> TestAsync(
+        AdmissionExpression[] conditions, params string[] labels)
+    {
+        if (await EvaluateAsync(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
+        {
+            return (false, OverBudget);
+        }
+
+        string[] errors = [.. results.OfType<CelError>().Select(static error => error.Message).Distinct()];
+        bool isExcluded = results.Contains(CelBool.False);
+        if (isExcluded || errors.Length > 0)
+        {
+            Services.Series.Count(
+                isExcluded ? AdmissionMetric.ConditionExclusions : AdmissionMetric.ConditionErrors,
+                [.. labels, Versioned.Submission.Operation]);
+        }
+
+        return isExcluded || errors.Length == 0 ? (!isExcluded, null)
+            : (false, errors.Length == 1 ? errors[0] : $"[{string.Join(", ", errors)}]");
+    }
+
+    private CelBindings Bind(AuthorizerAnswers answers, CelBudget budget)
+    {
+        Submission submission = Versioned.Submission;
+        var authorizer = CelAuthorizer.Of(answers.Find);
+        CelBindings bindings = new CelBindings()
+            .Set("object", () => Versioned.CelObject)
+            .Set("oldObject", () => Versioned.CelOldObject)
+            .Set("request", () => Versioned.CelRequest)
+            .Set("params", Params)
+            .Set("namespaceObject", NamespaceObject)
+            .Set("authorizer", authorizer)
+            .Set("authorizer.requestResource", () => authorizer.ForResource(new AccessQuestion
+            {
+                Group = submission.Path.Kind.Description.Group,
+                Resource = submission.Path.Kind.Description.Plural,
+                Subresource = submission.Path.Subresource,
+                Namespace = submission.NamespaceName,
+                Name = submission.Name,
+            }));
+        return Variables is null ? bindings : bindings.Set("variables", new CelVariables(Variables, bindings, budget));
+    }
+}

@@ -1,0 +1,101 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
+
+namespace Keelson.ApiServer.Admission.Matching;
+
+/// <summary>
+/// One pass of webhooks or policies over a request. It reads and converts only what one of them needs, and that once.
+/// </summary>
+internal sealed class Inspection(Submission submission, MatchServices services)
+{
+    private readonly ServedKind[] _others = services.Index.OthersOf(submission.Path.Kind.Description);
+    private Dictionary<ServedKind, VersionedRequest>? _versioned;
+
+    public Submission Submission => submission;
+
+    /// <summary>
+    /// The group and version in which the filter matches the request; both results are null if it does not match.
+    /// </summary>
+    public ValueTask<(ServedKind? Form, StatusError? Error)> MatchAsync(RequestFilter filter) =>
+        filter.FindForm(submission, _others) is not { } form ? default
+        : filter.NamespaceSelector is null || (submission.Write.Namespace.Length == 0 && !submission.IsForNamespaces)
+            ? new((form, null))
+        : MatchNamespaceAsync(filter, form);
+
+    /// <summary>The request's namespace as the store has it now.</summary>
+    public async ValueTask<ApiResult<Namespace>> ReadNamespaceAsync()
+    {
+        if (submission.Notes.NamespaceObject is { } known)
+        {
+            return known;
+        }
+
+        ApiResult<KubernetesObject> read = await new ObjectReader(services.Storage)
+            .ReadAsync(Namespace.Definition, "", submission.NamespaceName, submission.Write.Cancellation);
+        return read.IsOK ? submission.Notes.NamespaceObject = (Namespace)read.Value : read.Error;
+    }
+
+    public async ValueTask<ApiResult<VersionedRequest>> ToVersionAsync(ServedKind form)
+    {
+        if ((_versioned ??= []).TryGetValue(form, out VersionedRequest? known))
+        {
+            return known;
+        }
+
+        (ApiDocument? value, StatusError? error) = await ConvertAsync(submission.Value, form);
+        (ApiDocument? before, error) = error is null ? await ConvertAsync(submission.Before, form) : (null, error);
+        return error is null ? _versioned[form] = new VersionedRequest(submission, form, value, before) : error;
+    }
+
+    /// <summary>Makes what a webhook has changed the request's value.</summary>
+    public async ValueTask<StatusError?> SetValueAsync(ApiDocument changed, ServedKind form)
+    {
+        _versioned = null;
+        ObjectDefaults.Apply(changed);
+        if (submission.Attempt is not { Write: var write } attempt)
+        {
+            submission.Value = changed;
+            return null;
+        }
+
+        var sent = (KubernetesObject)changed;
+        ObjectView? view = form.ViewOf(submission.Path.Subresource);
+        ApiResult<KubernetesObject> taken = view is not null
+                ? view.ToStored(sent, view is ScaleView ? attempt.Value : attempt.Before)
+            : form == write.Kind ? sent
+            : await form.ConvertAsync(sent, write.Kind, write.Cancellation);
+        if (taken.IsOK)
+        {
+            ObjectDefaults.Apply(taken.Value);
+            submission.Value = attempt.Value = taken.Value;
+        }
+
+        return taken.Error;
+    }
+
+    private async ValueTask<(ServedKind? Form, StatusError? Error)> MatchNamespaceAsync(
+        RequestFilter filter, ServedKind form)
+    {
+        // A namespace that is being written is matched by its new labels.
+        ApiResult<Namespace> ns = submission is { Value: Namespace sent, Path.Subresource: "" } ? sent
+            : submission.Before is Namespace stored ? stored
+            : await ReadNamespaceAsync();
+        return (ns.IsOK && LabelSelectors.Matches(filter.NamespaceSelector, ns.Value.Metadata.Labels) ? form : null,
+            ns.Error);
+    }
+
+    private async ValueTask<(ApiDocument? Value, StatusError? Error)> ConvertAsync(ApiDocument? value, ServedKind form)
+    {
+        if (submission.Attempt is not { Write: var write } || value is not KubernetesObject own)
+        {
+            return (value, null);
+        }
+
+        ApiResult<KubernetesObject> shown = form.ViewOf(submission.Path.Subresource) is { } view ? view.FromStored(own)
+            : form == write.Kind ? own
+            : await write.Kind.ConvertAsync(own, form, write.Cancellation);
+        return (shown.Value, shown.Error);
+    }
+}

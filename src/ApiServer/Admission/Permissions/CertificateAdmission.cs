@@ -1,0 +1,58 @@
+using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Credentials;
+
+namespace Keelson.ApiServer.Admission.Permissions;
+
+/// <summary>
+/// Approving or signing a CSR needs that permission for its signer, and nobody may request a client certificate for
+/// system:masters (kubernetes, plugin/pkg/admission/certificates: approval, signing and subjectrestriction).
+/// </summary>
+internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPlugin
+{
+    private const string ClientSigner = "kubernetes.io/kube-apiserver-client";
+
+    public async ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+    {
+        if (request.IsDelete || request.Value is not CertificateSigningRequest value)
+        {
+            return null;
+        }
+
+        string? fault = (request.Before, request.Write.Subresource) switch
+        {
+            (null, _) when value.Spec.SignerName == ClientSigner => FindFault(SigningRequest.Read(value.Spec.Request)),
+            (CertificateSigningRequest before, "approval") => await AuthorizeAsync(request.Write, "approve", before),
+            (CertificateSigningRequest before, "status") when !value.Status.DeepEquals(before.Status) =>
+                await AuthorizeAsync(request.Write, "sign", before),
+            _ => null,
+        };
+        return fault is null ? null : request.Forbid(fault);
+    }
+
+    private static string? FindFault(SigningRequest? request) =>
+        request is null ? "failed to parse CSR: spec.request is no certificate request in PEM form"
+        : request.Organizations.Contains(UserInfo.Masters)
+            ? $"use of {ClientSigner} signer with {UserInfo.Masters} group is not allowed"
+        : null;
+
+    /// <summary>A right for "example.com/*" is one for all signers of that domain.</summary>
+    private async ValueTask<string?> AuthorizeAsync(WriteRequest write, string verb, CertificateSigningRequest request)
+    {
+        string signer = request.Spec.SignerName;
+        var question = new AccessRequest(write.User, verb)
+        {
+            IsResource = true,
+            Group = request.Kind.Group,
+            Resource = "signers",
+            Name = signer,
+        };
+        AccessRequest forDomain = question with { Name = $"{signer.Split('/')[0]}/*" };
+        return (await authorizer.DecideAsync(question, write.Cancellation)).IsAllowed
+            || (await authorizer.DecideAsync(forDomain, write.Cancellation)).IsAllowed
+            ? null
+            : $"user not permitted to {verb} requests with signerName \"{signer}\"";
+    }
+}

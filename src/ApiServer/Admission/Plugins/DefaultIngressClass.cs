@@ -1,0 +1,43 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.NetworkingV1;
+
+namespace Keelson.ApiServer.Admission.Plugins;
+
+/// <summary>
+/// Gives a new ingress that names no class the default one, the newest of several (kubernetes,
+/// plugin/pkg/admission/network/defaultingressclass).
+/// </summary>
+internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlugin
+{
+    private const string OldAnnotation = "kubernetes.io/ingress.class";
+    private const string DefaultAnnotation = "ingressclass.kubernetes.io/is-default-class";
+
+    private static readonly StoredForm Form = new(IngressClass.Definition);
+
+    public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
+        request is { IsCreate: true, Value: Ingress { Spec.IngressClassName: null } ingress }
+        && ingress.Metadata.Annotations?.ContainsKey(OldAnnotation) != true
+            ? CompleteAsync(ingress, request.Write.Cancellation)
+            : default;
+
+    private async ValueTask<StatusError?> CompleteAsync(Ingress ingress, CancellationToken cancellation)
+    {
+        var keys = KeyBounds.Prefix(ObjectKeys.All(IngressClass.Definition, ""));
+        ApiResult<RangeReply> read = await storage.ReadAsync(new RangeCommand(keys), cancellation);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        // They are sorted by name, which breaks ties between classes of the same age.
+        using RangeReply found = read.Value;
+        ingress.Spec.IngressClassName = Form.DecodeReadable<IngressClass>(found.Values)
+            .Select(static one => one.Metadata)
+            .Where(static one => one.Annotations?.GetValueOrDefault(DefaultAnnotation) == "true")
+            .MaxBy(static one => one.CreationTimestamp)?.Name;
+        return null;
+    }
+}

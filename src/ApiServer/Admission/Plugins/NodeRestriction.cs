@@ -1,0 +1,148 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.CoordinationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Credentials;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.ResourceV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.ApiServer.Admission.Plugins;
+
+/// <summary>
+/// Nodes may only write themselves and their pods. Authorization cannot enforce that, because it does not see the
+/// objects (kubernetes, plugin/pkg/admission/noderestriction/admission.go).
+/// </summary>
+internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
+{
+    private const string LeaseNamespace = "kube-node-lease";
+
+    private static readonly StoredForm NodeForm = new(Node.Definition);
+
+    public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
+    {
+        if (!NodeUser.TryRead(request.Write.User, out string node))
+        {
+            return default;
+        }
+
+        string? fault = node.Length == 0
+            ? $"could not determine node from user \"{request.Write.User.Name}\""
+            : FaultOf(node, request);
+        return fault is not null ? new(Refuse(request.Value, fault))
+            : request is { IsCreate: true, Value: Pod pod } ? CheckOwnerAsync(node, pod, request)
+            : default;
+    }
+
+    /// <summary>
+    /// Whose pod it is depends on the stored pod, not on the one that is sent. This is checked before a patch is
+    /// applied, because its errors and its "test" operations would reveal the pod.
+    /// </summary>
+    public static StatusError? CheckStored(WriteRequest write, KubernetesObject stored) =>
+        stored is Pod pod && write.Subresource == "status" && NodeUser.TryRead(write.User, out string node)
+        && pod.Spec.NodeName != node
+            ? Refuse(pod, $"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself")
+            : null;
+
+    private static StatusError Refuse(KubernetesObject value, string why)
+    {
+        string name = value.Metadata.Name.Length > 0 ? value.Metadata.Name : value.Metadata.GenerateName;
+        return StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, name, why);
+    }
+
+    /// <summary>Null if the node may write the object.</summary>
+    private static string? FaultOf(string node, AdmissionRequest request) => request.Value switch
+    {
+        Pod pod => FaultOfPod(node, pod, request),
+        Node value => NodeMetadataRules.FaultOf(node, value, (Node?)request.Before),
+        PersistentVolumeClaim claim => FaultOfClaim(node, claim, request),
+        Lease lease => lease.Metadata.Namespace != LeaseNamespace
+                ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
+            : lease.Metadata.Name != node
+                ? "can only access node lease with the same name as the requesting node"
+            : null,
+        CSINode value => value.Metadata.Name == node ? null
+            : "can only access CSINode with the same name as the requesting node",
+        ResourceSlice slice when request.IsCreate || request.IsDelete => slice.Spec.NodeName == node ? null
+            : $"can only {(request.IsDelete ? "delete" : "create")} ResourceSlice with the same NodeName as the "
+                + "requesting node",
+        CertificateSigningRequest value when request.IsCreate => FaultOfCertificate(node, value.Spec),
+        _ => null,
+    };
+
+    private static string? FaultOfCertificate(string node, CertificateSigningRequestSpec spec) =>
+        spec.SignerName is not ("kubernetes.io/kubelet-serving" or "kubernetes.io/kube-apiserver-client-kubelet") ? null
+        : SigningRequest.Read(spec.Request) is not { } request
+            ? "unable to parse csr: PEM block type must be CERTIFICATE REQUEST"
+        : request.CommonName != $"system:node:{node}" ? $"can only create a node CSR with CN=system:node:{node}"
+        : null;
+
+    private static string? FaultOfPod(string node, Pod pod, AdmissionRequest request)
+    {
+        bool isOwn = pod.Spec.NodeName == node;
+        return request.Write.Subresource switch
+        {
+            "" when request.IsDelete => isOwn ? null
+                : $"node \"{node}\" can only delete pods with spec.nodeName set to itself",
+            "" when request.IsCreate => MirrorPodRules.FaultOf(node, pod),
+            "" => $"unexpected operation \"UPDATE\", node \"{node}\" can only create and delete mirror pods",
+            "status" => FaultOfStatus(node, pod, (Pod)request.Before!),
+            // The eviction has already checked that the pod is the node's.
+            "eviction" => null,
+            var part => $"unexpected pod subresource \"{part}\", only 'status' and 'eviction' are allowed",
+        };
+    }
+
+    private static string? FaultOfStatus(string node, Pod pod, Pod before) =>
+        !new ObjectMeta { Labels = pod.Metadata.Labels }.DeepEquals(new ObjectMeta { Labels = before.Metadata.Labels })
+            ? $"node \"{node}\" cannot update labels through pod status"
+        : !new PodStatus { ResourceClaimStatuses = pod.Status.ResourceClaimStatuses }.DeepEquals(
+            new PodStatus { ResourceClaimStatuses = before.Status.ResourceClaimStatuses })
+            ? $"node \"{node}\" cannot update resource claim statues"
+        : !new PodStatus { ExtendedResourceClaimStatus = pod.Status.ExtendedResourceClaimStatus }.DeepEquals(
+            new PodStatus { ExtendedResourceClaimStatus = before.Status.ExtendedResourceClaimStatus })
+            ? $"node \"{node}\" cannot update extended resource claim status"
+        : null;
+
+    /// <summary>Only sizes and conditions, which the node learns when it grows a volume.</summary>
+    private static string? FaultOfClaim(string node, PersistentVolumeClaim claim, AdmissionRequest request)
+    {
+        if (request.Write.Subresource != "status" || request.Before is not PersistentVolumeClaim before)
+        {
+            return "may only update PVC status";
+        }
+
+        PersistentVolumeClaim same = before.Clone();
+        same.Metadata.ResourceVersion = claim.Metadata.ResourceVersion;
+        same.Metadata.ManagedFields = claim.Metadata.ManagedFields;
+        same.Status.Capacity = claim.Status.Capacity;
+        same.Status.Conditions = claim.Status.Conditions;
+        same.Status.AllocatedResources = claim.Status.AllocatedResources;
+        same.Status.AllocatedResourceStatuses = claim.Status.AllocatedResourceStatuses;
+        return same.DeepEquals(claim) ? null
+            : $"node \"{node}\" is not allowed to update fields other than status.quantity and status.conditions";
+    }
+
+    /// <summary>The owner's uid must match: a node that was deleted and recreated is a different node.</summary>
+    private async ValueTask<StatusError?> CheckOwnerAsync(string node, Pod pod, AdmissionRequest request)
+    {
+        ApiResult<KeyResult> read =
+            await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", node), request.Write.Cancellation);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        if (read.Value.Stored is not { } stored)
+        {
+            return StatusErrors.NotFound(Node.Definition, node);
+        }
+
+        string expected = NodeForm.Decode(stored.Value.Span, stored.ModRevision).Metadata.Uid;
+        string found = pod.Metadata.OwnerReferences![0].Uid;
+        return found == expected ? null
+            : Refuse(pod, $"node {node} UID mismatch: expected {found} got {expected}");
+    }
+}

@@ -1,0 +1,178 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Admission.PodSecurity;
+
+/// <summary>
+/// Refuses pods that do not meet the level in their namespace's labels, and warns of templates and existing pods that
+/// would not (pod-security-admission, admission/admission.go).
+/// </summary>
+internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPlugin
+{
+    /// <summary>How many pods are checked when a namespace's level rises; upstream's number.</summary>
+    private const int PodsMax = 3000;
+
+    private static readonly StoredForm Pods = new(Pod.Definition);
+
+    private readonly ObjectLookup<Namespace> _namespaces = new(storage);
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request switch
+    {
+        { IsDelete: true } => default,
+        { Value: Pod pod } => IsSignificant(pod, request) ? CheckAsync(pod.Metadata, pod.Spec, request) : default,
+        { Write.Path.Subresource: not "" } or { Write.Path: null } => default,
+        { Value: Namespace ns } => CheckAsync(ns, (Namespace?)request.Before, request),
+        _ => TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
+    };
+
+    /// <summary>
+    /// Whether the write needs a check: the pod is new or its images change. Other updates are allowed even if it no
+    /// longer meets the level.
+    /// </summary>
+    private static bool IsSignificant(Pod pod, AdmissionRequest request) => request.Before is not Pod before
+        || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
+
+    private static IEnumerable<string> ImagesOf(Pod pod) =>
+        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []).Select(static one => one.Image)
+            .Concat((pod.Spec.EphemeralContainers ?? []).Select(static one => one.Image));
+
+    private static PodTemplateSpec? TemplateOf(KubernetesObject value) => value switch
+    {
+        PodTemplate template => template.Template,
+        ReplicationController controller => controller.Spec.Template,
+        Deployment deployment => deployment.Spec.Template,
+        ReplicaSet set => set.Spec.Template,
+        StatefulSet set => set.Spec.Template,
+        DaemonSet set => set.Spec.Template,
+        Job job => job.Spec.Template,
+        CronJob job => job.Spec.JobTemplate.Spec.Template,
+        _ => null,
+    };
+
+    private static string? Describe(ObjectMeta metadata, PodSpec spec, SecurityLevel level) =>
+        level.Strictness != SecurityLevel.Privileged
+        && Violation.Of(new(metadata, spec), level) is { Length: > 0 } found
+            ? $"PodSecurity \"{level}\": {string.Join<Violation>(", ", found)}"
+            : null;
+
+    private static Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
+    {
+        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(ns?.Metadata.Labels, null);
+        bool isPod = request.Value is Pod;
+        return new Findings(
+            enforce,
+            isPod ? Describe(metadata, spec, enforce) : null,
+            isPod && warn == enforce ? null : Describe(metadata, spec, warn),
+            request.Write.Audit is null ? null : Describe(metadata, spec, SecurityLevel.OfAudit(ns?.Metadata.Labels)));
+    }
+
+    private static StatusError? Report(Findings found, AdmissionRequest request)
+    {
+        if (request.Value is Pod)
+        {
+            request.Write.Audit?.Annotate("pod-security.kubernetes.io/enforce-policy", $"{found.Enforced}");
+        }
+
+        if (found.Audited is { } violations)
+        {
+            request.Write.Audit?.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
+        }
+
+        if (found is { Fault: null, Warning: { } warning })
+        {
+            request.Warn($"would violate {warning}");
+        }
+
+        return found.Fault is null ? null : request.Forbid($"violates {found.Fault}");
+    }
+
+    private static string Summarize(IGrouping<string, string> pods)
+    {
+        int others = pods.Count() - 1;
+        string more = others == 0 ? "" : $" (and {others} other {CheckedPod.Plural("pod", others)})";
+        return $"{pods.Min(StringComparer.Ordinal)}{more}: {pods.Key}";
+    }
+
+    private async ValueTask<StatusError?> CheckAsync(ObjectMeta metadata, PodSpec spec, AdmissionRequest request)
+    {
+        ApiResult<Found<Namespace>> ns = request.FoundNamespace is { } known
+            ? known
+            : await _namespaces.FindAsync(request, "", request.Write.Namespace);
+        Findings? found = ns.IsOK ? Judge(metadata, spec, ns.Value.Value, request) : null;
+        if (request.ReliesOnCache && (found?.Fault ?? found?.Warning ?? found?.Audited) is not null)
+        {
+            // Warnings and audit annotations stay when the write is retried, so they must not come from old labels.
+            ns = await _namespaces.ReadAsync(request, "", request.Write.Namespace);
+            found = ns.IsOK ? Judge(metadata, spec, ns.Value.Value, request) : null;
+        }
+
+        return found is null ? ns.Error : Report(found, request);
+    }
+
+    private async ValueTask<StatusError?> CheckAsync(Namespace ns, Namespace? before, AdmissionRequest request)
+    {
+        (FieldFaults faults, FieldFaults earlier) = (new(), new());
+        SecurityLevel level = SecurityLevel.Of(ns.Metadata.Labels, faults).Enforce;
+        SecurityLevel old = SecurityLevel.Of(before?.Metadata.Labels, earlier).Enforce;
+        if (faults.Count > 0 && !faults.All.SequenceEqual(earlier.All))
+        {
+            return StatusErrors.Invalid(
+                ns.Kind,
+                ns.Metadata.Name,
+                [
+                    .. faults.All.Select(static one =>
+                        new StatusCause { Reason = one.Reason, Message = one.Message, Field = one.Field }),
+                ]);
+        }
+
+        if (before is not null && level.Strictness != SecurityLevel.Privileged
+            && (level.Strictness > old.Strictness || level.Minor != old.Minor))
+        {
+            await WarnOfPodsAsync(ns.Metadata.Name, level, request);
+        }
+
+        return null;
+    }
+
+    private async Task WarnOfPodsAsync(string ns, SecurityLevel level, AdmissionRequest request)
+    {
+        List<(string Controls, string Name)> all = [];
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(Pod.Definition, ns))
+        {
+            Cancellation = request.Write.Cancellation,
+        };
+        while (pages.HasMore && all.Count < PodsMax && await pages.ReadNextAsync() is { IsOK: true } read)
+        {
+            using RangeReply page = read.Value;
+            all.AddRange(
+                from pod in Pods.DecodeReadable<Pod>(page.Values)
+                let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
+                select (string.Join(", ", found.Select(static one => one.Control)), pod.Metadata.Name));
+        }
+
+        if (pages.HasMore)
+        {
+            request.Warn($"new PodSecurity enforce level only checked against the first {all.Count} existing pods");
+        }
+
+        foreach (string pods in all.Where(static one => one.Controls.Length > 0)
+            .GroupBy(static one => one.Controls, static one => one.Name).Select(Summarize)
+            .Order(StringComparer.Ordinal))
+        {
+            // Warnings are deduplicated, so this one is sent only once.
+            request.Warn(
+                $"existing pods in namespace \"{ns}\" violate the new PodSecurity enforce level \"{level}\"");
+            request.Warn(pods);
+        }
+    }
+
+    /// <summary>What violates the levels for enforcement, warnings and auditing; null for each that is met.</summary>
+    private sealed record Findings(SecurityLevel Enforced, string? Fault, string? Warning, string? Audited);
+}

@@ -1,0 +1,69 @@
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Admission.PodSecurity;
+
+/// <summary>A Pod Security Standard as of a version of Kubernetes (pod-security-admission, api/helpers.go).</summary>
+/// <param name="Strictness">Privileged, baseline or restricted.</param>
+/// <param name="Minor">Of the version 1.x.</param>
+internal readonly record struct SecurityLevel(int Strictness, int Minor)
+{
+    public const int Privileged = 0;
+    public const int Restricted = 2;
+
+    private const int Latest = int.MaxValue;
+    private const string Prefix = "pod-security.kubernetes.io/";
+
+    private static readonly string[] Names = ["privileged", "baseline", "restricted"];
+
+    /// <summary>
+    /// The levels that the labels ask for. An unknown level means restricted for enforcement, and no warnings.
+    /// </summary>
+    /// <param name="labels">Of the namespace.</param>
+    /// <param name="faults">Receives what is wrong with them.</param>
+    public static (SecurityLevel Enforce, SecurityLevel Warn) Of(
+        Dictionary<string, string>? labels, FieldFaults? faults)
+    {
+        (int? enforce, int? enforceMinor) = Read(labels, Prefix + "enforce", Prefix + "enforce-version", faults);
+        Read(labels, Prefix + "audit", Prefix + "audit-version", faults);
+        (int? warn, int? warnMinor) = Read(labels, Prefix + "warn", Prefix + "warn-version", faults);
+        return (
+            new(enforce < 0 ? Restricted : enforce ?? Privileged, enforceMinor ?? Latest),
+            new(Math.Max(warn ?? enforce ?? 0, 0), warnMinor ?? (warn is null ? enforceMinor : null) ?? Latest));
+    }
+
+    /// <summary>The level whose violations the audit log shows.</summary>
+    public static SecurityLevel OfAudit(Dictionary<string, string>? labels)
+    {
+        (int? level, int? minor) = Read(labels, Prefix + "audit", Prefix + "audit-version", faults: null);
+        return new SecurityLevel(Math.Max(level ?? Privileged, Privileged), minor ?? Latest);
+    }
+
+    public override string ToString() => $"{Names[Strictness]}:{(Minor == Latest ? "latest" : $"v1.{Minor}")}";
+
+    /// <summary>Null for a missing label; a negative level is unknown.</summary>
+    private static (int? Level, int? Minor) Read(
+        Dictionary<string, string>? labels, string levelLabel, string versionLabel, FieldFaults? faults)
+    {
+        static FieldPath Field(string label) => FieldPath.Of("metadata", "labels").Key(label);
+        (string? level, string? version) =
+            (labels?.GetValueOrDefault(levelLabel), labels?.GetValueOrDefault(versionLabel));
+        int? strictness = level is null ? null : Array.IndexOf(Names, level);
+        if (strictness < 0)
+        {
+            faults?.Invalid(Field(levelLabel), level, $"must be one of {string.Join(", ", Names)}");
+        }
+
+        if (version is ['v', '1', '.', .. var digits] and not [_, _, _, '0', _, ..]
+            && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int minor))
+        {
+            return (strictness, minor);
+        }
+
+        if (version is not (null or "latest"))
+        {
+            faults?.Invalid(Field(versionLabel), version, "must be \"latest\" or \"v1.x\"");
+        }
+
+        return (strictness, version is null ? null : Latest);
+    }
+}

@@ -1,0 +1,114 @@
+using Keelson.ApiServer.Admission.Matching;
+using Keelson.ApiServer.Requests;
+using Keelson.Cel;
+using Keelson.Cel.Values;
+using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Validation.Admissionregistration;
+
+namespace Keelson.ApiServer.Admission.Policies;
+
+/// <summary>A compiled policy (apiserver, pkg/admission/plugin/policy/validating/validator.go).</summary>
+internal sealed class AdmissionPolicy
+{
+    private const int MessageLengthMax = 5 * 1024;
+
+    private readonly ValidatingAdmissionPolicy _policy;
+    private readonly Dictionary<string, CelProgram> _variables = new(StringComparer.Ordinal);
+    private readonly AdmissionExpression[] _conditions;
+    private readonly AdmissionExpression[] _rules;
+    private readonly AdmissionExpression?[] _messages;
+    private readonly AdmissionExpression[] _annotations;
+
+    public AdmissionPolicy(ValidatingAdmissionPolicy policy)
+    {
+        _policy = policy;
+        ValidatingAdmissionPolicySpec spec = policy.Spec;
+        var compiler = AdmissionCompiler.ForStored(spec.ParamKind is not null);
+        foreach (Variable variable in spec.Variables ?? [])
+        {
+            if (compiler.Declare(variable.Name, variable.Expression).Program is { } program)
+            {
+                _variables[variable.Name] = program;
+            }
+        }
+
+        AdmissionExpression Condition(string source) => compiler.Compile(source, ExpressionUse.Condition);
+        _conditions = [.. (spec.MatchConditions ?? []).Select(one => Condition(one.Expression))];
+        _rules = [.. (spec.Validations ?? []).Select(one => Condition(one.Expression))];
+        _messages =
+        [
+            .. (spec.Validations ?? []).Select(one => one.MessageExpression.Length == 0
+                ? null
+                : compiler.Compile(one.MessageExpression, ExpressionUse.Message)),
+        ];
+        _annotations =
+        [
+            .. (spec.AuditAnnotations ?? [])
+                .Select(one => compiler.Compile(one.ValueExpression, ExpressionUse.Annotation)),
+        ];
+        NeedsNamespace = _rules.Concat(_messages).Concat(_annotations).Select(static one => one?.Program)
+            .Concat(_variables.Values).Any(static program => program?.Uses("namespaceObject") == true);
+    }
+
+    /// <summary>An expression reads the request's namespace object.</summary>
+    public bool NeedsNamespace { get; }
+
+    /// <summary>Empty if the request passes.</summary>
+    /// <param name="input">What expressions see.</param>
+    /// <param name="audit">Gets the policy's annotations; null if the request is not recorded.</param>
+    public async ValueTask<IReadOnlyList<PolicyFinding>> EvaluateAsync(ExpressionInput input, AuditNotes? audit)
+    {
+        input = input with { Variables = _variables };
+        // Upstream's match conditions see no namespace.
+        (bool holds, string? fault) = _conditions.Length == 0 ? (true, null)
+            : await (input with { NamespaceObject = static () => CelNull.Instance })
+                .TestAsync(_conditions, _policy.Metadata.Name, "policy", "validate");
+        if (!holds)
+        {
+            return fault is null ? [] : [PolicyFinding.OfError(fault)];
+        }
+
+        var budget = new CelBudget(CelBudget.ForRules);
+        if (await input.EvaluateAsync(_rules, budget) is not { } results
+            || await input.EvaluateAsync(_annotations, new CelBudget(CelBudget.ForRules)) is not { } notes)
+        {
+            return [PolicyFinding.OfError(ExpressionInput.OverBudget)];
+        }
+
+        Annotate(audit, notes);
+        // Only the messages that are needed are composed.
+        CelValue[]? messages = await input.EvaluateAsync(
+            [.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
+        return
+        [
+            .. results.Index().Where(static one => one.Item != CelBool.True).Select(one =>
+                (one.Item is CelError error ? PolicyFinding.OfError(error.Message)
+                    : Refuse(one.Index, messages?[one.Index])) with { Index = one.Index }),
+            .. notes.OfType<CelError>().Select(static error =>
+                PolicyFinding.OfError(error.Message) with { IsDenial = true }),
+        ];
+    }
+
+    private void Annotate(AuditNotes? audit, CelValue[] values)
+    {
+        const int LengthMax = 10 << 10;
+        for (int index = 0; audit is not null && index < values.Length; index++)
+        {
+            if ((values[index] as CelString)?.Value.Trim() is { Length: > 0 } text)
+            {
+                string key = $"{_policy.Metadata.Name}/{_policy.Spec.AuditAnnotations![index].Key}";
+                audit.Annotate(key, text[..Math.Min(text.Length, LengthMax)]);
+            }
+        }
+    }
+
+    private PolicyFinding Refuse(int index, CelValue? composed)
+    {
+        var rule = _policy.Spec.Validations![index];
+        string message = (composed as CelString)?.Value.Trim() is { Length: > 0 and <= MessageLengthMax } text
+            && !text.Contains('\n', StringComparison.Ordinal) ? text
+            : rule.Message.Trim() is { Length: > 0 } written ? written
+            : $"failed expression: {rule.Expression.Trim()}";
+        return new PolicyFinding(message, rule.Reason ?? PolicyFinding.Invalid);
+    }
+}

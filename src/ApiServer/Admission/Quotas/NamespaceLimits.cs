@@ -1,0 +1,25 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Admission.Quotas;
+
+/// <summary>The parts that enforce limit ranges and resource quotas, for the server's wiring.</summary>
+internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, ILogger logger)
+{
+    private readonly ObjectCache<LimitRange> _ranges = new(storage, time, logger.LimitUnreadable);
+    private readonly ObjectCache<ResourceQuota> _quotas = new(storage, time, logger.LimitUnreadable);
+
+    public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
+
+    public IWriteObserver[] Observers => [_ranges, _quotas];
+
+    /// <summary>It comes early in the chain, so that later plugins see the containers' defaults.</summary>
+    public IAdmissionPlugin Plugin => new LimitRanger(_ranges);
+
+    /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>
+    public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, next);
+}

@@ -1,0 +1,96 @@
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Quotas;
+using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
+
+namespace Keelson.ApiServer.Admission.Quotas;
+
+/// <summary>
+/// What a write adds to the quotas of its namespace, or why they refuse it (apiserver,
+/// pkg/admission/plugin/resourcequota/controller.go: CheckRequest).
+/// </summary>
+internal static class QuotaCharge
+{
+    /// <summary>Whether a write can use more of anything.</summary>
+    public static bool IsPossible(AdmissionRequest request) => (request.Before, request.Write.Subresource) switch
+    {
+        _ when request.IsDelete => false,
+        (null, _) or (Pod, "resize") => true,
+        (Service or PersistentVolumeClaim or ResourceClaim, "") or (PersistentVolumeClaim, "status") => true,
+        // A deadline moves a pod into another scope.
+        (Pod before, "") =>
+            before.Spec.ActiveDeadlineSeconds is null != ((Pod)request.Value).Spec.ActiveDeadlineSeconds is null,
+        _ => false,
+    };
+
+    /// <returns>The quotas that change, as they are afterwards.</returns>
+    public static ApiResult<List<ResourceQuota>> Of(AdmissionRequest request, IEnumerable<ResourceQuota> quotas)
+    {
+        KubernetesObject value = request.Value;
+        // The status of a claim reports what has happened already.
+        bool canRefuse = request.Write.Subresource != "status";
+        ResourceQuota[] concerned =
+            [.. quotas.Where(quota => LimitedBy(quota, value).Any() && QuotaScopes.Cover(quota.Spec, value))];
+        List<(ResourceQuota Quota, Dictionary<string, Quantity> Added)> charges =
+            [.. concerned.Select(quota => (quota, Add(quota, value, request.Before)))];
+        string? fault = concerned.Select(quota => FindUncountable(quota, value))
+            .Concat(charges.Select(static charge => FindExcess(charge.Quota, charge.Added)))
+            .FirstOrDefault(static one => one is not null);
+        return canRefuse && fault is not null
+            ? request.Forbid(fault)
+            : charges.Where(static charge => charge.Added.Count > 0)
+                .Select(static charge => Charge(charge.Quota, charge.Added)).ToList();
+    }
+
+    private static IEnumerable<string> LimitedBy(ResourceQuota quota, KubernetesObject value) =>
+        (quota.Status.Hard ?? []).Keys.Where(resource => QuotaUsage.Counts(value.Kind, resource))
+            .Order(StringComparer.Ordinal);
+
+    /// <summary>Only increases are charged; the quota controller accounts for decreases.</summary>
+    private static Dictionary<string, Quantity> Add(
+        ResourceQuota quota, KubernetesObject value, KubernetesObject? before)
+    {
+        Dictionary<string, Quantity> had = before is null ? [] : QuotaUsage.Of(before, quota.Spec);
+        return QuotaUsage.Of(value, quota.Spec)
+            .Where(one => quota.Status.Hard!.ContainsKey(one.Key) && quota.Status.Used?.ContainsKey(one.Key) == true
+                && one.Value > had.GetValueOrDefault(one.Key))
+            .ToDictionary(static one => one.Key, one => one.Value - had.GetValueOrDefault(one.Key));
+    }
+
+    private static string? FindUncountable(ResourceQuota quota, KubernetesObject value)
+    {
+        string[] resources = [.. LimitedBy(quota, value)];
+        string unbounded = value is Pod pod ? string.Join("; ", PodCharges.FindUnbounded(pod.Spec, resources)) : "";
+        return unbounded.Length > 0 ? $"failed quota: {quota.Metadata.Name}: must specify {unbounded}"
+            : Array.TrueForAll(resources, resource => quota.Status.Used?.ContainsKey(resource) == true) ? null
+            : $"status unknown for quota: {quota.Metadata.Name}, resources: {string.Join(',', resources)}";
+    }
+
+    private static string? FindExcess(ResourceQuota quota, Dictionary<string, Quantity> added)
+    {
+        ResourceQuotaStatus status = quota.Status;
+        string[] exceeded =
+        [
+            .. added.Keys.Where(resource => status.Used![resource] + added[resource] > status.Hard![resource])
+                .Order(StringComparer.Ordinal),
+        ];
+        return exceeded.Length == 0
+            ? null
+            : $"exceeded quota: {quota.Metadata.Name}, requested: {Write(added)}, used: {Write(status.Used!)}, "
+                + $"limited: {Write(status.Hard!)}";
+
+        string Write(Dictionary<string, Quantity> amounts) =>
+            string.Join(',', exceeded.Select(resource => $"{resource}={amounts[resource]}"));
+    }
+
+    private static ResourceQuota Charge(ResourceQuota quota, Dictionary<string, Quantity> added)
+    {
+        ResourceQuota next = quota.Clone();
+        foreach ((string resource, Quantity amount) in added)
+        {
+            next.Status.Used![resource] = QuotaUsage.Add(next.Status.Used[resource], amount);
+        }
+
+        return next;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Formats.Asn1;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Requests;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.ApiServer.Authentication;
+
+/// <summary>
+/// Identifies users by certificates that the client authority signed for client authentication. The result is cached
+/// with the certificate, which lasts as long as the connection.
+/// </summary>
+internal sealed class ClientCertificates(Authority authority, TimeProvider time)
+{
+    /// <summary>
+    /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
+    /// </summary>
+    public const string CredentialId = "authentication.kubernetes.io/credential-id";
+
+    private readonly ConditionalWeakTable<X509Certificate2, Verification> _known = [];
+
+    /// <summary>Null if the certificate is not valid here, or has expired.</summary>
+    public UserInfo? Identify(X509Certificate2 certificate)
+    {
+        Verification verdict = _known.GetValue(certificate, Verify);
+        return verdict.User is not null && time.GetUtcNow() < verdict.Expiry ? verdict.User : null;
+    }
+
+    private Verification Verify(X509Certificate2 certificate)
+    {
+        try
+        {
+            return authority.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
+                ? new Verification(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
+                : Verification.Rejected;
+        }
+        catch (AsnContentException)
+        {
+            return Verification.Rejected;
+        }
+    }
+
+    private static UserInfo? ToUser(X509Certificate2 certificate)
+    {
+        (string name, IReadOnlyList<string> groups) = CertificateSubject.Read(certificate.SubjectName.RawData);
+        string id = $"X509SHA256={Convert.ToHexStringLower(SHA256.HashData(certificate.RawData))}";
+        return name.Length == 0 ? null : new UserInfo(name, [.. groups.Append(UserInfo.Authenticated).Distinct()])
+        {
+            Extra = new Dictionary<string, List<string>> { [CredentialId] = [id] },
+        };
+    }
+
+    private sealed record Verification(UserInfo? User, DateTimeOffset Expiry)
+    {
+        public static readonly Verification Rejected = new(null, default);
+    }
+}

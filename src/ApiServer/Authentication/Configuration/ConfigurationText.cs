@@ -1,0 +1,85 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Authentication.Configuration;
+
+/// <summary>
+/// Reads the documents of apiserver.config.k8s.io, whose versions have the same fields. An unknown or duplicate field
+/// is an error: a rule that is silently ignored could grant access.
+/// </summary>
+internal static class ConfigurationText
+{
+    private const string Group = "apiserver.config.k8s.io";
+
+    /// <param name="text">YAML or JSON.</param>
+    /// <param name="type">Its name is the expected kind.</param>
+    /// <exception cref="FormatException">It is no such document.</exception>
+    public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
+    {
+        string kind = type.Type.Name;
+        try
+        {
+            DocumentObject document = Read(text, kind);
+            string Take(string name) =>
+                document.Members.Remove(name, out DocumentNode? node) && node is DocumentScalar one ? one.Text : "";
+            (string version, string found) = (Take("apiVersion"), Take("kind"));
+            return found == kind && version is $"{Group}/v1" or $"{Group}/v1beta1" or $"{Group}/v1alpha1"
+                ? JsonSerializer.Deserialize(JsonBytes.Of(Prune(document, kind).WriteTo), type)!
+                : throw Invalid(
+                    kind, $"expected apiVersion {Group}/v1 and kind {kind}, found \"{version}\" and \"{found}\"");
+        }
+        catch (JsonException exception)
+        {
+            throw Invalid(
+                kind, $"{exception.Path?.TrimStart('$', '.')} is no known field, or has a value that it cannot have");
+        }
+        catch (ObjectFormatException exception)
+        {
+            throw Invalid(kind, exception.Message);
+        }
+    }
+
+    /// <exception cref="FormatException">There are faults.</exception>
+    public static void ThrowIfAny(FieldFaults faults, string kind)
+    {
+        if (faults.Count > 0)
+        {
+            throw Invalid(kind, string.Join("; ", faults.All.Select(static one => $"{one.Field}: {one.Message}")));
+        }
+    }
+
+    private static FormatException Invalid(string kind, string fault) => new($"the {kind} is invalid: {fault}");
+
+    private static DocumentObject Read(byte[] text, string kind)
+    {
+        List<FieldProblem> repeated = [];
+        DocumentNode document = DocumentNode.Parse(JsonBytes.Of(json => YamlReader.CopyTo(json, text)), repeated);
+        return repeated.Count > 0 ? throw Invalid(kind, "a field is given twice") : document as DocumentObject ?? new();
+    }
+
+    /// <summary>A field without a value counts as missing.</summary>
+    private static DocumentNode Prune(DocumentNode node, string kind)
+    {
+        if (node is DocumentList list)
+        {
+            list.Elements.ForEach(
+                one => Prune(one.IsNull ? throw Invalid(kind, "a list has an empty item") : one, kind));
+        }
+        else if (node is DocumentObject { Members: var members })
+        {
+            foreach ((string name, DocumentNode member) in members)
+            {
+                if (Prune(member, kind).IsNull)
+                {
+                    members.Remove(name);
+                }
+            }
+        }
+
+        return node;
+    }
+}

@@ -1,0 +1,76 @@
+using Keelson.ApiServer.Requests;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Keelson.ApiServer.Authentication.Oidc;
+
+/// <summary>The keys of an issuer, as it last published them. They stay while it cannot be reached.</summary>
+internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogger logger)
+{
+    /// <summary>
+    /// The minimum time between two fetches. Anyone can trigger one, by sending a token with an unknown key.
+    /// </summary>
+    public static readonly TimeSpan FetchIntervalMin = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Keys are fetched again at this age, so that a withdrawn key stops working even if no token names a new one.
+    /// </summary>
+    public static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private volatile SecurityKey[]? _keys;
+    private volatile string _fault = "";
+    private Task? _fetching;
+    private long _endedAt;
+
+    public IssuerAddress Address => address;
+
+    /// <summary>Null as long as none were fetched.</summary>
+    public SecurityKey[]? Current => _keys;
+
+    /// <summary>Why the last fetch failed; empty if it did not.</summary>
+    public string Fault => _fault;
+
+    /// <summary>Fetches the keys, unless a fetch is in progress or has just finished.</summary>
+    public Task RefreshAsync() => RefreshAsync(FetchIntervalMin);
+
+    /// <summary>Fetches the keys if they are missing or old.</summary>
+    public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? FetchIntervalMin : AgeMax);
+
+    private Task RefreshAsync(TimeSpan after)
+    {
+        lock (_lock)
+        {
+            return _fetching is null || (_fetching.IsCompleted && time.GetElapsedTime(_endedAt) >= after)
+                ? _fetching = FetchAsync()
+                : _fetching;
+        }
+    }
+
+    private async Task FetchAsync()
+    {
+        await Task.Yield();
+        using var timeout = new CancellationTokenSource(FetchTimeout, time);
+        try
+        {
+            _keys = await address.FetchKeysAsync(timeout.Token);
+            _fault = "";
+        }
+        catch (Exception exception)
+        {
+            // The library throws undocumented exceptions for unusual keys.
+            if (exception.Message != _fault)
+            {
+                logger.IssuerUnreachable(address.Url, exception.Message);
+            }
+
+            _fault = exception.Message;
+        }
+        finally
+        {
+            _endedAt = time.GetTimestamp();
+        }
+    }
+}

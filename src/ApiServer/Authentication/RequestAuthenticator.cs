@@ -1,0 +1,114 @@
+using System.Buffers.Text;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Keelson.ApiServer.Requests;
+using Keelson.Rpc.Server;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Authentication;
+
+/// <summary>
+/// Identifies clients by a proxy's headers, a certificate or a bearer token. Clients without any are anonymous; an
+/// unknown token is refused.
+/// </summary>
+internal sealed class RequestAuthenticator(
+    ClientCertificates certificates, AuthenticationSources sources, IReadOnlyList<IAuthenticator> authenticators)
+{
+    /// <summary>Longer tokens are neither parsed nor sent to a webhook. The JWT library has the same limit.</summary>
+    private const int TokenLengthMax = 256_000;
+
+    private const string Scheme = "Bearer ";
+
+    /// <summary>
+    /// Browsers cannot set headers for a WebSocket, so they send the token as a subprotocol with this prefix.
+    /// </summary>
+    private const string TokenProtocol = "base64url.bearer.authorization.k8s.io.";
+
+    /// <summary>Not 401, which makes clients discard their credentials or give up.</summary>
+    private static readonly StatusError Undecided =
+        StatusErrors.Unavailable("the token cannot be checked, because the store does not answer");
+
+    /// <summary>The API server itself.</summary>
+    public required IReadOnlyList<string> Audiences { get; init; }
+
+    public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
+    {
+        if (http.Features.Get<KnownUser>() is { } known)
+        {
+            return known.User;
+        }
+
+        string? offered = TakeWebSocketToken(http);
+        var certificate = http.Connection.ClientCertificate as X509Certificate2;
+        if (sources.Proxies?.Take(http.Request.Headers, certificate) is { } named)
+        {
+            return named;
+        }
+
+        if (certificate is not null && certificates.Identify(certificate) is { } holder)
+        {
+            return holder;
+        }
+
+        string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
+        if (token.Length > 0)
+        {
+            ApiResult<TokenAnswer> answer = await FindAsync(token, Audiences, cancellation);
+            return answer is { IsOK: true, Value.User: { } user } ? user : answer.Error ?? StatusErrors.Unauthorized;
+        }
+
+        return offered is not null || certificate is not null ? StatusErrors.Unauthorized
+            : sources.AllowsAnonymous(http.Request.Path.Value ?? "") ? UserInfo.Anonymous
+            : StatusErrors.Unauthorized;
+    }
+
+    /// <param name="token">As the client sent it.</param>
+    /// <param name="audiences">The audiences that the caller accepts.</param>
+    /// <param name="cancellation">Cancels the request.</param>
+    public async ValueTask<ApiResult<TokenAnswer>> FindAsync(
+        string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
+    {
+        // A webhook may accept what others refuse (apiserver, pkg/authentication/token/union).
+        string faults = "";
+        bool isUndecided = false;
+        foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
+        {
+            TokenAnswer? answer = await authenticator.FindAsync(token, audiences, cancellation);
+            if (answer?.User is not null)
+            {
+                return answer;
+            }
+
+            isUndecided |= answer is { IsUndecided: true };
+            faults += answer is not { Fault.Length: > 0 } ? "" : faults.Length > 0 ? $", {answer.Fault}" : answer.Fault;
+        }
+
+        return isUndecided ? Undecided : TokenAnswer.Refuse(faults);
+    }
+
+    /// <summary>
+    /// Removes the token from the request, which may go on to a node. Null if there is none, empty if it is malformed
+    /// (apiserver, pkg/authentication/request/websocket/protocol.go).
+    /// </summary>
+    private static string? TakeWebSocketToken(HttpContext http)
+    {
+        if (http.Request.Headers.SecWebSocketProtocol.Count == 0 || !WebSocketHandshake.IsRequested(http))
+        {
+            return null;
+        }
+
+        ILookup<bool, string> isToken = WebSocketHandshake.ProtocolsOf(http)
+            .ToLookup(static one => one.StartsWith(TokenProtocol, StringComparison.Ordinal));
+        http.Request.Headers.SecWebSocketProtocol = isToken.Contains(false) ? string.Join(", ", isToken[false]) : null;
+        return isToken[true].Select(static one => one[TokenProtocol.Length..]).ToArray() switch
+        {
+            [] => null,
+            [var text] when Base64Url.IsValid(text) => Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)),
+            _ => "",
+        };
+    }
+
+    private static string TokenOf(string authorization) =>
+        authorization.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? authorization[Scheme.Length..].Trim()
+            : "";
+}

@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using Keelson.ApiServer.Authentication.Tokens;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Authentication;
+
+/// <summary>
+/// Accepts tokens of service accounts, as long as the account and what the token is bound to exist (kubernetes,
+/// pkg/serviceaccount/claims.go: Validate).
+/// </summary>
+internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSigner signer, TimeProvider time)
+    : IAuthenticator
+{
+    /// <summary>
+    /// How long a successful authentication is cached, as upstream (pkg/kubeapiserver/authenticator:
+    /// TokenSuccessCacheTTL).
+    /// </summary>
+    private static readonly TimeSpan CacheTtl = TimeSpan.FromSeconds(10);
+
+    private const int CachedMax = 10_000;
+    private const string Extra = "authentication.kubernetes.io/";
+
+    private readonly ObjectReader _objects = new(storage);
+    private readonly ConcurrentDictionary<string, (TokenAnswer Answer, long At)> _known =
+        new(StringComparer.Ordinal);
+
+    public async ValueTask<TokenAnswer?> FindAsync(
+        string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
+    {
+        // Only a JWT is worth hashing and verifying.
+        if (token.Count(static letter => letter == '.') != 2)
+        {
+            return null;
+        }
+
+        string key = $"{string.Join(' ', audiences)} {token}";
+        if (_known.TryGetValue(key, out (TokenAnswer Answer, long At) known)
+            && time.GetElapsedTime(known.At) < CacheTtl)
+        {
+            return known.Answer;
+        }
+
+        if (await signer.VerifyAsync(token, audiences) is not { } verified)
+        {
+            return null;
+        }
+
+        TokenAnswer answer = await CheckAsync(verified, audiences, cancellation);
+        if (answer.User is null)
+        {
+            // Failures are not cached: the store may have been unavailable, or this client may have given up.
+            return answer;
+        }
+
+        if (_known.Count >= CachedMax)
+        {
+            _known.Clear();
+        }
+
+        _known[key] = (answer, time.GetTimestamp());
+        return answer;
+    }
+
+    private static string Quote(IEnumerable<string> audiences) =>
+        $"[{string.Join(' ', audiences.Select(static one => $"\"{one}\""))}]";
+
+    private async ValueTask<TokenAnswer> CheckAsync(
+        VerifiedToken token, IReadOnlyList<string> audiences, CancellationToken cancellation)
+    {
+        string[] common = [.. audiences.Intersect(token.Audiences)];
+        if (common.Length == 0)
+        {
+            return TokenAnswer.Refuse(
+                $"token audiences {Quote(token.Audiences)} is invalid for the target audiences {Quote(audiences)}");
+        }
+
+        return token.CheckTimes(time.GetUtcNow()) is { } fault ? TokenAnswer.Refuse(fault)
+            : await CheckAccountAsync(token.Claims, cancellation) ?? await CheckBoundAsync(token.Claims, cancellation)
+                ?? new TokenAnswer(UserOf(token)) { Audiences = common };
+    }
+
+    /// <summary>Null if the account still exists.</summary>
+    private async ValueTask<TokenAnswer?> CheckAccountAsync(TokenClaims claims, CancellationToken cancellation)
+    {
+        (string name, string uid) = claims.Account;
+        ApiResult<KubernetesObject> found =
+            await _objects.ReadAsync(ServiceAccount.Definition, claims.Namespace, name, cancellation);
+        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, found.Error.Message)
+            : found.Value.Metadata.Uid != uid
+                ? TokenAnswer.Refuse($"service account UID ({found.Value.Metadata.Uid}) does not match claim ({uid})")
+            : IsOverdue(found.Value) ? TokenAnswer.Refuse($"service account {claims.Namespace}/{name} has been deleted")
+            : null;
+    }
+
+    /// <summary>Null if the token is bound to nothing, or to an object that still exists.</summary>
+    private async ValueTask<TokenAnswer?> CheckBoundAsync(TokenClaims claims, CancellationToken cancellation)
+    {
+        const string Invalidated = "service account token has been invalidated";
+        if (claims.Bound is not { } bound)
+        {
+            return null;
+        }
+
+        KindDescription kind = BoundKinds.Find(bound)!;
+        ApiResult<KubernetesObject> found =
+            await _objects.ReadAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
+        string noun = kind.Name.ToLowerInvariant();
+        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, Invalidated)
+            : found.Value.Metadata.Uid != bound.Uid ? TokenAnswer.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "
+                + $"does not match service account {noun} ref claim ({bound.Uid})")
+            : IsOverdue(found.Value) ? TokenAnswer.Refuse(Invalidated)
+            : null;
+    }
+
+    /// <summary>A finalizer or a lost node can keep a deleted object stored for any length of time.</summary>
+    private bool IsOverdue(KubernetesObject value) =>
+        value.Metadata.DeletionTimestamp < time.GetUtcNow() - TokenSigner.Leeway;
+
+    private static UserInfo UserOf(VerifiedToken token)
+    {
+        TokenClaims claims = token.Claims;
+        Dictionary<string, List<string>> extra = new() { [$"{Extra}credential-id"] = [$"JTI={token.Id}"] };
+        if (claims.Bound is { Kind: "Pod" } pod)
+        {
+            extra[$"{Extra}pod-name"] = [pod.Name];
+            extra[$"{Extra}pod-uid"] = [pod.Uid];
+        }
+
+        if ((claims.Bound is { Kind: "Node" } bound ? new NamedUid(bound.Name, bound.Uid) : claims.Node) is { } node)
+        {
+            extra[$"{Extra}node-name"] = [node.Name];
+            extra[$"{Extra}node-uid"] = [node.Uid];
+        }
+
+        return KnownUser.Of(ServiceAccountName.Of(claims.Namespace, claims.Account.Name), []).User with
+        {
+            Uid = claims.Account.Uid,
+            Extra = extra,
+        };
+    }
+}

@@ -1,0 +1,175 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Tokens;
+using Keelson.Objects.AuthenticationV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.ApiServer.Authentication.Tokens;
+
+/// <summary>
+/// Gives out tokens of service accounts (kubernetes, pkg/registry/core/serviceaccount/storage/token.go).
+/// </summary>
+internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, TimeProvider time)
+{
+    private const long DefaultSeconds = 3600;
+    private const long SecondsMin = 600;
+
+    /// <summary>
+    /// Clients that never reload their token get one that lasts a year. Pods request it with
+    /// <see cref="PodTokens.Seconds"/>.
+    /// </summary>
+    private static readonly TimeSpan ExtendedLifetime = TimeSpan.FromDays(365);
+
+    private readonly ObjectReader _objects = new(storage);
+
+    public TokenSigner Signer => signer;
+
+    /// <summary>Completes the request with a token.</summary>
+    public async ValueTask<ApiResult<KubernetesObject>> IssueAsync(
+        TokenRequest request, string ns, string name, CancellationToken cancellation)
+    {
+        request.Spec.ExpirationSeconds ??= DefaultSeconds;
+        if (Check(request, name) is { } fault)
+        {
+            return fault;
+        }
+
+        ApiResult<KubernetesObject> account =
+            await _objects.ReadAsync(ServiceAccount.Definition, ns, name, cancellation);
+        if (!account.IsOK)
+        {
+            return account.Error;
+        }
+
+        string uid = account.Value.Metadata.Uid;
+        if (request.Metadata.Uid is { Length: > 0 } asked && asked != uid)
+        {
+            return StatusErrors.ConflictOfKind(
+                TokenRequest.Definition,
+                name,
+                $"the UID in the token request ({asked}) does not match the UID of the service account ({uid})");
+        }
+
+        var claims = new TokenClaims
+        {
+            Namespace = ns,
+            Account = new NamedUid(name, uid),
+        };
+        ApiResult<TokenClaims> bound = await BindAsync(claims, request.Spec.BoundObjectRef, cancellation);
+        return bound.IsOK ? Complete(request, bound.Value) : bound.Error;
+    }
+
+    private static StatusError? Check(TokenRequest request, string name)
+    {
+        long seconds = request.Spec.ExpirationSeconds!.Value;
+        string? fault = seconds < SecondsMin ? "may not specify a duration less than 10 minutes"
+            : seconds > 1L << 32 ? "may not specify a duration larger than 2^32 seconds"
+            : null;
+        if (fault is not null)
+        {
+            return Refuse(request.Metadata.Name, "spec.expirationSeconds", $"{seconds}", fault);
+        }
+
+        string given = request.Metadata.Name;
+        return given.Length == 0 || given == name
+            ? null
+            : Refuse(name, "metadata.name", $"\"{given}\"", "must match the service account name if specified");
+    }
+
+    private static StatusError Refuse(string name, string field, string value, string why) => StatusErrors.Invalid(
+        TokenRequest.Definition,
+        name,
+        [new StatusCause { Reason = "FieldValueInvalid", Message = $"Invalid value: {value}: {why}", Field = field }]);
+
+    private async ValueTask<ApiResult<TokenClaims>> BindAsync(
+        TokenClaims claims, BoundObjectReference? reference, CancellationToken cancellation)
+    {
+        if (reference is null)
+        {
+            return claims;
+        }
+
+        if (BoundKinds.Find(reference) is not { } kind)
+        {
+            string[] version = reference.ApiVersion.Split('/');
+            return StatusErrors.BadRequest(
+                $"cannot bind token to object of type {(version.Length == 2 ? version[0] : "")}/{version[^1]}, "
+                + $"Kind={reference.Kind}");
+        }
+
+        ApiResult<KubernetesObject> found = await _objects.ReadAsync(
+            kind, kind.IsNamespaced ? claims.Namespace : "", reference.Name, cancellation);
+        if (!found.IsOK)
+        {
+            return found.Error;
+        }
+
+        string uid = found.Value.Metadata.Uid;
+        if (reference.Uid.Length > 0 && reference.Uid != uid)
+        {
+            return StatusErrors.ConflictOfKind(
+                kind,
+                reference.Name,
+                $"the UID in the bound object reference ({reference.Uid}) does not match the UID in record. The object "
+                + "might have been deleted and then recreated");
+        }
+
+        BoundObjectReference bound = reference.Clone();
+        bound.Uid = uid;
+        return found.Value is Pod pod
+            ? await BindAsync(claims with { Bound = bound }, pod, cancellation)
+            : claims with { Bound = bound };
+    }
+
+    /// <summary>The token of a pod also names its node.</summary>
+    private async ValueTask<ApiResult<TokenClaims>> BindAsync(
+        TokenClaims claims, Pod pod, CancellationToken cancellation)
+    {
+        if (pod.Spec.ServiceAccountName != claims.Account.Name)
+        {
+            return StatusErrors.BadRequest(
+                $"cannot bind token for serviceaccount \"{claims.Account.Name}\" to pod running with different "
+                + "serviceaccount name.");
+        }
+
+        if (pod.Spec.NodeName.Length == 0)
+        {
+            return claims;
+        }
+
+        ApiResult<KubernetesObject> node =
+            await _objects.ReadAsync(Node.Definition, "", pod.Spec.NodeName, cancellation);
+        return claims with { Node = new NamedUid(pod.Spec.NodeName, node.IsOK ? node.Value.Metadata.Uid : "") };
+    }
+
+    private TokenRequest Complete(TokenRequest request, TokenClaims claims)
+    {
+        ServiceAccountOptions options = signer.Options;
+        if (request.Spec.Audiences is not { Count: > 0 })
+        {
+            request.Spec.Audiences = [.. options.Audiences];
+        }
+
+        DateTimeOffset now = time.GetUtcNow();
+        long seconds = Math.Min(
+            request.Spec.ExpirationSeconds!.Value,
+            options.LifetimeMax > TimeSpan.Zero ? (long)options.LifetimeMax.TotalSeconds : long.MaxValue);
+        request.Spec.ExpirationSeconds = seconds;
+        bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is { Kind: "Pod" }
+            && request.Spec.Audiences.TrueForAll(options.Audiences.Contains);
+        claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
+        request.Metadata.Name = claims.Account.Name;
+        request.Metadata.Namespace = claims.Namespace;
+        request.Metadata.Uid = claims.Account.Uid;
+        request.Metadata.CreationTimestamp = now;
+        request.Status = new TokenRequestStatus
+        {
+            Token = signer.Sign(
+                claims, request.Spec.Audiences, isLong ? ExtendedLifetime : TimeSpan.FromSeconds(seconds)),
+            ExpirationTimestamp = now.AddSeconds(seconds),
+        };
+        return request;
+    }
+}

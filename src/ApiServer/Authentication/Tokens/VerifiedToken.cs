@@ -1,0 +1,17 @@
+namespace Keelson.ApiServer.Authentication.Tokens;
+
+/// <summary>A token whose signature is valid. It may have expired: see <see cref="CheckTimes"/>.</summary>
+/// <param name="Claims">Whose token it is.</param>
+/// <param name="Id">Identifies the token in logs.</param>
+/// <param name="Audiences">Who should accept it.</param>
+/// <param name="NotBefore">The start of its lifetime.</param>
+/// <param name="Expires">The end.</param>
+internal sealed record VerifiedToken(
+    TokenClaims Claims, string Id, IReadOnlyList<string> Audiences, DateTime NotBefore, DateTime Expires)
+{
+    /// <summary>Why the token is not valid at this time; null if it is.</summary>
+    public string? CheckTimes(DateTimeOffset now) =>
+        now.UtcDateTime + TokenSigner.Leeway < NotBefore ? "service account token is not valid yet"
+        : now.UtcDateTime - TokenSigner.Leeway > Expires ? "service account token has expired"
+        : null;
+}

@@ -1,0 +1,68 @@
+using Keelson.ApiServer.Authorization.Nodes;
+using Keelson.ApiServer.Authorization.Rbac;
+using Keelson.ApiServer.Authorization.Webhooks;
+using Keelson.ApiServer.Requests;
+
+namespace Keelson.ApiServer.Authorization;
+
+/// <summary>
+/// Decides what users may do: nodes may use what their pods need, and anyone what an RBAC rule allows; or a configured
+/// chain of authorizers decides. Members of system:masters may do everything.
+/// </summary>
+internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, AuthorizerChain? chain)
+{
+    private static readonly AuthorizerStep[] DefaultSteps = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
+
+    public NodeAuthorizer Nodes => nodes;
+
+    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? DefaultSteps;
+
+    public ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation) =>
+        DecideSync(request) is { } decision ? new(decision) : RunChainAsync(request, cancellation);
+
+    /// <summary>Null if there is a chain, whose webhooks may have to be waited for.</summary>
+    public AccessDecision? DecideSync(AccessRequest request)
+    {
+        if (request.User.IsMember(UserInfo.Masters))
+        {
+            return new AccessDecision(true, "");
+        }
+
+        if (chain is not null)
+        {
+            return null;
+        }
+
+        AccessDecision ofNode = DecideForNode(request);
+        return ofNode.IsAllowed ? ofNode : view.Current.Decide(request).After(ofNode);
+    }
+
+    /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
+    private async ValueTask<AccessDecision> RunChainAsync(AccessRequest request, CancellationToken cancellation)
+    {
+        var decision = new AccessDecision(false, "");
+        foreach (AuthorizerStep step in Steps)
+        {
+            AccessDecision next = step.Type switch
+            {
+                AuthorizerStep.Node => DecideForNode(request),
+                AuthorizerStep.Rbac => view.Current.Decide(request),
+                AuthorizerStep.AlwaysAllow => new AccessDecision(true, ""),
+                AuthorizerStep.AlwaysDeny => new AccessDecision(false, "Everything is forbidden."),
+                _ => await step.Hook!.DecideAsync(request, cancellation),
+            };
+            decision = next.After(decision);
+            if (decision.IsAllowed || decision.IsDenied)
+            {
+                break;
+            }
+        }
+
+        return decision;
+    }
+
+    private AccessDecision DecideForNode(AccessRequest request) =>
+        NodeUser.TryRead(request.User, out string node) && nodes.Decide(node, request) is var verdict
+            ? new(verdict.IsAllowed, verdict.IsAllowed ? "" : verdict.Reason) { DependsOnPods = verdict.DependsOnPods }
+            : new AccessDecision(false, "");
+}

@@ -1,0 +1,129 @@
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.ResourceV1;
+using Keelson.Objects.StorageV1;
+
+namespace Keelson.ApiServer.Authorization.Nodes;
+
+/// <summary>Which objects belong to which nodes, among the objects added so far. Not thread-safe.</summary>
+internal sealed class NodeLinks
+{
+    private static readonly string PodPrefix = ObjectKeys.PrefixOf(Pod.Definition);
+    private static readonly string VolumePrefix = ObjectKeys.PrefixOf(PersistentVolume.Definition);
+
+    private readonly Dictionary<string, PodLinks> _pods = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<PodLinks>> _podsByNode = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, VolumeLinks> _volumes = new(StringComparer.Ordinal);
+    private readonly TextPool _names = new();
+
+    /// <summary>Attachments and slices, which name their node themselves.</summary>
+    private readonly Dictionary<string, (LinkedKind Kind, string Name, string Node)> _others =
+        new(StringComparer.Ordinal);
+
+    public void Clear()
+    {
+        _pods.Clear();
+        _podsByNode.Clear();
+        _volumes.Clear();
+        _others.Clear();
+    }
+
+    /// <summary>
+    /// Whether a change cannot affect the links, so that the object need not be decoded. Most changes are pod status
+    /// updates: a bound pod gains references only through ephemeral containers and generated resource claims, and an
+    /// unbound pod has no links.
+    /// </summary>
+    /// <param name="key">The object's key.</param>
+    /// <param name="stored">Its bytes.</param>
+    public bool CanSkip(string key, ReadOnlySpan<byte> stored) =>
+        stored.StartsWith("{"u8) && key.StartsWith(PodPrefix, StringComparison.Ordinal)
+        && (_pods.ContainsKey(key)
+            ? stored.IndexOf("\"ephemeralContainers\":"u8) < 0 && stored.IndexOf("\"resourceClaimStatuses\":"u8) < 0
+            : stored.IndexOf("\"nodeName\":"u8) < 0);
+
+    public void Put(string key, KubernetesObject value)
+    {
+        Remove(key);
+        switch (value)
+        {
+            case Pod { Spec.NodeName.Length: > 0 } pod:
+                Put(key, PodLinks.Of(pod));
+                break;
+            case PersistentVolume volume when VolumeLinks.Of(volume) is { } links:
+                _volumes[key] = links;
+                break;
+            case VolumeAttachment attachment:
+                _others[key] = (LinkedKind.VolumeAttachment, attachment.Metadata.Name, attachment.Spec.NodeName);
+                break;
+            case ResourceSlice { Spec.NodeName: { } node } slice:
+                _others[key] = (LinkedKind.ResourceSlice, slice.Metadata.Name, node);
+                break;
+            default:
+                // It belongs to no node.
+                break;
+        }
+    }
+
+    public void Remove(string key)
+    {
+        if (_pods.Remove(key, out PodLinks? pod) && _podsByNode[pod.Node] is var others)
+        {
+            others.Remove(pod);
+            if (others.Count == 0)
+            {
+                _podsByNode.Remove(pod.Node);
+            }
+        }
+
+        _volumes.Remove(key);
+        _others.Remove(key);
+    }
+
+    public bool IsRelated(string node, LinkedKind kind, string ns, string name) => kind switch
+    {
+        LinkedKind.VolumeAttachment or LinkedKind.ResourceSlice =>
+            _others.Values.Any(one => one.Kind == kind && one.Name == name && one.Node == node),
+        LinkedKind.Volume => _volumes.TryGetValue(VolumePrefix + name, out VolumeLinks? volume) && Uses(node, volume),
+        _ => HasPod(node, kind, ns, name)
+            || (kind == LinkedKind.Secret
+                && _volumes.Values.Any(one => one.Secrets.Contains((ns, name)) && Uses(node, one))),
+    };
+
+    private void Put(string key, PodLinks pod)
+    {
+        // Most pods name the same few objects.
+        pod = pod with
+        {
+            Node = _names.Intern(pod.Node),
+            Namespace = _names.Intern(pod.Namespace),
+            Objects = [.. pod.Objects.Select(one => (one.Kind, _names.Intern(one.Name)))],
+        };
+        _pods[key] = pod;
+        if (!_podsByNode.TryGetValue(pod.Node, out HashSet<PodLinks>? others))
+        {
+            _podsByNode[pod.Node] = others = new HashSet<PodLinks>(ReferenceEqualityComparer.Instance);
+        }
+
+        others.Add(pod);
+    }
+
+    private bool Uses(string node, VolumeLinks volume) =>
+        HasPod(node, LinkedKind.VolumeClaim, volume.Namespace, volume.Claim);
+
+    private bool HasPod(string node, LinkedKind kind, string ns, string name)
+    {
+        if (_podsByNode.TryGetValue(node, out HashSet<PodLinks>? pods))
+        {
+            foreach (PodLinks pod in pods)
+            {
+                if (pod.Has(kind, ns, name))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+}

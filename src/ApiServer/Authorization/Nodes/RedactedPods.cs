@@ -1,0 +1,71 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Authorization.Nodes;
+
+/// <summary>
+/// What a node may know of other nodes' pods: all that network policies need. They remain Pod objects, so that nodes of
+/// every version can read them.
+/// </summary>
+internal static class RedactedPods
+{
+    private const int CachedBytesMax = 4096;
+
+    /// <summary>Every node gets the same events at about the same time; this saves decoding them for each.</summary>
+    private static readonly RedactedPod?[] Recent = new RedactedPod?[1024];
+
+    /// <summary>Whether a field selector tells no more than the redacted pods do.</summary>
+    public static bool HasField(string field) => field is "metadata.name" or "metadata.namespace" or "spec.nodeName"
+        or "spec.hostNetwork" or "status.phase" or "status.podIP" or "status.podIPs";
+
+    /// <param name="pod">As it is stored.</param>
+    /// <param name="reader">The node whose own pods stay whole; null for none.</param>
+    public static StoredObject Of(in StoredObject pod, string? reader)
+    {
+        ulong hash = Hash64.Compute(pod.Value.Span);
+        ref RedactedPod? slot = ref Recent[hash % (ulong)Recent.Length];
+        if (Volatile.Read(ref slot) is not { } entry || entry.Hash != hash || entry.Revision != pod.Revision)
+        {
+            Pod redacted = Redact((Pod)pod.Decode());
+            entry = new RedactedPod(hash, pod.Revision, redacted.Spec.NodeName, StoredForm.Encode(redacted));
+            Volatile.Write(ref slot, entry.Value.Length <= CachedBytesMax ? entry : null);
+        }
+
+        return entry.Node == reader ? pod : pod with { Value = entry.Value };
+    }
+
+    /// <summary>The times and the phase decide which of two pods has an address that both show.</summary>
+    private static Pod Redact(Pod pod) => new()
+    {
+        Metadata =
+        {
+            Name = pod.Metadata.Name,
+            Namespace = pod.Metadata.Namespace,
+            Uid = pod.Metadata.Uid,
+            Labels = pod.Metadata.Labels,
+            CreationTimestamp = pod.Metadata.CreationTimestamp,
+            DeletionTimestamp = pod.Metadata.DeletionTimestamp,
+        },
+        Spec =
+        {
+            NodeName = pod.Spec.NodeName,
+            HostNetwork = pod.Spec.HostNetwork,
+            Containers = [new() { Name = "redacted", Ports = [.. NamedPortsOf(pod.Spec)] }],
+        },
+        Status = { Phase = pod.Status.Phase, PodIP = pod.Status.PodIP, PodIPs = pod.Status.PodIPs },
+    };
+
+    private static IEnumerable<ContainerPort> NamedPortsOf(PodSpec spec) =>
+        from container in (spec.Containers ?? [])
+            .Concat((spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"))
+        from one in container.Ports ?? []
+        where one.Name.Length > 0
+        select new ContainerPort
+        {
+            Name = one.Name,
+            Protocol = one.Protocol,
+            ContainerPortValue = one.ContainerPortValue,
+        };
+
+    private sealed record RedactedPod(ulong Hash, Revision Revision, string Node, ReadOnlyMemory<byte> Value);
+}

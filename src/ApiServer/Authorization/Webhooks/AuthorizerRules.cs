@@ -1,0 +1,182 @@
+using Keelson.ApiServer.Access.Options;
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authentication.Configuration;
+using Keelson.Objects.Rules;
+using Microsoft.Extensions.Logging;
+using static Keelson.ApiServer.Authorization.Webhooks.AuthorizationConfiguration;
+
+namespace Keelson.ApiServer.Authorization.Webhooks;
+
+/// <summary>
+/// Checks one AuthorizationConfiguration, and makes its authorizers (apiserver,
+/// pkg/apis/apiserver/validation/validation.go; the defaults are in pkg/apis/apiserver/v1/defaults.go).
+/// </summary>
+internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, ILogger logger)
+{
+    private const int ConditionsMax = 64;
+
+    private readonly FieldFaults _faults = new();
+    private readonly HashSet<string> _types = [];
+    private readonly HashSet<string> _names = [];
+
+    /// <exception cref="FormatException">It is invalid, or a kubeconfig that it names is.</exception>
+    public AuthorizerStep[] Compile(byte[] text)
+    {
+        List<AuthorizerSection> sections =
+            ConfigurationText.Parse(text, AuthorizationJson.Default.AuthorizationConfiguration).Authorizers;
+        var all = FieldPath.Of("authorizers");
+        if (sections.Count == 0)
+        {
+            _faults.Required(all, "at least one authorization mode must be defined");
+        }
+
+        AuthorizerStep[] steps = [.. sections.Select((section, index) => Compile(section, all.At(index)))];
+        ConfigurationText.ThrowIfAny(_faults, nameof(AuthorizationConfiguration));
+        return steps;
+    }
+
+    private AuthorizerStep Compile(AuthorizerSection section, FieldPath field)
+    {
+        bool isWebhook = section.Type == AuthorizerStep.Webhook;
+        CheckChoice(field.Child("type"), section.Type, AuthorizerStep.Types);
+        if (!_types.Add(section.Type) && !isWebhook)
+        {
+            _faults.Duplicate(field.Child("type"), section.Type);
+        }
+
+        CheckName(section.Name, field.Child("name"));
+        if (isWebhook && section.Webhook is null)
+        {
+            _faults.Required(field.Child("webhook"), "required when type=Webhook");
+        }
+        else if (!isWebhook && section.Webhook is not null)
+        {
+            _faults.Invalid(field.Child("webhook"), "non-null", "may only be specified when type=Webhook");
+        }
+
+        return new(section.Type, section.Webhook is { } hook ? Compile(hook, field.Child("webhook")) : null);
+    }
+
+    private void CheckName(string name, FieldPath field)
+    {
+        if (name.Length == 0)
+        {
+            _faults.Required(field);
+        }
+        else if (!_names.Add(name))
+        {
+            _faults.Duplicate(field, name);
+        }
+        else if (Names.FaultsOfSubdomain(name) is { Count: > 0 } found)
+        {
+            _faults.Invalid(field, name, $"authorizer name is invalid: {string.Join(", ", found)}");
+        }
+    }
+
+    /// <summary>Null if the file has faults.</summary>
+    private WebhookAuthorizer? Compile(WebhookSection hook, FieldPath field)
+    {
+        TimeSpan timeout = ReadTimeout(hook.Timeout, field.Child("timeout"));
+        TimeSpan allowTtl = ReadDuration(hook.AuthorizedTtl, field.Child("authorizedTTL")) ?? TimeSpan.FromMinutes(5);
+        TimeSpan denyTtl = ReadDuration(hook.UnauthorizedTtl, field.Child("unauthorizedTTL"))
+            ?? TimeSpan.FromSeconds(30);
+        CheckChoice(field.Child("subjectAccessReviewVersion"), hook.SubjectAccessReviewVersion, "v1", "v1beta1");
+        CheckChoice(field.Child("failurePolicy"), hook.FailurePolicy, "NoOpinion", "Deny");
+        CheckConnection(hook.ConnectionInfo, field.Child("connectionInfo"));
+        List<ConfiguredExpression> conditions = CompileConditions(hook, field);
+        var settings = new ReviewWebhookOptions(
+            hook.ConnectionInfo.KubeConfigFile,
+            hook.SubjectAccessReviewVersion,
+            hook.CacheAuthorizedRequests ? allowTtl : TimeSpan.Zero,
+            hook.CacheUnauthorizedRequests ? denyTtl : TimeSpan.Zero);
+        return _faults.Count > 0 ? null : new WebhookAuthorizer(
+            new(options.ReadKubeconfig(settings.Kubeconfig), settings.Version, time, logger) { Timeout = timeout },
+            settings,
+            time)
+        {
+            Conditions = conditions,
+            DeniesOnFailure = hook.FailurePolicy == "Deny",
+        };
+    }
+
+    /// <summary>Null for zero, which stands for none.</summary>
+    private TimeSpan? ReadDuration(string text, FieldPath field)
+    {
+        _faults.InvalidIf(
+            field, text, GoDuration.FaultOf(text, out TimeSpan read) ?? (read < TimeSpan.Zero ? "must be > 0s" : null));
+        return read == TimeSpan.Zero ? null : read;
+    }
+
+    private TimeSpan ReadTimeout(string text, FieldPath field)
+    {
+        if (ReadDuration(text, field) is not { } timeout)
+        {
+            _faults.Required(field);
+            return default;
+        }
+
+        _faults.InvalidIf(field, text, timeout > ReviewClient.TimeoutMax ? "must be > 0s and <= 30s" : null);
+        return timeout;
+    }
+
+    /// <summary>The type InClusterConfig is for servers that run in pods; kube-apiserver refuses it too.</summary>
+    private void CheckConnection(ConnectionSection connection, FieldPath field)
+    {
+        string path = connection.KubeConfigFile;
+        CheckChoice(field.Child("type"), connection.Type, "KubeConfigFile");
+        if (path.Length == 0)
+        {
+            _faults.Required(field.Child("kubeConfigFile"));
+            return;
+        }
+
+        _faults.InvalidIf(field.Child("kubeConfigFile"), path, !Path.IsPathRooted(path) ? "must be an absolute path"
+            : File.Exists(path) ? null
+            : "must be a regular file that this user can read");
+    }
+
+    private List<ConfiguredExpression> CompileConditions(WebhookSection hook, FieldPath field)
+    {
+        string version = hook.MatchConditionSubjectAccessReviewVersion;
+        if (version.Length + hook.MatchConditions.Count > 0)
+        {
+            CheckChoice(field.Child("matchConditionSubjectAccessReviewVersion"), version, "v1");
+        }
+
+        FieldPath all = field.Child("matchConditions");
+        if (hook.MatchConditions.Count > ConditionsMax)
+        {
+            _faults.TooMany(all, hook.MatchConditions.Count, ConditionsMax);
+            return [];
+        }
+
+        List<ConfiguredExpression> compiled = [];
+        foreach ((int index, ConditionSection condition) in hook.MatchConditions.Index())
+        {
+            FieldPath one = all.At(index).Child("expression");
+            if (compiled.Exists(known => known.Source == condition.Expression))
+            {
+                _faults.Duplicate(one, condition.Expression);
+            }
+            else if (ConfiguredExpression.Compile(
+                condition.Expression, RequestVariable.Environment, one, _faults, isCondition: true) is { } expression)
+            {
+                compiled.Add(expression);
+            }
+        }
+
+        return compiled;
+    }
+
+    private void CheckChoice(FieldPath field, string value, params string[] supported)
+    {
+        if (value.Length == 0)
+        {
+            _faults.Required(field);
+        }
+        else if (!supported.Contains(value))
+        {
+            _faults.NotSupported(field, value, supported);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+using Keelson.ApiServer.Access.Options;
+
+namespace Keelson.ApiServer.Authorization.Webhooks;
+
+/// <summary>One of the authorizers that are asked in order.</summary>
+/// <param name="Type">One of the constants.</param>
+/// <param name="Hook">Set only for the type Webhook.</param>
+internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = null)
+{
+    public const string Node = "Node";
+    public const string Rbac = "RBAC";
+    public const string Webhook = "Webhook";
+    public const string AlwaysAllow = AccessOptions.AlwaysAllow;
+    public const string AlwaysDeny = "AlwaysDeny";
+
+    public static readonly string[] Types = [AlwaysAllow, AlwaysDeny, Node, Rbac, Webhook];
+}

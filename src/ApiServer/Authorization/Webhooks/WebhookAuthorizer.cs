@@ -1,0 +1,72 @@
+using Keelson.ApiServer.Access.Options;
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authentication.Configuration;
+using Keelson.ApiServer.Authorization.Rbac;
+using Keelson.ApiServer.Requests;
+using Keelson.Cel.Evaluation;
+using Keelson.Cel.Values;
+using Keelson.Objects.AuthorizationV1;
+
+namespace Keelson.ApiServer.Authorization.Webhooks;
+
+/// <summary>Asks a webhook whether a user may do something (apiserver, plugin/pkg/authorizer/webhook).</summary>
+internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOptions options, TimeProvider time)
+{
+    private readonly AnswerCache<AccessDecision> _known = new(time, decision => (
+        decision.IsAllowed,
+        decision.Error is not null ? TimeSpan.Zero : decision.IsAllowed ? options.AcceptedFor : options.RefusedFor));
+
+    /// <summary>The webhook is called only if none of them is false.</summary>
+    public IReadOnlyList<ConfiguredExpression> Conditions { get; init; } = [];
+
+    /// <summary>Otherwise the next authorizer decides when the webhook or a condition fails.</summary>
+    public bool DeniesOnFailure { get; init; }
+
+    public async ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation)
+    {
+        var review = new SubjectAccessReview { Spec = AccessSpecs.Of(request) };
+        if (Conditions.Count > 0 && Exclude(request.User, review.Spec) is { } skipped)
+        {
+            return skipped;
+        }
+
+        byte[] question = JsonBytes.Of(json => ObjectJson.Write(json, review));
+        return await _known.GetAsync(question, limit => AskAsync(question, limit), cancellation);
+    }
+
+    /// <summary>
+    /// Null if the webhook is to be called. A false condition takes precedence over errors in other conditions.
+    /// </summary>
+    private AccessDecision? Exclude(UserInfo user, SubjectAccessReviewSpec spec)
+    {
+        CelBindings bindings = RequestVariable.Bind(user, spec);
+        List<string> errors = [];
+        foreach (CelValue result in Conditions.Select(condition => condition.Evaluate(bindings)))
+        {
+            if (result == CelBool.False)
+            {
+                return new AccessDecision(false, "");
+            }
+
+            errors.AddRange(result == CelBool.True ? [] : [$"cel evaluation error: {result}"]);
+        }
+
+        return errors.Count == 0 ? null : Fail(AccessPolicy.Join(errors));
+    }
+
+    private AccessDecision Fail(string error) => new(false, "") { IsDenied = DeniesOnFailure, Error = error };
+
+    private async Task<AccessDecision> AskAsync(byte[] question, CancellationToken cancellation)
+    {
+        (ApiDocument? answer, string fault) =
+            await client.PostAsync(SubjectAccessReview.Definition, question, cancellation);
+        return answer is not SubjectAccessReview { Status: var status } ? Fail(fault)
+            : new AccessDecision(status.Allowed && !status.Denied, status.Reason)
+            {
+                IsDenied = status.Denied,
+                Error = status.Allowed && status.Denied
+                    ? "webhook subject access review returned both allow and deny response"
+                    : null,
+            };
+    }
+}

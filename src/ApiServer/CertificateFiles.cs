@@ -1,0 +1,306 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Transport.Certificates;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.ApiServer.Certificates;
+
+/// <summary>
+/// The certificates of a data directory, in <c>pki</c>: authorities for servers, clients and clients of the store, and
+/// the certificates that they signed. Created at the first start; the signed ones are renewed.
+/// </summary>
+public sealed class CertificateFiles : IDisposable
+{
+    /// <summary>The name in the certificate by which aggregated servers recognise the API server.</summary>
+    internal const string FrontProxyName = "front-proxy-client";
+
+    private const int TokenKeyBits = 2048;
+
+    private static readonly TimeSpan Validity = TimeSpan.FromDays(365);
+
+    /// <summary>Certificates that expire sooner are renewed.</summary>
+    private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, RotatingCertificate> _rotating = [];
+    private readonly string _folder;
+    private readonly TimeProvider _time;
+
+    public CertificateFiles(string dataDirectory, TimeProvider time)
+    {
+        _folder = Path.Combine(dataDirectory, "pki");
+        _time = time;
+        PrivateFiles.CreateDirectory(_folder);
+        Servers = LoadOrCreate("serving-ca", "keelson-serving-ca");
+        Clients = LoadOrCreate("client-ca", "keelson-client-ca");
+        StoreClients = LoadOrCreate("store-ca", "keelson-store-ca");
+        NodeClients = LoadOrCreate("node-ca", "keelson-node-ca");
+        FrontProxies = LoadOrCreate("front-proxy-ca", "keelson-front-proxy-ca");
+    }
+
+    /// <summary>The files in <c>pki</c> that all API servers of a cluster have in common.</summary>
+    public static IReadOnlyList<string> SharedFiles { get; } =
+    [
+        .. from authority in (string[])["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"]
+           from extension in (string[])["crt", "key"]
+           select $"{authority}.{extension}",
+        "service-accounts.key",
+    ];
+
+    /// <summary>Signs the tokens of service accounts. RSA, because every client library can verify that.</summary>
+    public RSA LoadTokenKey()
+    {
+        string path = PathOf("service-accounts", "key");
+        var key = RSA.Create(TokenKeyBits);
+        if (File.Exists(path))
+        {
+            key.ImportFromPem(File.ReadAllText(path));
+        }
+        else
+        {
+            PrivateFiles.Write(path, key.ExportPkcs8PrivateKeyPem());
+        }
+
+        return key;
+    }
+
+    /// <summary>Signs the server's certificate; clients trust it.</summary>
+    public Authority Servers { get; }
+
+    /// <summary>Signs client certificates; the server trusts it.</summary>
+    public Authority Clients { get; }
+
+    /// <summary>
+    /// Signs certificates for clients of the store. Whoever can write to the store controls the cluster.
+    /// </summary>
+    private Authority StoreClients { get; }
+
+    /// <summary>Signs the certificate by which nodes recognise the API server.</summary>
+    internal Authority NodeClients { get; }
+
+    /// <summary>
+    /// Signs the front proxy certificate, whose holder may name the requesting user to aggregated servers.
+    /// </summary>
+    internal Authority FrontProxies { get; }
+
+    internal TimeProvider Time => _time;
+
+    private DateTimeOffset Now => _time.GetUtcNow();
+
+    /// <summary>The server's certificate, for its names and addresses.</summary>
+    internal RotatingCertificate LoadServing(
+        string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
+        LoadServer(file, "CN=keelson-apiserver", names, addresses);
+
+    private RotatingCertificate LoadServer(
+        string file, string subject, IEnumerable<string> names, IEnumerable<IPAddress> addresses)
+    {
+        var builder = new SubjectAlternativeNameBuilder();
+        foreach (string name in names)
+        {
+            builder.AddDnsName(name);
+        }
+
+        foreach (IPAddress address in addresses)
+        {
+            builder.AddIpAddress(address);
+        }
+
+        X509Extension extension = builder.Build();
+        return Track(
+            file,
+            () => Servers.Sign(
+                new X500DistinguishedName(subject),
+                Authority.ServerAuthentication,
+                extension,
+                Now,
+                Validity),
+            kept => kept.Extensions.Any(other => other.Oid?.Value == extension.Oid?.Value
+                && other.RawData.AsSpan().SequenceEqual(extension.RawData)));
+    }
+
+    /// <summary>The certificate of a cluster administrator.</summary>
+    internal X509Certificate2 LoadAdmin() => Track("admin", () => Clients.Sign(
+        new X500DistinguishedName("CN=keelson-admin, O=system:masters"),
+        Authority.ClientAuthentication,
+        null,
+        Now,
+        Validity)).Current;
+
+    /// <summary>
+    /// TLS settings for the store's port, which only clients with the certificate <c>pki/store-client</c> may use.
+    /// </summary>
+    public Func<SslServerAuthenticationOptions> ServeStore()
+    {
+        Track("store-client", () => StoreClients.Sign(
+            new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Validity));
+        RotatingCertificate serving = ServingTls.Load(this, "store-serving", []);
+        return () => new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = serving.Context,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
+                && StoreClients.HasSigned(presented, Authority.ClientAuthentication, Now),
+        };
+    }
+
+    /// <summary>The files for peer connections between members of the store, as both server and client.</summary>
+    /// <param name="address">The member's.</param>
+    public (string Certificate, string Key, string Authority) PreparePeer(IPAddress address)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(address);
+        Track(
+            "store-peer",
+            () => StoreClients.Sign(
+                new X500DistinguishedName("CN=keelson-store-peer"), "", names.Build(), Now, Validity),
+            kept => kept.MatchesHostname($"{address}"));
+        return (PathOf("store-peer", "crt"), PathOf("store-peer", "key"), PathOf("store-ca", "crt"));
+    }
+
+    /// <summary>TLS settings for a node's port, which only the API server may use.</summary>
+    /// <param name="address">The node's.</param>
+    public Func<SslServerAuthenticationOptions> ServeNode(IPAddress address)
+    {
+        RotatingCertificate serving = LoadNode(address);
+        return () => new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = serving.Context,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
+                && NodeClients.HasSigned(presented, Authority.ClientAuthentication, Now),
+        };
+    }
+
+    /// <summary>The certificate of the node in the API server's process.</summary>
+    internal RotatingCertificate LoadNode(IPAddress address) =>
+        LoadServer("node-serving", "CN=keelson-node", [], [address]);
+
+    /// <summary>TLS settings with which the API server connects to nodes.</summary>
+    internal SslClientAuthenticationOptions NodeClientTls()
+    {
+        // Nodes elsewhere ask the API server what the members of a group may do.
+        var subject = new X500DistinguishedName("CN=keelson-apiserver, O=system:masters");
+        return new SslClientAuthenticationOptions
+        {
+            LocalCertificateSelectionCallback = Track(
+                "node-client",
+                () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
+                kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ClientSelector(),
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { Servers.Certificate },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
+        };
+    }
+
+    /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
+    internal RotatingCertificate LoadFrontProxy() => Track(FrontProxyName, () => FrontProxies.Sign(
+        new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Validity));
+
+    /// <summary>Replaces those of the certificates in use that expire soon.</summary>
+    /// <returns>What could not be done.</returns>
+    internal List<string> Renew()
+    {
+        List<string> faults = [];
+        lock (_lock)
+        {
+            foreach ((string file, RotatingCertificate kept) in _rotating)
+            {
+                try
+                {
+                    kept.Reload();
+                    if (!HasTimeLeft(kept.Current))
+                    {
+                        faults.Add($"{file} ends with its authority, at {kept.Current.NotAfter.ToUniversalTime():u}");
+                    }
+                }
+                catch (Exception exception)
+                    when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+                {
+                    faults.Add($"{file}: {exception.Message}");
+                }
+            }
+        }
+
+        return faults;
+    }
+
+    public void Dispose()
+    {
+        FrontProxies.Dispose();
+        NodeClients.Dispose();
+        StoreClients.Dispose();
+        Servers.Dispose();
+        Clients.Dispose();
+    }
+
+    /// <summary>One that is not valid yet was made while the clock was wrong.</summary>
+    private bool HasTimeLeft(X509Certificate2 certificate) =>
+        certificate.NotAfter - Now.LocalDateTime > RenewBefore && new DateTimeOffset(certificate.NotBefore) <= Now;
+
+    private Authority LoadOrCreate(string file, string name)
+    {
+        if (File.Exists(PathOf(file, "key")))
+        {
+            return Authority.Load(File.ReadAllText(PathOf(file, "crt")), File.ReadAllText(PathOf(file, "key")));
+        }
+
+        var created = Authority.Create(name, Now);
+        Save(file, created.Certificate);
+        return created;
+    }
+
+    /// <summary>The existing certificate while it is valid long enough, else a new one.</summary>
+    private RotatingCertificate Track(
+        string file, Func<X509Certificate2> create, Func<X509Certificate2, bool>? isUsable = null)
+    {
+        X509Certificate2 Find() =>
+            Load(file) is { } found && HasTimeLeft(found) && isUsable?.Invoke(found) != false
+                ? found
+                : Save(file, create());
+
+        lock (_lock)
+        {
+            if (_rotating.TryGetValue(file, out RotatingCertificate? kept))
+            {
+                kept.Reload(Find);
+                return kept;
+            }
+
+            return _rotating[file] = new RotatingCertificate(Find);
+        }
+    }
+
+    private X509Certificate2? Load(string file)
+    {
+        if (!File.Exists(PathOf(file, "key")))
+        {
+            return null;
+        }
+
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(PathOf(file, "crt"), PathOf(file, "key"));
+        }
+        catch (Exception exception) when (exception is ArgumentException or CryptographicException)
+        {
+            // The key belongs to an older certificate: the process ended in the middle of a renewal.
+            return null;
+        }
+    }
+
+    /// <summary>The key is written last: a certificate without a key is ignored.</summary>
+    private X509Certificate2 Save(string file, X509Certificate2 certificate)
+    {
+        PrivateFiles.Write(PathOf(file, "crt"), certificate.ExportCertificatePem());
+        PrivateFiles.Write(PathOf(file, "key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        return certificate;
+    }
+
+    private string PathOf(string file, string extension) => Path.Combine(_folder, $"{file}.{extension}");
+}

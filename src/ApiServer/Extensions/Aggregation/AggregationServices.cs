@@ -1,0 +1,35 @@
+using System.Net.Security;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Transport;
+using Keelson.ApiServer.Transport.Certificates;
+using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.Objects.ApiregistrationV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Extensions.Aggregation;
+
+/// <summary>The dependencies of the aggregator.</summary>
+internal sealed record AggregationServices(
+    ObjectStorage Storage, ObjectWriter Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
+{
+    /// <summary>The client certificate by which aggregated servers recognise this one.</summary>
+    public required RotatingCertificate Identity { get; init; }
+
+    /// <summary>Null for TCP.</summary>
+    public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
+
+    /// <summary>A client that trusts a server as its APIService says.</summary>
+    public HttpMessageInvoker CreateClient(APIServiceSpec spec)
+    {
+        var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ClientSelector() };
+        if (spec.InsecureSkipTLSVerify)
+        {
+            tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
+        }
+
+        return Dialer.CreateClient(
+            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), connect: Connect);
+    }
+}

@@ -1,0 +1,157 @@
+using System.Collections.Immutable;
+using System.Text;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Etcd;
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Json;
+using Keelson.Objects.Schemas;
+
+namespace Keelson.ApiServer.Extensions.CustomResources;
+
+/// <summary>
+/// Keeps the served kinds in sync with the stored definitions. The hub only says which have changed: they can be large,
+/// so they are read and compiled here, where that delays no events of other kinds.
+/// </summary>
+internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFollower
+{
+    private static readonly KindDescription Kind = CustomResourceDefinition.Definition;
+    private static readonly StoredForm Form = new(Kind);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly SchemaCompiler _compiler = new();
+    private readonly RevisionWaiters _waiters = new(services.Time);
+    private readonly WakeLoop _loop = new(services.Time, services.Logger);
+    private volatile ImmutableSortedDictionary<string, ServedDefinition> _all =
+        ImmutableSortedDictionary.Create<string, ServedDefinition>(StringComparer.Ordinal);
+
+    /// <summary>Names of changed definitions; null if all must be read.</summary>
+    private SortedSet<string>? _changed;
+    private long _wanted;
+    private long _reached;
+
+    /// <summary>Raised after the served kinds have followed a change.</summary>
+    public event Action? Changed;
+
+    /// <summary>In the order of their names.</summary>
+    public IEnumerable<ServedDefinition> All => _all.Values;
+
+    public ServedDefinition? Find(KindDescription kind) => _all.GetValueOrDefault($"{kind.Plural}.{kind.Group}");
+
+    public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
+    {
+        MarkChanged(name: null, revision);
+        return new(true);
+    }
+
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
+    {
+        if (kind.Description == Kind)
+        {
+            MarkChanged(storeEvent.KeyText[(storeEvent.KeyText.LastIndexOf('/') + 1)..], storeEvent.Revision);
+        }
+    }
+
+    /// <summary>
+    /// Waits until the changes that the hub has seen are served: a client that watches a definition learns of them as
+    /// soon as the hub does.
+    /// </summary>
+    public ValueTask<bool> CatchUpAsync(CancellationToken cancellation) =>
+        WaitAsync(new Revision(Volatile.Read(ref _wanted)), cancellation);
+
+    /// <summary>Waits until a change of a definition is served; false if that takes too long.</summary>
+    public ValueTask<bool> WaitAsync(Revision revision, CancellationToken cancellation) =>
+        Volatile.Read(ref _reached) >= revision.Value
+            ? new(true)
+            : _waiters.WaitAsync(revision, () => new Revision(Volatile.Read(ref _reached)), WaitTimeout, cancellation);
+
+    public Task RunAsync(CancellationToken stop) => _loop.RunAsync(FollowAsync, stop);
+
+    /// <param name="name">Null for all.</param>
+    /// <param name="revision">Of the change.</param>
+    private void MarkChanged(string? name, Revision revision)
+    {
+        lock (_lock)
+        {
+            _changed = name is null ? null : _changed;
+            _changed?.Add(name!);
+            _wanted = Math.Max(_wanted, revision.Value);
+        }
+
+        _loop.Wake();
+    }
+
+    private async Task<bool> FollowAsync(CancellationToken stop)
+    {
+        SortedSet<string>? changed;
+        long wanted;
+        lock (_lock)
+        {
+            (changed, wanted, _changed) = (_changed, _wanted, new SortedSet<string>(StringComparer.Ordinal));
+        }
+
+        Dictionary<string, ServedDefinition> found = [];
+        if (!await (changed is null ? ReadAllAsync(found, stop) : ReadAsync(changed, found, stop)))
+        {
+            lock (_lock)
+            {
+                _changed = null;
+            }
+
+            return false;
+        }
+
+        _all = (changed is null ? _all.Clear() : _all.RemoveRange(changed)).SetItems(found);
+        services.Kinds.Change(kinds => new ServedKinds(
+            kinds.All.Where(static kind => kind.Description.Custom is null).Concat(
+                All.SelectMany(static one => one.Kinds))));
+        Volatile.Write(ref _reached, wanted);
+        _waiters.Release(new Revision(wanted));
+        Changed?.Invoke();
+        return true;
+    }
+
+    private async Task<bool> ReadAsync(
+        IEnumerable<string> names, Dictionary<string, ServedDefinition> into, CancellationToken stop)
+    {
+        foreach (string name in names)
+        {
+            ApiResult<KeyResult> read = await services.Storage.ReadAsync(ObjectKeys.Of(Kind, "", name), stop);
+            if (!read.IsOK)
+            {
+                return false;
+            }
+
+            if (read.Value.Stored is { } stored)
+            {
+                Add(stored, into);
+            }
+        }
+
+        return true;
+    }
+
+    private async Task<bool> ReadAllAsync(Dictionary<string, ServedDefinition> into, CancellationToken stop)
+    {
+        var pages = new ObjectPages(services.Storage, ObjectKeys.PrefixOf(Kind)) { Cancellation = stop };
+        return await pages.VisitAsync(stored => Add(stored, into)) is null;
+    }
+
+    private void Add(StoredValue stored, Dictionary<string, ServedDefinition> into)
+    {
+        string name = ObjectKeys.NameIn(stored.Key.Span);
+        try
+        {
+            var definition = (CustomResourceDefinition)Form.Decode(stored.Value.Span, stored.ModRevision);
+            into[name] = ServedDefinition.Of(
+                definition, stored.ModRevision, _all.GetValueOrDefault(name), _compiler, services);
+        }
+        catch (ObjectFormatException exception)
+        {
+            services.Logger.ObjectUnreadable(exception, Encoding.UTF8.GetString(stored.Key.Span));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.ApiextensionsV1;
+using Keelson.Objects.Custom;
+using Keelson.Validation.Apiextensions;
+
+namespace Keelson.ApiServer.Extensions.CustomResources;
+
+/// <summary>
+/// Writes the status of definitions, one after the other, so that each sees the names that the earlier ones took. Every
+/// API server does so; the second one finds nothing left to write.
+/// </summary>
+internal sealed class DefinitionStatusWriter(
+    DefinitionCatalog catalog, DefinitionServices services, ObjectWriter writer)
+{
+    /// <summary>The revision at which a definition was last found complete, so that most need no plan.</summary>
+    private Dictionary<string, Revision> _settled = [];
+
+    /// <summary>False if a write failed.</summary>
+    public async Task<bool> WriteAllAsync(CancellationToken stop)
+    {
+        bool isDone = true;
+        Dictionary<string, Revision> settled = [];
+        // Of two definitions that want one name, the older one gets it.
+        foreach (ServedDefinition one in catalog.All.OrderBy(static one => one.Revision.Value))
+        {
+            CustomResourceDefinition outline = one.Outline;
+            if (_settled.GetValueOrDefault(one.Name) != one.Revision
+                && !Plan(outline, one.Approval, one.Violations).DeepEquals(outline.Status))
+            {
+                isDone &= await WriteAsync(one.Name, stop);
+            }
+            else if (DefinitionConditions.IsTrue(outline, DefinitionConditions.NamesAccepted))
+            {
+                settled[one.Name] = one.Revision;
+            }
+        }
+
+        _settled = settled;
+        return isDone;
+    }
+
+    private CustomResourceDefinitionStatus Plan(
+        CustomResourceDefinition definition, ApiApproval? approval, string violations) =>
+        DefinitionStatus.Plan(
+            definition,
+            approval,
+            violations,
+            from other in catalog.All
+            where other.Outline.Spec.Group == definition.Spec.Group && other.Name != definition.Metadata.Name
+            select other.Outline.Status.AcceptedNames,
+            ObjectLifecycle.Now(services.Time));
+
+    private async Task<bool> WriteAsync(string name, CancellationToken stop)
+    {
+        ApiResult<WriteResult> written = await writer.UpdateAsync(
+            stored =>
+            {
+                var definition = (CustomResourceDefinition)stored.Clone();
+                definition.Status =
+                    Plan(definition, ApiApproval.Of(definition), StructuralRules.ViolationsOf(definition.Spec));
+                return definition;
+            },
+            services.Write(CustomResourceDefinition.Definition, name, stop) with { Subresource = "status" });
+        if (written is { IsOK: false, Error.Reason: not "NotFound" })
+        {
+            services.Logger.DefinitionNotWritten(name, written.Error.Message);
+            return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Text;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>One pass over the objects that a list selects, page by page and up to its limit.</summary>
+internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters parameters, IObjectSource source)
+{
+    private readonly HeaderReader _headers = new(kind.Description, parameters.Selection);
+    private long _items;
+    private string? _lastKey;
+    private long _remaining;
+    private bool _hasMore;
+
+    public bool IsDone => !source.HasMore || IsFull;
+
+    private bool IsFull => parameters.Limit > 0 && _items == parameters.Limit;
+
+    /// <summary>Another pass over the same objects, which converts them as the representation needs.</summary>
+    public ListCursor Restart(Representation representation) =>
+        new(call with { Representation = representation }, kind, parameters, source.Restart());
+
+    /// <summary>Null on success.</summary>
+    /// <param name="visit">
+    /// Gets each selected value, which is valid during the call, and returns whether it counts towards the limit.
+    /// </param>
+    public async ValueTask<StatusError?> ReadPageAsync(Func<StoredValue, bool> visit)
+    {
+        // A write to a disconnected client does not fail, and an in-process store ignores the token.
+        call.Cancellation.ThrowIfCancellationRequested();
+        ApiResult<RangeReply> read = await call.Turns.RunAsync(source, static source => source.ReadNextAsync());
+        if (!read.IsOK)
+        {
+            return Explain(read.Error);
+        }
+
+        using RangeReply found = read.Value;
+        ApiResult<RangeReply> own = await call.ConvertAsync(kind, found);
+        if (own.IsOK)
+        {
+            using FlowTurn turn = await call.Turns.TakeAsync();
+            Visit(own.Value, visit);
+        }
+
+        return own.Error;
+    }
+
+    public ListMetadata BuildMetadata()
+    {
+        if (!IsFull || !_hasMore)
+        {
+            return new ListMetadata(source.Revision);
+        }
+
+        string prefix = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
+        return new ListMetadata(source.Revision)
+        {
+            Continue = new ContinueToken(source.Revision.Value, _lastKey![prefix.Length..]).Write(),
+            // With a selector the number of remaining matches is unknown.
+            Remaining = parameters.Selection.IsEmpty ? _remaining : null,
+        };
+    }
+
+    private void Visit(RangeReply page, Func<StoredValue, bool> visit)
+    {
+        int index = 0;
+        for (; index < page.Values.Count && !IsFull; index++)
+        {
+            StoredValue stored = page.Values[index];
+            _items += IsSelected(stored) && visit(stored) ? 1 : 0;
+            _remaining = (source.Remaining ?? 0) - index - 1;
+            _lastKey = IsFull ? Encoding.UTF8.GetString(stored.Key.Span) : _lastKey;
+        }
+
+        _hasMore = index < page.Values.Count || source.HasMore;
+    }
+
+    private bool IsSelected(StoredValue stored) => source.IsSelected || parameters.Selection.IsEmpty
+        || parameters.Selection.Matches(_headers.Read(
+            Encoding.UTF8.GetString(stored.Key.Span), new StoredObject(kind, stored.Value, stored.ModRevision)));
+
+    /// <summary>The error of an expired list includes a token that continues it at the newest revision.</summary>
+    private StatusError Explain(StatusError error) => error.Reason == "Expired" && parameters.Continue is { } token
+        ? StatusErrors.ContinueExpired(new ContinueToken(-1, token.LastKey).Write())
+        : error;
+}

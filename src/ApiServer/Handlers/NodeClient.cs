@@ -1,0 +1,155 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Transport;
+using Keelson.Objects.CoreV1;
+using Keelson.Rpc.Server;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>Connects to the agents of nodes (kubernetes, pkg/kubelet/client/kubelet_client.go).</summary>
+internal sealed class NodeClient : IDisposable
+{
+    /// <summary>Enough for thousands of containers.</summary>
+    private const int SummaryBytesMax = 8 << 20;
+
+    private readonly HttpMessageInvoker _agents;
+
+    /// <param name="tls">The trusted CAs and the client certificate.</param>
+    /// <param name="connectTimeout">How long a node may take to accept a connection; null for the default.</param>
+    public NodeClient(SslClientAuthenticationOptions tls, TimeSpan? connectTimeout = null)
+    {
+        tls.RemoteCertificateValidationCallback = Check;
+        _agents = Dialer.CreateClient(tls, connectTimeout);
+    }
+
+    /// <summary>Any certificate is accepted from a node that has named none.</summary>
+    public bool TrustsUnknown { get; init; }
+
+    /// <summary>In-process nodes that have no port but still report their usage, by name.</summary>
+    public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Forwards the request to the pod's node; null if the node has no agent that can be reached.</summary>
+    public async Task<Answer?> ForwardAsync(Node node, Pod pod, ApiCall call)
+    {
+        if (AgentOf(node, PathOf(pod, call)) is not { } agent)
+        {
+            return null;
+        }
+
+        if (call.Info.Subresource == "log")
+        {
+            return await ReadLogAsync(agent, call);
+        }
+
+        return !UpgradedAnswer.IsRequested(call.Http) ? StatusErrors.BadRequest("Upgrade request required")
+            : new UpgradedAnswer(agent)
+            {
+                Exec = call.Info.Subresource == "portforward" ? null : ExecStreams.Of(call.Http.Request),
+            };
+    }
+
+    /// <summary>What a node and its pods use; null if it has no agent that can be reached.</summary>
+    /// <exception cref="HttpRequestException">The agent does not answer, or refuses.</exception>
+    public async Task<byte[]?> ReadSummaryAsync(Node node, CancellationToken cancellation) =>
+        Summaries.TryGetValue(node.Metadata.Name, out Func<byte[]>? summarize) ? summarize()
+        : AgentOf(node, "/stats/summary?only_cpu_and_memory=true") is { } agent
+            ? await agent.ReadAsync(SummaryBytesMax, null, cancellation)
+            : null;
+
+    public static StatusError Unreachable(string node) => new(
+        StatusCodes.Status501NotImplemented,
+        "",
+        $"the node {node} gives no logs and takes no connections; simulated nodes never do");
+
+    public void Dispose() => _agents.Dispose();
+
+    public static IPAddress? AddressOf(Node node) => IPText.TryParse(
+        node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address, out IPAddress? address)
+        ? address
+        : null;
+
+    /// <summary>Null if the node has no agent that can be reached.</summary>
+    public Backend? AgentOf(Node node, string path) =>
+        AddressOf(node) is { } address
+        && node.Status.DaemonEndpoints.KubeletEndpoint.Port is > 0 and <= IPEndPoint.MaxPort and var port
+            ? new Backend(
+                _agents,
+                new Uri($"https://{new IPEndPoint(address, port)}{path}"),
+                // A node whose certificate no shared CA has signed is identified by its fingerprint.
+                NodeFingerprint.Of(node)?.HostName)
+            : null;
+
+    /// <summary>The path on the node's agent (kubernetes, pkg/registry/core/pod/strategy.go: streamParams).</summary>
+    private static string PathOf(Pod pod, ApiCall call)
+    {
+        HttpRequest request = call.Http.Request;
+        string podPath = $"{pod.Metadata.Namespace}/{pod.Metadata.Name}";
+        string container = call.Query("container") is { Length: > 0 } name ? name : pod.Spec.Containers![0].Name;
+        IEnumerable<KeyValuePair<string, string?>> CopyQuery(string from, string to) =>
+            request.Query[from].Select(value => KeyValuePair.Create(to, value));
+        string path = call.Info.Subresource switch
+        {
+            "log" => $"/containerLogs/{podPath}/{container}{request.QueryString}",
+            "portforward" => $"/portForward/{podPath}{QueryString.Create(CopyQuery("ports", "port"))}",
+            var part => $"/{part}/{podPath}/{container}"
+                + QueryString.Create(ExecStreams.Of(request).ToParameters().Concat(CopyQuery("command", "command"))),
+        };
+        // .NET does not escape ";", and a kubelet drops each parameter that has one (Go, net/url: ParseQuery).
+        return path.Replace(";", "%3B", StringComparison.Ordinal);
+    }
+
+    private static async Task<Answer> ReadLogAsync(Backend agent, ApiCall call)
+    {
+        try
+        {
+            using HttpRequestMessage request = agent.CreateRequest(HttpMethod.Get);
+            HttpResponseMessage response = await agent.Client.SendAsync(request, call.Cancellation);
+            return !response.IsSuccessStatusCode ? await ReadRefusalAsync(response, call.Cancellation)
+                : WebSocketHandshake.IsRequested(call.Http) ? new WebSocketLogAnswer(response)
+                : new RelayedAnswer(response);
+        }
+        catch (HttpRequestException exception)
+        {
+            return new StatusError(
+                StatusCodes.Status500InternalServerError,
+                "InternalError",
+                $"Get \"{agent.Target}\": {exception.Message}");
+        }
+    }
+
+    private static async Task<Answer> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        using (response)
+        {
+            string message = await Backend.ReadRefusalAsync(response, cancellation);
+            return response.StatusCode == HttpStatusCode.BadRequest
+                ? StatusErrors.BadRequest(message)
+                : new StatusError((int)response.StatusCode, "InternalError", message);
+        }
+    }
+
+    /// <exception cref="AuthenticationException">Instead of false, which would not say what to do.</exception>
+    private bool Check(object stream, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors faults)
+    {
+        string name = ((SslStream)stream).TargetHostName;
+        if (faults == SslPolicyErrors.None || (certificate is not null && name == ServingFingerprint.Of(certificate)))
+        {
+            return true;
+        }
+
+        if (Uri.CheckHostName(name) == UriHostNameType.Dns)
+        {
+            throw new AuthenticationException("the node shows another certificate than its object names");
+        }
+
+        return TrustsUnknown ? certificate is not null : throw new AuthenticationException(
+            "the node's certificate is not one of this cluster: give its kubelet serverTLSBootstrap: true and approve "
+            + "its request (kubectl get csr), or start the API server with --kubelet-insecure-tls");
+    }
+}

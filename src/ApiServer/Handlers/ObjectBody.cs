@@ -1,0 +1,159 @@
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>Decodes a request's body to an object of the kind in the path.</summary>
+internal static class ObjectBody
+{
+    private static readonly string[] Accepted = [MediaRange.Json, MediaRange.Yaml, MediaRange.Protobuf];
+
+    public static async ValueTask<ApiResult<KubernetesObject>> ReadAsync(ApiCall call, KindDescription kind)
+    {
+        ApiResult<PooledBuffer> body = await call.ReadBodyAsync();
+        if (!body.IsOK)
+        {
+            return body.Error;
+        }
+
+        try
+        {
+            ApiResult<KubernetesObject> value = Decode(call, kind, body.Value.Written);
+            if (!value.IsOK)
+            {
+                return value;
+            }
+
+            AuditNotes.Of(call.Http)?.RecordRequest(value.Value);
+            return FaultOfIdentity(value.Value, call.Info) is { } fault ? fault : value;
+        }
+        finally
+        {
+            body.Value.Release();
+        }
+    }
+
+    private static StatusError? FaultOfIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"
+        ? ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace, info.Name)
+        : ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace);
+
+    private static ApiResult<KubernetesObject> Decode(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
+    {
+        string type = (call.Http.Request.ContentType ?? "").Split(';')[0].Trim().ToLowerInvariant();
+        try
+        {
+            switch (type)
+            {
+                case MediaRange.Protobuf when kind.Custom is null:
+                    ReadOnlySpan<byte> message = ObjectProtobuf.Open(body, out TypeMeta meta);
+                    return Mismatch(kind, meta) is { } other ? other : (KubernetesObject)ObjectProtobuf.Read(
+                        kind, message);
+                case MediaRange.Json or "":
+                    return DecodeJson(call, kind, body);
+                case MediaRange.Yaml:
+                    return DecodeYaml(call, kind, body);
+                default:
+                    return StatusErrors.UnsupportedMediaType(kind.Custom is null ? Accepted : Accepted[..^1]);
+            }
+        }
+        catch (ObjectFormatException exception)
+        {
+            return Unreadable(kind, exception.Message);
+        }
+    }
+
+    private static ApiResult<KubernetesObject> DecodeYaml(ApiCall call, KindDescription kind, ReadOnlySpan<byte> body)
+    {
+        var json = new PooledBuffer();
+        try
+        {
+            YamlReader.CopyTo(new JsonWriter(json), body);
+            return DecodeJson(call, kind, json.Written, yaml: body);
+        }
+        finally
+        {
+            json.Release();
+        }
+    }
+
+    /// <param name="call">The request.</param>
+    /// <param name="kind">The kind in its path.</param>
+    /// <param name="body">JSON.</param>
+    /// <param name="yaml">What the JSON was made from, if anything. Its duplicates are named by line.</param>
+    private static ApiResult<KubernetesObject> DecodeJson(
+        ApiCall call, KindDescription kind, ReadOnlySpan<byte> body, ReadOnlySpan<byte> yaml = default)
+    {
+        TypeMeta type = TypeMeta.Read(body);
+        if ((FaultOfCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
+        {
+            return mismatch;
+        }
+
+        string validation = call.Query("fieldValidation");
+        List<FieldProblem>? problems = validation == "Ignore" ? null : [];
+        var value = (KubernetesObject)ObjectJson.Read(kind, body, problems);
+        if (problems is not { Count: > 0 })
+        {
+            return value;
+        }
+
+        bool repeatsKeys = !yaml.IsEmpty && problems.RemoveAll(static problem => problem.IsDuplicate) > 0;
+        List<string> duplicates = repeatsKeys ? YamlReader.DuplicateKeys(yaml) : [];
+        IReadOnlyList<string> texts = FieldProblems.Describe(body, problems);
+        if (validation == "Strict")
+        {
+            IEnumerable<string> errors = duplicates.Count > 0 ? texts.Prepend(YamlReader.ErrorOf(duplicates)) : texts;
+            return Unreadable(kind, $"strict decoding error: {string.Join(", ", errors)}");
+        }
+
+        Warnings.Add(call.Http, [.. duplicates, .. texts]);
+        return value;
+    }
+
+    /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
+    private static StatusError? FaultOfCustom(KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
+    {
+        const int ShownMax = 1024;
+        const int SummaryMax = 30;
+        if (kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Length > 0))
+        {
+            return null;
+        }
+
+        if (type.Kind.Length == 0 || type.ApiVersion.Length == 0)
+        {
+            string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
+            return StatusErrors.BadRequest(
+                $"the object provided is unrecognized (must be of type {kind.Name}): Object "
+                + $"'{(type.Kind.Length == 0 ? "Kind" : "apiVersion")}' is missing in '{text}' "
+                + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
+        }
+
+        KindDescription named = PartialObjectMetadata.Describe(
+            new GroupVersionKind { Group = kind.Group, Version = kind.Version, Kind = type.Kind }, "", false, []);
+        var cause = new StatusCause
+        {
+            Reason = "FieldValueInvalid",
+            Message = $"Invalid value: {GoStrings.Quote(type.Kind)}: must be {kind.Name}",
+            Field = "kind",
+        };
+        return StatusErrors.Invalid(named, ((KubernetesObject)ObjectJson.Read(named, body)).Metadata.Name, [cause]);
+    }
+
+    /// <summary>apiVersion and kind may be missing, but must not differ from the path.</summary>
+    private static StatusError? Mismatch(KindDescription kind, TypeMeta type) =>
+        type.ApiVersion.Length > 0 && type.ApiVersion != kind.ApiVersion
+            ? StatusErrors.BadRequest(
+                $"the API version in the data ({type.ApiVersion}) does not match the expected API version "
+                + $"({kind.ApiVersion})")
+        : type.Kind.Length > 0 && type.Kind != kind.Name
+            ? StatusErrors.BadRequest(
+                $"the kind in the data ({type.Kind}) does not match the expected kind ({kind.Name})")
+        : null;
+
+    private static StatusError Unreadable(KindDescription kind, string why) => StatusErrors.BadRequest(
+        $"{kind.Name} in version \"{kind.Version}\" cannot be handled as a {kind.Name}: {why}");
+}

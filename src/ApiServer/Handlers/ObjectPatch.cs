@@ -1,0 +1,159 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.Json;
+using Keelson.Objects.Owners;
+using Keelson.Objects.Patches;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>
+/// Applies a patch to an object and collects its warnings (apiserver, pkg/endpoints/handlers/patch.go). The patch is
+/// parsed again for every attempt, because applying it modifies the parsed document.
+/// </summary>
+/// <param name="format">A constant of <see cref="PatchFormat"/>.</param>
+/// <param name="patch">The request's body.</param>
+internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
+{
+    private const int OperationsMax = 10_000;
+
+    /// <summary>How to treat unknown and duplicate fields: "Ignore", "Warn" or "Strict".</summary>
+    public required string Validation { get; init; }
+
+    /// <summary>Warnings of the last application.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
+
+    private bool IsChecked => Validation != "Ignore";
+
+    /// <summary>
+    /// Whether the patch may touch managedFields. A JSON patch can test and copy fields that it does not name, and an
+    /// escape can hide a name.
+    /// </summary>
+    private bool MayTouchOwners => format == PatchFormat.Json
+        || patch.Span.IndexOf("managedFields"u8) >= 0 || patch.Span.IndexOf("\\u"u8) >= 0;
+
+    /// <summary>Returns the patched object; an <see cref="ObjectChange"/>.</summary>
+    public ApiResult<KubernetesObject> Apply(KubernetesObject before)
+    {
+        // managedFields are often half of an object, and a result without them keeps the stored ones, so try without
+        // them first. An error may quote the whole object, so a failed patch is repeated with them.
+        return before.Metadata.ManagedFields is not null && !MayTouchOwners
+            && Apply(before, JsonValues.WriteFields) is { IsOK: true } patched
+            ? patched
+            : Apply(before, ObjectJson.Write);
+    }
+
+    private ApiResult<KubernetesObject> Apply(KubernetesObject before, Action<JsonWriter, KubernetesObject> write)
+    {
+        Warnings = [];
+        List<string> problems = [];
+        var content = new PooledBuffer();
+        try
+        {
+            write(new JsonWriter(content), before);
+            DocumentNode current = DocumentNode.Parse(content.Written);
+            DocumentNode changes = Read(problems);
+            DocumentNode patched = Apply(current, changes, before.Kind, problems);
+            content.Clear();
+            patched.WriteTo(new JsonWriter(content));
+            return Decode(content, before.Kind, changes, problems);
+        }
+        catch (PatchException exception)
+        {
+            return exception.Fault switch
+            {
+                PatchFault.Malformed => StatusErrors.BadRequest(exception.Message),
+                PatchFault.Inapplicable => StatusErrors.Rejected(exception.Message),
+                PatchFault.TooLarge => StatusErrors.TooLarge(exception.Message),
+                _ => new StatusError(500, "", exception.Message),
+            };
+        }
+        finally
+        {
+            content.Release();
+        }
+    }
+
+    private DocumentNode Read(List<string> problems)
+    {
+        List<FieldProblem>? duplicates = IsChecked ? [] : null;
+        try
+        {
+            DocumentNode changes = DocumentNode.Parse(patch.Span, duplicates);
+            if (duplicates is { Count: > 0 })
+            {
+                string prefix = format == PatchFormat.Json ? "json patch " : "";
+                problems.AddRange(FieldProblems.Describe(patch.Span, duplicates).Select(text => prefix + text));
+            }
+
+            return changes;
+        }
+        catch (ObjectFormatException exception)
+        {
+            throw new PatchException(PatchFault.Malformed, $"error decoding patch: {exception.Message}");
+        }
+    }
+
+    private DocumentNode Apply(
+        DocumentNode current, DocumentNode changes, KindDescription kind, List<string> problems)
+    {
+        if (format == PatchFormat.Json)
+        {
+            JsonPatch operations = JsonPatch.Read(changes);
+            problems.AddRange(IsChecked ? operations.UnknownFields : []);
+            return operations.Count <= OperationsMax ? operations.Apply(current) : throw new PatchException(
+                PatchFault.TooLarge,
+                $"The allowed maximum operations in a JSON patch is {OperationsMax}, got {operations.Count}");
+        }
+
+        if (changes is not DocumentObject members)
+        {
+            throw new PatchException(
+                PatchFault.Malformed,
+                $"error decoding patch: json: cannot unmarshal {GoText.JsonTypeOf(changes)} into Go value of type "
+                + "map[string]interface {}");
+        }
+
+        return format == PatchFormat.Merge
+            ? MergePatch.Apply(current, members)
+            : StrategicMergePatch.Apply((DocumentObject)current, members, kind.Table);
+    }
+
+    private ApiResult<KubernetesObject> Decode(
+        PooledBuffer patched, KindDescription kind, DocumentNode changes, List<string> problems)
+    {
+        string? fault;
+        KubernetesObject? value = null;
+        try
+        {
+            List<FieldProblem>? unknown = IsChecked ? [] : null;
+            // JSON and merge patches must not change the object's kind; strategic ones cannot.
+            fault = format == PatchFormat.Strategic ? null : Mismatch(kind, TypeMeta.Read(patched.Written));
+            value = (KubernetesObject)ObjectJson.Read(kind, patched.Written, unknown);
+            problems.AddRange(unknown is { Count: > 0 } ? FieldProblems.Describe(patched.Written, unknown) : []);
+        }
+        catch (ObjectFormatException exception)
+        {
+            fault = exception.Message;
+        }
+
+        fault ??= Validation == "Strict" && problems.Count > 0
+            ? $"strict decoding error: {string.Join(", ", problems)}"
+            : null;
+        if (fault is null)
+        {
+            Warnings = problems;
+            return value!;
+        }
+
+        return StatusErrors.InvalidPatch(
+            format == PatchFormat.Strategic
+                ? GoText.Of(changes)
+                : System.Text.Encoding.UTF8.GetString(patched.Written),
+            fault);
+    }
+
+    private static string? Mismatch(KindDescription kind, TypeMeta type) =>
+        type.Kind == kind.Name && type.ApiVersion == kind.ApiVersion
+            ? null
+            : $"the patch makes a {type.ApiVersion} {type.Kind} of a {kind}";
+}

@@ -1,0 +1,71 @@
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Tables;
+
+namespace Keelson.ApiServer.Handlers.OpenApi;
+
+/// <summary>An operation at a path.</summary>
+/// <param name="Path">The path.</param>
+/// <param name="Verb">In Kubernetes' words: "update".</param>
+internal sealed record ApiOperation(ResourcePath Path, string Verb)
+{
+    /// <summary>Query parameters of lists and watches that deletecollection lacks.</summary>
+    private static readonly string[] WatchParameters = ["watch", "allowWatchBookmarks", "sendInitialEvents"];
+
+    /// <summary>The HTTP method in lower case.</summary>
+    public string Method => Verb switch
+    {
+        "create" => "post",
+        "update" => "put",
+        "patch" => "patch",
+        "delete" or "deletecollection" => "delete",
+        _ => "get",
+    };
+
+    /// <summary>The value of x-kubernetes-action: "put", for example.</summary>
+    public string Action => Path.IsConnection ? "connect" : Verb is "list" or "deletecollection" ? Verb : Method;
+
+    public IReadOnlyList<int> SuccessCodes => Path.IsConnection ? [200] : Verb switch
+    {
+        "create" => [200, 201, 202],
+        "update" or "patch" => [200, 201],
+        "delete" => [200, 202],
+        _ => [200],
+    };
+
+    /// <summary>The query parameters.</summary>
+    public IEnumerable<FieldRow> Parameters => Options.Where(option => option.Type != FieldType.Object);
+
+    /// <summary>Null if the request has no body.</summary>
+    public Definition? Body => Path.IsConnection ? null : Verb switch
+    {
+        "create" or "update" => Definition.Of(Path.Subject),
+        "patch" => new Definition.Plain(DefinitionNames.Patch),
+        "delete" or "deletecollection" => Definition.Of(DeleteOptions.Table),
+        _ => null,
+    };
+
+    /// <summary>Null if the response is no object.</summary>
+    public Definition? Result => Path.IsConnection || IsLog ? null : Verb switch
+    {
+        "list" => new Definition.ListOf(Path.Owner),
+        "delete" or "deletecollection" => Definition.Of(Status.Table),
+        _ => Definition.Of(Path.Subject),
+    };
+
+    private bool IsLog => Path.Subresource?.Name == "log";
+
+    private IEnumerable<FieldRow> Options => Path.IsConnection ? Path.Subject.Table.Fields
+        : IsLog ? PodLogOptions.Table.Fields
+        : Verb switch
+        {
+            "list" => ListOptions.Table.Fields,
+            "create" => CreateOptions.Table.Fields,
+            "update" => UpdateOptions.Table.Fields,
+            "patch" => PatchOptions.Table.Fields,
+            "delete" => DeleteOptions.Table.Fields,
+            "deletecollection" => DeleteOptions.Table.Fields.Concat(
+                ListOptions.Table.Fields.Where(option => !WatchParameters.Contains(option.Name))),
+            _ => [],
+        };
+}

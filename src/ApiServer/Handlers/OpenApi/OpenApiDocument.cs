@@ -1,0 +1,54 @@
+using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Handlers.OpenApi;
+
+/// <summary>Writes an OpenAPI document for some group versions.</summary>
+internal static class OpenApiDocument
+{
+    /// <param name="json">The destination.</param>
+    /// <param name="version">Of the OpenAPI specification.</param>
+    /// <param name="described">The group versions to describe.</param>
+    /// <param name="apiVersions">The built-in group versions.</param>
+    /// <param name="custom">Has read the custom kinds among the described ones; null if there are none.</param>
+    public static void Write(
+        JsonWriter json,
+        SpecificationVersion version,
+        IEnumerable<ServedGroupVersion> described,
+        IEnumerable<string> apiVersions,
+        CustomSchemas? custom = null)
+    {
+        var definitions = new DefinitionWriter(json, version, apiVersions) { Custom = custom ?? new(version) };
+        var paths = new PathWriter(json, version, definitions);
+        bool isV2 = version == SpecificationVersion.Two;
+        json.Object(() =>
+        {
+            json.Text(isV2 ? "swagger" : "openapi", isV2 ? "2.0" : "3.0.0");
+            json.Object("info", () =>
+            {
+                json.Text("title", "Kubernetes");
+                json.Text("version", ServedApi.Version);
+            });
+            json.Object("paths", () =>
+            {
+                foreach (ResourcePath path in described.SelectMany(each =>
+                    each.Resources.SelectMany(resource => ResourcePath.Of(each, resource))))
+                {
+                    paths.Write(path);
+                }
+            });
+            json.Property(isV2 ? "definitions" : "components");
+            if (isV2)
+            {
+                definitions.WriteAll();
+                return;
+            }
+
+            json.Object(() =>
+            {
+                json.Property("schemas");
+                definitions.WriteAll();
+            });
+        });
+    }
+}

@@ -1,0 +1,141 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.Json;
+using Keelson.Objects.Tables;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers.OpenApi;
+
+/// <summary>
+/// The OpenAPI documents, from which clients learn fields and operations (kube-openapi, pkg/handler3). Each is created
+/// by the first request for it.
+/// </summary>
+/// <param name="groups">What is served now.</param>
+/// <param name="storage">Has the definitions of custom kinds.</param>
+/// <param name="builtInCache">For the documents of built-in versions, which outlive changes of the others.</param>
+internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storage, DocumentCache builtInCache)
+{
+    private const string V2Path = "/openapi/v2";
+    private const string Index = "/openapi/v3";
+
+    private readonly DocumentCache _documents = new();
+
+    private readonly string[] _builtIn =
+        [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
+
+    /// <summary>Null if the path is no OpenAPI document.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
+    /// <param name="cancellation">Of the request.</param>
+    public async ValueTask<Answer?> FindAsync(
+        HttpContext http, IReadOnlyList<ServedGroupVersion> remote, CancellationToken cancellation)
+    {
+        string path = (http.Request.Path.Value ?? "").TrimEnd('/');
+        ServedGroupVersion? version = groups.Versions().FirstOrDefault(version => path == $"{Index}/{version.Path}");
+        if (path is not (V2Path or Index) && version is null)
+        {
+            return null;
+        }
+
+        MediaRange form = MediaRange.Parse(http.Request.Headers.Accept.ToString()).FirstOrDefault(
+            range => range.TakesJson || (path == V2Path && SwaggerProtobuf.Is(range.Type)));
+        return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
+            : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
+            : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Answer()
+            : await FindV2Async(form.TakesJson, cancellation);
+    }
+
+    private static IEnumerable<KindDescription> KindsOf(ServedGroupVersion version) =>
+        version.Resources.Select(static resource => resource.Kind);
+
+    private static bool IsCustom(ServedGroupVersion version) =>
+        KindsOf(version).Any(static kind => kind.Custom is not null);
+
+    private static CachedDocument ToProtobuf(CachedDocument document)
+    {
+        using var whole = JsonDocument.Parse(document.Content, new() { MaxDepth = 2 * JsonObjectReader.DepthMax });
+        var output = new ProtoBuffer();
+        new SwaggerProtobuf(output).Write(whole.RootElement);
+        return CachedDocument.Keep(output, SwaggerProtobuf.ContentType);
+    }
+
+    private async ValueTask<Answer> FindV2Async(bool isJson, CancellationToken cancellation)
+    {
+        string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
+        var custom = new CustomSchemas(SpecificationVersion.Two);
+        if (!_documents.Has(name)
+            && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
+        {
+            return error;
+        }
+
+        CachedDocument Make() => CachedDocument.Make(json =>
+            OpenApiDocument.Write(json, SpecificationVersion.Two, groups.Versions(), _builtIn, custom));
+        return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Answer();
+    }
+
+    private void WriteIndex(JsonWriter json, IReadOnlyList<ServedGroupVersion> remote) =>
+        json.Object(() => json.Object("paths", () =>
+        {
+            foreach (ServedGroupVersion version in remote.Concat(groups.Versions()).DistinctBy(static one => one.Path))
+            {
+                if ((version.Remote is null ? UrlOf(version) : version.RemoteOpenApi) is { } url)
+                {
+                    json.Object(version.Path, () => json.Text("serverRelativeURL", url));
+                }
+            }
+        }));
+
+    private string UrlOf(ServedGroupVersion version) => $"{Index}/{version.Path}?hash={HashOf(version)}";
+
+    /// <summary>
+    /// Documents with custom kinds are not kept: together they can be huge, and clients keep them by hash.
+    /// </summary>
+    /// <param name="version">The requested group version.</param>
+    /// <param name="hash">The hash in the request; may be empty.</param>
+    /// <param name="cancellation">Of the request.</param>
+    private async ValueTask<Answer> FindVersionAsync(
+        ServedGroupVersion version, string hash, CancellationToken cancellation)
+    {
+        string current = HashOf(version);
+        if (hash.Length > 0 && hash != current)
+        {
+            return new RedirectAnswer(UrlOf(version));
+        }
+
+        var custom = new CustomSchemas(SpecificationVersion.Three);
+        if (await custom.ReadAsync(storage, KindsOf(version), cancellation) is { } error)
+        {
+            return error;
+        }
+
+        CachedDocument Make() => CachedDocument.Make(json =>
+            OpenApiDocument.Write(json, SpecificationVersion.Three, [version], _builtIn, custom)) with
+        {
+            Hash = current,
+        };
+        DocumentAnswer answer = (IsCustom(version) ? Make() : builtInCache.Find(current, Make)).Answer();
+        return hash.Length > 0 ? new ImmutableAnswer(answer) : answer;
+    }
+
+    /// <summary>
+    /// Changes whenever the document does. Computed without the document, from the served resources, their definitions
+    /// and the program's build.
+    /// </summary>
+    private string HashOf(ServedGroupVersion version) => _documents.Find($"hash of {version.Path}", () =>
+    {
+        CachedDocument served = CachedDocument.Make(json => new GroupDiscovery(json).WriteResources(version));
+        IEnumerable<string?> sources =
+        [
+            served.Hash, .. KindsOf(version).Select(static kind => kind.Custom?.Source),
+            $"{typeof(TypeTable).Module.ModuleVersionId}", $"{typeof(OpenApiDocument).Module.ModuleVersionId}",
+        ];
+        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources)));
+        return served with { Content = default, Hash = Convert.ToHexString(hash) };
+    }).Hash;
+}

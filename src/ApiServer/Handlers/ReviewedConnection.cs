@@ -1,0 +1,109 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.CoreV1;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>
+/// Passes exec, attach, port forwarding and proxy requests to webhooks and policies, as the operation CONNECT
+/// (apiserver, pkg/endpoints/handlers/rest.go: ConnectResource). What a webhook changes is written back to the request.
+/// </summary>
+internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview review) : IResourceVerb
+{
+    public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
+    {
+        HttpRequest request = call.Http.Request;
+        var write = new WriteRequest(kind, call.Info.ObjectNamespace, call.Info.Name)
+        {
+            User = call.User,
+            Warnings = new AnswerWarnings(call.Http),
+            Audit = AuditNotes.Of(call.Http),
+            Cancellation = call.Cancellation,
+        };
+        ApiDocument options = Read(request, call.Info);
+        var submission = new Submission(write, new(kind, call.Info.Subresource), "CONNECT") { Value = options };
+        if (await review.ReviewAsync(submission) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (submission.Value != options)
+        {
+            Write(submission.Value, request, call.Info);
+        }
+
+        return await verb.AnswerAsync(call, kind);
+    }
+
+    private static string PrefixOf(RequestInfo info) =>
+        (info.Namespace.Length > 0 ? $"/api/v1/namespaces/{info.Namespace}" : "/api/v1")
+        + $"/{info.Resource}/{info.Name}/proxy";
+
+    private static ApiDocument Read(HttpRequest request, RequestInfo info)
+    {
+        (bool input, bool output, bool errors, bool tty) =
+            (request.IsTrue("stdin"), request.IsTrue("stdout"), request.IsTrue("stderr"), request.IsTrue("tty"));
+        string container = request.Parameter("container");
+        request.Path.StartsWithSegments(PrefixOf(info), StringComparison.Ordinal, out PathString rest);
+        return (info.Subresource, info.Resource) switch
+        {
+            ("exec", _) => new PodExecOptions
+            {
+                Stdin = input,
+                Stdout = output,
+                Stderr = errors,
+                Tty = tty,
+                Container = container,
+                Command = [.. request.Query["command"].OfType<string>()],
+            },
+            ("attach", _) => new PodAttachOptions
+            {
+                Stdin = input,
+                Stdout = output,
+                Stderr = errors,
+                Tty = tty,
+                Container = container,
+            },
+            ("portforward", _) => new PodPortForwardOptions { Ports = [.. PortsOf(request)] },
+            (_, "pods") => new PodProxyOptions { Path = rest.Value ?? "" },
+            (_, "nodes") => new NodeProxyOptions { Path = rest.Value ?? "" },
+            _ => new ServiceProxyOptions { Path = rest.Value ?? "" },
+        };
+    }
+
+    /// <summary>The node refuses ports that are not numbers.</summary>
+    private static IEnumerable<int> PortsOf(HttpRequest request) => request.Query["ports"]
+        .SelectMany(static list => list?.Split(',') ?? [])
+        .Select(static text => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : 0);
+
+    private static void Write(ApiDocument options, HttpRequest request, RequestInfo info)
+    {
+        string? path = (options as PodProxyOptions)?.Path
+            ?? (options as NodeProxyOptions)?.Path ?? (options as ServiceProxyOptions)?.Path;
+        if (path is not null)
+        {
+            request.Path = new PathString(PrefixOf(info) + (path is "" or ['/', ..] ? path : $"/{path}"));
+            return;
+        }
+
+        IEnumerable<(string Name, object Value)> parameters = options switch
+        {
+            PodExecOptions exec =>
+            [
+                ("stdin", exec.Stdin), ("stdout", exec.Stdout), ("stderr", exec.Stderr), ("tty", exec.Tty),
+                ("container", exec.Container), .. (exec.Command ?? []).Select(static word => ("command", (object)word)),
+            ],
+            PodAttachOptions attach =>
+            [
+                ("stdin", attach.Stdin), ("stdout", attach.Stdout), ("stderr", attach.Stderr), ("tty", attach.Tty),
+                ("container", attach.Container),
+            ],
+            _ => (((PodPortForwardOptions)options).Ports ?? []).Select(static port => ("ports", (object)port)),
+        };
+        request.QueryString = QueryString.Create(parameters.Select(static one =>
+            KeyValuePair.Create(one.Name, Convert.ToString(one.Value, CultureInfo.InvariantCulture))));
+    }
+}

@@ -1,0 +1,94 @@
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Authorization.Rbac;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.AuthenticationV1;
+using Keelson.Objects.AuthorizationV1;
+using Keelson.Objects.Json;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers.Reviews;
+
+/// <summary>
+/// Reviews: questions about users and permissions. A client asks by creating an object, which is returned with the
+/// answer and not stored.
+/// </summary>
+internal sealed class ReviewDispatcher(
+    PolicyView view, Authorizer authorizer, RequestAuthenticator authentication, TimeProvider time)
+{
+    public static readonly IReadOnlyList<KindDescription> Kinds =
+    [
+        SelfSubjectReview.Definition,
+        TokenReview.Definition,
+        LocalSubjectAccessReview.Definition,
+        SelfSubjectAccessReview.Definition,
+        SelfSubjectRulesReview.Definition,
+        SubjectAccessReview.Definition,
+    ];
+
+    /// <summary>The kind of review; null if the request is for something else.</summary>
+    public static KindDescription? Find(RequestInfo info)
+    {
+        foreach (KindDescription kind in Kinds)
+        {
+            if (kind.Plural == info.Resource && kind.Group == info.Group && kind.Version == info.Version)
+            {
+                return kind;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Null if the request is for something else.</summary>
+    public async ValueTask<Answer?> AnswerAsync(ApiCall call)
+    {
+        RequestInfo info = call.Info;
+        if (Find(info) is not { } kind)
+        {
+            return null;
+        }
+
+        if (!info.IsCollection || !info.IsPathOf(kind))
+        {
+            return StatusErrors.NoSuchPath;
+        }
+
+        if (info.Verb != "create" || !info.IsVerbOf(kind))
+        {
+            return StatusErrors.MethodNotAllowed;
+        }
+
+        ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
+        ApiResult<KubernetesObject> answer = body.IsOK ? await AnswerAsync(body.Value, call) : body;
+        return answer.IsOK ? Write(answer.Value, call.Representation.ContentType) : answer.Error;
+    }
+
+    private ValueTask<ApiResult<KubernetesObject>> AnswerAsync(KubernetesObject question, ApiCall call) =>
+        question switch
+        {
+            SelfSubjectReview review => new(IdentityReviews.Answer(review, call.User, ObjectLifecycle.Now(time))),
+            TokenReview review => IdentityReviews.AnswerAsync(review, authentication, call.Cancellation),
+            LocalSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            SelfSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            SelfSubjectRulesReview review => new(RulesReviews.Answer(review, view.Current, authorizer, call.User)),
+            SubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            _ => throw new System.Diagnostics.UnreachableException(),
+        };
+
+    private static DocumentAnswer Write(KubernetesObject answer, string contentType)
+    {
+        if (contentType == MediaRange.Protobuf)
+        {
+            var message = new ProtoBuffer();
+            ObjectProtobuf.Write(message, answer);
+            return new DocumentAnswer(message) { Code = StatusCodes.Status201Created, ContentType = contentType };
+        }
+
+        var content = new PooledBuffer();
+        ObjectJson.Write(new JsonWriter(content), answer);
+        return new DocumentAnswer(content) { Code = StatusCodes.Status201Created };
+    }
+}

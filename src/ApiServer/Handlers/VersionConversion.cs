@@ -1,0 +1,26 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>Converts what was read for a request to the version that it asks for, where that takes a webhook.</summary>
+internal static class VersionConversion
+{
+    /// <summary>
+    /// Whether the answer needs the content of objects in their own version; metadata is the same in all.
+    /// </summary>
+    public static bool Converts(this ApiCall call, ServedKind kind) => kind.Form.Converts
+        && (!call.Representation.IsMetadataOnly || call.Query("fieldSelector").Length > 0);
+
+    /// <summary>The result uses the memory of <paramref name="read"/>, which the caller disposes of.</summary>
+    public static ValueTask<ApiResult<RangeReply>> ConvertAsync(this ApiCall call, ServedKind kind, RangeReply read) =>
+        call.Converts(kind) ? ConvertAsync(kind.Form, read, call.Cancellation) : new(read);
+
+    private static async ValueTask<ApiResult<RangeReply>> ConvertAsync(
+        StoredForm form, RangeReply read, CancellationToken cancellation)
+    {
+        ApiResult<IReadOnlyList<StoredValue>> own = await form.ConvertAsync(read.Values, cancellation);
+        return own.IsOK ? new RangeReply(read.Header, own.Value, read.More, read.Count) : own.Error;
+    }
+}

@@ -1,0 +1,187 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>
+/// Provides the events of one watch in order and without gaps: from the hub's log, or from the store's history if the
+/// watch is behind the log.
+/// </summary>
+internal sealed class WatchSource(
+    ObjectStorage storage, EventHub hub, ServedKind kind, ApiCall call, Selection selection)
+{
+    /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
+    private const int HistoryReadsMax = 32;
+
+    /// <summary>
+    /// Progress notifications are needed because no event may come to show that the watch has caught up.
+    /// </summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
+
+    private static readonly SemaphoreSlim HistoryReads = new(HistoryReadsMax);
+
+    private readonly List<StoreEvent> _events = [];
+
+    /// <summary>
+    /// Set if the shared events do not have this watch's version, or not the fields that it selects by.
+    /// </summary>
+    private readonly HeaderReader? _ownHeaders =
+        selection.HasCustomFields || call.Converts(kind) ? new(kind.Description, selection) : null;
+
+    public EventHub Hub => hub;
+
+    public ServedKind Kind => kind;
+
+    public KindFeed Feed { get; } = hub.FeedOf(kind);
+
+    public string Prefix { get; } = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
+
+    /// <summary>The events of the last read.</summary>
+    public IReadOnlyList<StoreEvent> Events => _events;
+
+    /// <summary>The last read found nothing, in any namespace.</summary>
+    public bool IsIdle { get; private set; }
+
+    /// <summary>All events up to this revision were read.</summary>
+    public Revision Position { get; set; }
+
+    /// <summary>Reads all existing objects in pages; afterwards the watch continues at the pages' revision.</summary>
+    public ObjectPages ReadExisting() => new(storage, Prefix) { Cancellation = call.Cancellation, Turns = call.Turns };
+
+    /// <summary>Reads the next events. Returns an error if the watch cannot continue.</summary>
+    public async ValueTask<StatusError?> ReadAsync()
+    {
+        _events.Clear();
+        // The hub's revision is read first: the log has at least all events up to it.
+        Revision reached = hub.Reached;
+        if (Feed.Log.Collect(Position, reached, _events) is { } position)
+        {
+            Position = position;
+        }
+        else if (await ReadHistoryAsync() is { } error)
+        {
+            return error;
+        }
+
+        IsIdle = _events.Count == 0;
+        return await DecryptEventsAsync() ?? (_ownHeaders is null ? null : await CopyEventsAsync());
+    }
+
+    /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
+    public void ReadHeaders(StoreEvent storeEvent)
+    {
+        if (_ownHeaders is null)
+        {
+            Feed.Headers.ReadHeaders(storeEvent);
+            return;
+        }
+
+        storeEvent.ReadHeaders(kind, _ownHeaders);
+    }
+
+    /// <summary>The hub never waits for a decryption key, so the watches that need one wait here.</summary>
+    private async ValueTask<StatusError?> DecryptEventsAsync()
+    {
+        for (int index = 0; index < _events.Count; index++)
+        {
+            StoreEvent storeEvent = _events[index];
+            if ((storeEvent.IsEncrypted || storeEvent.WasEncrypted)
+                && storeEvent.KeyText.StartsWith(Prefix, StringComparison.Ordinal))
+            {
+                ApiResult<StoreEvent> plain =
+                    await storeEvent.DecryptAsync(storage.Transformer!, !selection.IsEmpty, call.Cancellation);
+                if (!plain.IsOK)
+                {
+                    return plain.Error;
+                }
+
+                _events[index] = plain.Value;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Replaces the shared events by this watch's own, in its version.</summary>
+    private async ValueTask<StatusError?> CopyEventsAsync()
+    {
+        WatchEvent[] changes =
+        [
+            .. from storeEvent in _events
+               where storeEvent.KeyText.StartsWith(Prefix, StringComparison.Ordinal)
+               select storeEvent.IsDelete || !selection.IsEmpty ? storeEvent.Change : storeEvent.Change with
+               {
+                   Previous = null,
+               },
+        ];
+        StoredValue[] values =
+        [
+            .. changes.SelectMany(static one => new[] { one.IsDelete ? null : one.Current, one.Previous })
+                .OfType<StoredValue>(),
+        ];
+        ApiResult<RangeReply> own =
+            await call.ConvertAsync(kind, new RangeReply(default, values, false, values.Length));
+        if (!own.IsOK)
+        {
+            return own.Error;
+        }
+
+        Queue<StoredValue> converted = new(own.Value.Values);
+        _events.Clear();
+        _events.AddRange(changes.Select(change => new StoreEvent(new WatchEvent(
+            change.IsDelete,
+            change.IsDelete ? change.Current : converted.Dequeue(),
+            change.Previous is null ? null : converted.Dequeue()))));
+        return null;
+    }
+
+    /// <summary>Reads a piece of the store's history, or finds that nothing happened until the log begins.</summary>
+    private async ValueTask<StatusError?> ReadHistoryAsync()
+    {
+        await HistoryReads.WaitAsync(call.Cancellation);
+        try
+        {
+            byte[] prefix = System.Text.Encoding.UTF8.GetBytes(Feed.Log.Prefix);
+            bool isCreated = false;
+            await foreach (WatchReply batch in storage.WatchAsync(
+                prefix, Position, ProgressInterval, call.Cancellation))
+            {
+                if (batch.End is { } end)
+                {
+                    return end == EtcdErrors.Compacted
+                        ? StatusErrors.Expired(
+                            $"too old resource version: {Position.Value} ({batch.CompactRevision.Value})")
+                        : StorageErrors.Of(end);
+                }
+
+                if (batch.Events.Count > 0)
+                {
+                    _events.AddRange(
+                        batch.Events.Select(change => new StoreEvent(change).DecryptNow(storage.Transformer)));
+                    Position = _events[^1].Revision;
+                    return _events.Exists(storeEvent => storeEvent.LacksPrevious)
+                        ? StatusErrors.Expired($"too old resource version: {Position.Value}")
+                        : null;
+                }
+
+                // The first reply only confirms the watch. Later ones without events report its progress.
+                if (isCreated && batch.Header.Revision >= Feed.Log.CompleteAfter)
+                {
+                    Position = batch.Header.Revision;
+                    return null;
+                }
+
+                isCreated = true;
+            }
+
+            return null;
+        }
+        finally
+        {
+            HistoryReads.Release();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Authorization.Bootstrap;
+using Keelson.ApiServer.Authorization.Rbac;
+using Keelson.ApiServer.Requests;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Pipeline;
+
+/// <summary>Authenticates and authorizes requests, before their bodies are read.</summary>
+internal sealed class AccessControl : IAsyncDisposable
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly PolicyView _policy;
+    private readonly RequestAuthenticator _authentication;
+    private readonly Authorizer _authorizer;
+    private readonly Impersonation _impersonation;
+    private readonly BootstrapRoles _bootstrap;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+
+    /// <param name="policy">Grants nothing until the hub has read the roles.</param>
+    /// <param name="authorizer">Decides by the policy, among others.</param>
+    /// <param name="authentication">Identifies clients.</param>
+    /// <param name="bootstrap">Writes the default roles.</param>
+    /// <param name="time">Limits how long the start may take.</param>
+    public AccessControl(
+        PolicyView policy,
+        Authorizer authorizer,
+        RequestAuthenticator authentication,
+        BootstrapRoles bootstrap,
+        TimeProvider time)
+    {
+        _policy = policy;
+        _authentication = authentication;
+        _authorizer = authorizer;
+        _impersonation = new Impersonation(_authorizer);
+        _bootstrap = bootstrap;
+        _time = time;
+    }
+
+    /// <summary>
+    /// Waits until the policy has been read, and adds missing default roles. No request can be authorized before that.
+    /// </summary>
+    /// <exception cref="IOException">The store does not answer.</exception>
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        using var timeout = new CancellationTokenSource(StartTimeout, _time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
+        try
+        {
+            await _policy.WaitAsync(limit.Token);
+            await _bootstrap.WriteAsync(limit.Token);
+        }
+        catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
+        {
+            throw new IOException("the store does not answer: nobody's permissions are known", exception);
+        }
+
+        _running = _bootstrap.RunAsync(_stop.Token);
+    }
+
+    /// <summary>Returns the user whose credentials a request has.</summary>
+    public ValueTask<ApiResult<UserInfo>> AuthenticateAsync(HttpContext http, CancellationToken cancellation) =>
+        _authentication.IdentifyAsync(http, cancellation);
+
+    /// <inheritdoc cref="Impersonation.ApplyAsync"/>
+    public ValueTask<ApiResult<UserInfo>> ImpersonateAsync(
+        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
+        _impersonation.ApplyAsync(user, headers, cancellation);
+
+    /// <summary>Null if a further step of a request is allowed.</summary>
+    public ValueTask<StatusError?> CheckAsync(UserInfo user, RequestInfo info, CancellationToken cancellation) =>
+        CheckAsync(AccessRequest.Of(user, info), audit: null, cancellation);
+
+    /// <summary>Null if the request is allowed.</summary>
+    /// <param name="user">Whom it acts as.</param>
+    /// <param name="info">What it asks for.</param>
+    /// <param name="http">Has its label selector.</param>
+    /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
+    /// <param name="cancellation">Cancels the request.</param>
+    public ValueTask<StatusError?> CheckAsync(
+        UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>
+        CheckAsync(AccessRequest.Of(user, info, http.Parameter("labelSelector")), audit, cancellation);
+
+    private ValueTask<StatusError?> CheckAsync(
+        AccessRequest request, AuditNotes? audit, CancellationToken cancellation) =>
+        audit is null && _authorizer.DecideSync(request) is { IsAllowed: true }
+            ? default
+            : CheckSlowAsync(request, audit, cancellation);
+
+    private async ValueTask<StatusError?> CheckSlowAsync(
+        AccessRequest request, AuditNotes? audit, CancellationToken cancellation)
+    {
+        AccessDecision decision = await _authorizer.DecideAsync(request, cancellation);
+        if (decision is { IsAllowed: false, DependsOnPods: true })
+        {
+            await _authorizer.Nodes.CatchUpAsync(cancellation);
+            decision = await _authorizer.DecideAsync(request, cancellation);
+        }
+
+        audit?.Annotate("authorization.k8s.io/decision", decision.IsAllowed ? "allow" : "forbid");
+        audit?.Annotate(
+            "authorization.k8s.io/reason", decision.Error is null ? decision.Explain(request.User) : "internal error");
+        return request.FindRefusal(decision);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        try
+        {
+            await _running;
+        }
+        catch (OperationCanceledException)
+        {
+            // Expected at shutdown.
+        }
+
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,298 @@
+using System.Diagnostics;
+using Keelson.ApiServer.Authorization.Nodes;
+using Keelson.ApiServer.FlowControl;
+using Keelson.ApiServer.Handlers;
+using Keelson.ApiServer.Handlers.Reviews;
+using Keelson.ApiServer.Pipeline.Audit;
+using Keelson.ApiServer.Pipeline.Metrics;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.Json;
+using Keelson.Rpc.Server;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Pipeline;
+
+/// <summary>
+/// Processes a request: parse, authenticate, limit, authorize, dispatch. The body is read last (apiserver,
+/// pkg/server/config.go: DefaultBuildHandlerChain).
+/// </summary>
+internal sealed class ApiApplication(
+    Dispatcher dispatcher, AccessControl access, InFlightLimits limits, HttpServer server, ILogger logger)
+    : IHttpApplication<HttpContext>
+{
+    /// <summary>Does not apply to long-running requests.</summary>
+    public required TimeSpan RequestTimeout { get; init; }
+
+    /// <summary>The clock for request timeouts.</summary>
+    public required TimeProvider Time { get; init; }
+
+    public required ServerMetrics Metrics { get; init; }
+
+    public required RequestGate Gate { get; init; }
+
+    /// <summary>Null if no request is recorded.</summary>
+    public AuditTrail? Audit { get; init; }
+
+    /// <summary>Null if requests are not sorted into priority levels.</summary>
+    public FlowController? Flows { get; init; }
+
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    public async Task ProcessRequestAsync(HttpContext context)
+    {
+        HttpResponse response = context.Response;
+        response.Headers[AuditId.Header] = AuditId.Of(context.Request);
+        response.Headers.CacheControl = "no-cache, private";
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, server.Stopping);
+        bool hasFailed = false;
+        try
+        {
+            await ServeAsync(context, ending);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or IOException && IsAborted(context))
+        {
+            // The client has gone. Aborting makes sure that a partial response does not look complete.
+            context.Abort();
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            await FailAsync(context, StatusErrors.TimedOut);
+        }
+        catch (BadHttpRequestException exception)
+        {
+            await FailAsync(context, StatusErrors.BadRequest(exception.Message));
+        }
+        catch (Exception exception)
+        {
+            logger.RequestFailed(exception, context.Request.Method, context.Request.Path);
+            hasFailed = true;
+            await FailAsync(context, StatusErrors.Internal);
+        }
+        finally
+        {
+            Audit?.End(context, hasFailed);
+        }
+    }
+
+    private static async Task FailAsync(HttpContext context, StatusError error)
+    {
+        if (context.Response.HasStarted)
+        {
+            context.Abort();
+            return;
+        }
+
+        await Answer.OfError(error).SendAsync(context, CancellationToken.None);
+    }
+
+    /// <summary>The client disconnected, or the server is stopping.</summary>
+    private bool IsAborted(HttpContext context) =>
+        context.RequestAborted.IsCancellationRequested || server.Stopping.IsCancellationRequested;
+
+    /// <summary>The status code of a request that ended with an exception; 0 if the client has gone.</summary>
+    private int CodeOf(Exception exception, HttpContext context) =>
+        context.Response.HasStarted ? context.Response.StatusCode
+            : IsAborted(context) ? 0
+            : exception switch
+            {
+                OperationCanceledException => StatusErrors.TimedOut.Code,
+                BadHttpRequestException => StatusCodes.Status400BadRequest,
+                _ => StatusErrors.Internal.Code,
+            };
+
+    private async Task ServeAsync(HttpContext context, CancellationTokenSource ending)
+    {
+        CancellationToken cancellation = ending.Token;
+        HttpRequest request = context.Request;
+        RequestInfo info = RequestPath.Read(request);
+        // The token source's own timer would use the system clock, not that of a simulation.
+        await using ITimer limit = Time.CreateTimer(
+            static request => ((CancellationTokenSource)request!).Cancel(),
+            ending,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
+        TimeSpan timeout = RequestTimeout;
+        bool isLongRunning = InFlightLimits.IsLongRunning(info);
+        if (!isLongRunning)
+        {
+            if (RequestDeadline.Read(request, RequestTimeout, out timeout) is { } fault)
+            {
+                await Answer.OfError(fault).SendAsync(context, cancellation);
+                return;
+            }
+
+            limit.Change(timeout, Timeout.InfiniteTimeSpan);
+        }
+
+        ApiResult<UserInfo> client = await access.AuthenticateAsync(context, cancellation);
+        AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
+        ApiResult<UserInfo> user =
+            client.IsOK ? await access.ImpersonateAsync(client.Value, request.Headers, cancellation) : client;
+        user = user.IsOK && Gate.Check(context, info) is { } closed ? closed : user;
+        if (!user.IsOK)
+        {
+            await Answer.OfError(user.Error).SendAsync(context, cancellation);
+            return;
+        }
+
+        audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
+        // A watch needs a seat to start. Connections to pods need none: nodes do their work.
+        using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
+            ? null
+            : await Flows.EnterAsync(context, user.Value, info, timeout);
+        await AuthorizeAsync(new Arrival(context, info, user.Value, ticket), audited, cancellation);
+    }
+
+    private async Task AuthorizeAsync(Arrival arrival, AuditedRequest? audited, CancellationToken cancellation)
+    {
+        (HttpContext context, RequestInfo info, UserInfo user, FlowTicket? ticket) = arrival;
+        int retryAfter = ticket?.RetryAfterSeconds ?? 0;
+        using InFlightSlot slot = retryAfter > 0
+            ? new(IsRefused: true, null)
+            : limits.Enter(info, user, isLightFlow: ticket?.IsLightFlow == true);
+        StatusError? refusal = slot.IsRefused
+            ? null
+            : await access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation);
+        await (refusal is null
+            ? AnswerAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
+            : Answer.OfError(refusal).SendAsync(context, cancellation));
+    }
+
+    /// <summary>Answers a request and records its metrics.</summary>
+    /// <param name="arrival">The request.</param>
+    /// <param name="retryAfter">In seconds; 0 unless the request is refused for overload.</param>
+    /// <param name="cancellation">Ends it.</param>
+    private async Task AnswerAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
+    {
+        (HttpContext context, RequestInfo info, _, FlowTicket? ticket) = arrival;
+        long started = Stopwatch.GetTimestamp();
+        RequestSeries? series = Metrics.Find(info, context.Request);
+        series?.Begin();
+        int code = 0;
+        try
+        {
+            Answer answer = retryAfter > 0 ? DocumentAnswer.TooManyRequests(retryAfter) : await arrival.Turns.RunAsync(
+                (Server: this, arrival, cancellation),
+                static step => step.Server.FindAnswerAsync(step.arrival, step.cancellation));
+            if (info.Verb == "watch")
+            {
+                ticket?.ReleaseSeat();
+            }
+
+            if (Audit is not null && answer is not (NegotiatedAnswer or DocumentAnswer)
+                && InFlightLimits.IsLongRunning(info))
+            {
+                Audit.Start(context);
+            }
+
+            await answer.SendAsync(context, cancellation);
+            code = context.Response.StatusCode;
+        }
+        catch (Exception exception)
+        {
+            code = CodeOf(exception, context);
+            throw;
+        }
+        finally
+        {
+            series?.End(code, Stopwatch.GetElapsedTime(started));
+        }
+    }
+
+    private AnswerShape ShapeOf(RequestInfo info) => new(info.Verb == "watch")
+    {
+        IsList = info.Verb switch
+        {
+            "list" => true,
+            "get" or "create" or "update" or "patch" => false,
+            _ => null,
+        },
+        HasNoTable = ReviewDispatcher.Find(info) is not null,
+        HasNoProtobuf = info.Subresource != "scale" && dispatcher.IsCustom(info),
+    };
+
+    private async ValueTask<Answer> FindAnswerAsync(Arrival arrival, CancellationToken cancellation)
+    {
+        (HttpContext context, RequestInfo info, UserInfo user, _) = arrival;
+        if (info is { Path: ServerMetrics.Path, Verb: "get" })
+        {
+            return Metrics.Describe();
+        }
+
+        HttpRequest request = context.Request;
+        if (dispatcher.Aggregator.Find(request, user) is { } proxied)
+        {
+            return proxied;
+        }
+
+        await dispatcher.CatchUpAsync(info, cancellation);
+        // Negotiated before anything is done: a client that cannot read the response would not know whether its write
+        // happened. Behind a proxy, the other server chooses the form.
+        ApiResult<Representation> representation = info is { IsResource: true, Subresource: not "proxy" }
+            ? dispatcher.Negotiation.Choose(
+                request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))
+            : new JsonRepresentation();
+        if (!representation.IsOK)
+        {
+            return representation.Error;
+        }
+
+        Representation form =
+            info.Verb != "watch" && request.IsTrue("pretty") && representation.Value.ContentType == MediaRange.Json
+                ? new IndentedRepresentation(representation.Value)
+                : representation.Value;
+        if (Audit is not null && AuditNotes.Of(context) is { WantsResponse: true } notes)
+        {
+            form = new AuditedRepresentation(form, notes);
+        }
+
+        representation = RedactedRepresentation.Wrap(form, info, user, request);
+        if (!representation.IsOK)
+        {
+            return representation.Error;
+        }
+
+        var call = new ApiCall(context, info, user, representation.Value)
+        {
+            Cancellation = cancellation,
+            Unsent = server.UnsentAnswers,
+            Authorize = access.CheckAsync,
+            Turns = arrival.Turns,
+            Logger = logger,
+        };
+        if (info.Verb == "watch")
+        {
+            return await dispatcher.AnswerAsync(call);
+        }
+
+        // At shutdown, watches are ended and all other requests are waited for.
+        server.Running.Enter();
+        try
+        {
+            return await dispatcher.AnswerAsync(call);
+        }
+        catch (ObjectFormatException exception)
+        {
+            // Errors in the request's body are handled where it is read, so this is a stored object.
+            return StatusErrors.Unreadable(exception);
+        }
+        finally
+        {
+            server.Running.Leave();
+        }
+    }
+
+    /// <summary>An authenticated request, with its flow control ticket.</summary>
+    private readonly record struct Arrival(HttpContext Context, RequestInfo Info, UserInfo User, FlowTicket? Ticket)
+    {
+        public FlowTurns Turns => Ticket?.Turns ?? FlowTurns.Unlimited;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport.Certificates;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Pipeline;
+
+/// <summary>Renews the certificates of a server that runs for years, and the administrator's kubeconfig.</summary>
+internal sealed class CertificateRenewal(CertificateFiles files, string kubeconfig, string server, ILogger logger)
+    : IAsyncDisposable
+{
+    /// <summary>Short enough to catch up soon after the clock was set or the machine was suspended.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
+
+    private ITimer? _timer;
+    private string _written = "";
+
+    /// <exception cref="IOException">The kubeconfig cannot be written.</exception>
+    public void Start()
+    {
+        WriteKubeconfig();
+        _timer = files.Time.CreateTimer(_ => Renew(), null, Period, Period);
+    }
+
+    public ValueTask DisposeAsync() => _timer?.DisposeAsync() ?? default;
+
+    private void Renew()
+    {
+        List<string> faults = files.Renew();
+        try
+        {
+            WriteKubeconfig();
+        }
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            faults.Add($"{kubeconfig}: {exception.Message}");
+        }
+
+        if (faults.Count > 0)
+        {
+            logger.CertificatesNotRenewed(string.Join("; ", faults));
+        }
+    }
+
+    /// <summary>Only for a new certificate: people change the file, for example to choose a namespace.</summary>
+    private void WriteKubeconfig()
+    {
+        X509Certificate2 admin = files.LoadAdmin();
+        if (admin.SerialNumber != _written)
+        {
+            KubeconfigWriter.Write(kubeconfig, server, files.Servers.Certificate, admin);
+            _written = admin.SerialNumber;
+        }
+    }
+}

@@ -1,0 +1,184 @@
+using Keelson.ApiServer.Authentication.Tokens;
+using Keelson.ApiServer.Extensions.Aggregation;
+using Keelson.ApiServer.Extensions.CustomResources;
+using Keelson.ApiServer.Extensions.ResourceMetrics;
+using Keelson.ApiServer.Handlers;
+using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.ApiServer.Handlers.OpenApi;
+using Keelson.ApiServer.Handlers.Reviews;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.CoreV1;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Pipeline;
+
+/// <summary>Finds the handler of a request.</summary>
+internal sealed class Dispatcher
+{
+    private static readonly HashSet<string> BuiltInGroups = [.. Scheme.Kinds.Select(static kind => kind.Group)];
+
+    private readonly KindCatalog _kinds;
+    private readonly VerbServices _services;
+    private readonly DocumentCache _builtInCache = new();
+    private readonly Derived<ServedDocuments> _documents;
+    private readonly HealthHandler _health;
+    private readonly ResourceVerbs _verbs;
+    private readonly ReviewDispatcher _reviews;
+    private readonly ComponentStatuses _components;
+    private readonly TokenDocuments _tokens;
+
+    public Dispatcher(KindCatalog kinds, VerbServices services, ResourceVerbs verbs, ReviewDispatcher reviews)
+    {
+        (_kinds, _services) = (kinds, services);
+        _verbs = verbs;
+        _reviews = reviews;
+        _health = new HealthHandler(services.Storage);
+        _components = new ComponentStatuses(services.Storage);
+        Negotiation = new Negotiation(services.Time);
+        _tokens = new TokenDocuments(services.Tokens.Signer);
+        _documents = new Derived<ServedDocuments>(Describe);
+    }
+
+    /// <summary>Selects the response format.</summary>
+    public Negotiation Negotiation { get; }
+
+    /// <summary>Handles the requests for aggregated servers.</summary>
+    public required Aggregator Aggregator { get; init; }
+
+    public required UsageApi Usage { get; init; }
+
+    public required DefinitionCatalog Definitions { get; init; }
+
+    public bool IsCustom(RequestInfo info) =>
+        info.Group.Contains('.', StringComparison.Ordinal) && Find(info)?.Description.Custom is not null;
+
+    /// <summary>
+    /// A client may know of a definition before this server serves it, from a watch or from another server. So a
+    /// request for an unknown kind, or for the list of kinds, first waits for pending changes of definitions.
+    /// </summary>
+    public async ValueTask CatchUpAsync(RequestInfo info, CancellationToken cancellation)
+    {
+        if (info.IsResource ? Find(info) is not null : !IsAboutKinds(info.Path))
+        {
+            return;
+        }
+
+        if (info.IsResource && !BuiltInGroups.Contains(info.Group)
+            && await _services.Storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var now })
+        {
+            await Freshness.WaitAsync(_services.Hub, now, cancellation);
+        }
+
+        if (!info.IsResource || ReviewDispatcher.Find(info) is null)
+        {
+            await Definitions.CatchUpAsync(cancellation);
+        }
+    }
+
+    public async ValueTask<Answer> AnswerAsync(ApiCall call)
+    {
+        RequestInfo info = call.Info;
+        if (!info.IsResource)
+        {
+            return await DescribeAsync(call);
+        }
+
+        if ((await _reviews.AnswerAsync(call) ?? await _components.AnswerAsync(call) ?? await Usage.AnswerAsync(call))
+            is { } computed)
+        {
+            return computed;
+        }
+
+        if (Find(info) is not { } kind || !info.IsPathOf(kind.Description))
+        {
+            return UnservedPaths.Explain(info);
+        }
+
+        if (kind.Description is { Custom: not null, IsNamespaced: true }
+            && info is { Namespace: "", Verb: not ("list" or "watch") })
+        {
+            return UnservedPaths.NoPage;
+        }
+
+        if (!kind.Has(info.Subresource))
+        {
+            return kind.Description.Custom is null
+                ? UnservedPaths.Explain(info)
+                : StatusErrors.NotFound(kind.Description, info.Name);
+        }
+
+        bool isHead = HttpMethods.IsHead(call.Http.Request.Method) && info.Subresource != "proxy";
+        if (isHead || _verbs.Find(kind, info) is not { } verb)
+        {
+            return StatusErrors.MethodNotAllowed;
+        }
+
+        if (kind.Deprecation.Length > 0)
+        {
+            Warnings.Add(call.Http, kind.Deprecation);
+        }
+
+        return await verb.AnswerAsync(call, kind);
+    }
+
+    private static bool IsAboutKinds(string path) =>
+        path.StartsWith("/apis", StringComparison.Ordinal) || path.StartsWith("/openapi", StringComparison.Ordinal);
+
+    private ServedKind? Find(RequestInfo info) => _kinds.Current.Find(info.Group, info.Version, info.Resource);
+
+    private ServedDocuments Describe(ServedKinds kinds)
+    {
+        ServedResource[] resources =
+        [
+            .. kinds.All.Select(kind => new ServedResource(kind.Description, [.. _verbs.Names], kind.Has)),
+            .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
+            new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
+        ];
+        return new ServedDocuments(
+            new ServedGroups([.. resources, .. UsageApi.Resources]),
+            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache));
+    }
+
+    private async ValueTask<Answer> DescribeAsync(ApiCall call)
+    {
+        // Health checks accept every method.
+        if (await _health.AnswerAsync(call) is { } health)
+        {
+            return health;
+        }
+
+        if (call.Info.Verb != "get")
+        {
+            return StatusErrors.MethodNotAllowed;
+        }
+
+        ServedDocuments documents = _documents.From(_kinds.Current);
+        DiscoveryDocuments discovery = documents.With(Aggregator.Versions);
+        OpenApiDocuments openApi = documents.OpenApi;
+        return call.Info.Path.Trim('/') switch
+        {
+            "" => discovery.DescribePaths(),
+            "version" => ServedApi.Describe(),
+            TokenDocuments.ConfigurationPath =>
+                DocumentAnswer.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
+            TokenDocuments.KeysPath => DocumentAnswer.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
+            _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, Aggregator.Versions, call.Cancellation)
+                ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),
+        };
+    }
+
+    private sealed record ServedDocuments(ServedGroups Groups, OpenApiDocuments OpenApi)
+    {
+        private volatile Merged? _latest;
+
+        /// <summary>Rebuilt when the group versions of aggregated servers change.</summary>
+        public DiscoveryDocuments With(IReadOnlyList<ServedGroupVersion> remote) =>
+            (_latest is { } latest && ReferenceEquals(latest.Remote, remote)
+                ? latest
+                : _latest = new Merged(remote, new DiscoveryDocuments(Groups.With(remote)))).Discovery;
+    }
+
+    private sealed record Merged(IReadOnlyList<ServedGroupVersion> Remote, DiscoveryDocuments Discovery);
+}

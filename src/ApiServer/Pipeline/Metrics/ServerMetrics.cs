@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Keelson.ApiServer.FlowControl;
+using Keelson.ApiServer.Handlers.Reviews;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Rpc.Metrics;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Pipeline.Metrics;
+
+/// <summary>The metrics at <c>/metrics</c>, under kube-apiserver's names.</summary>
+internal sealed class ServerMetrics : IDisposable
+{
+    public const string Path = "/metrics";
+
+    private readonly Meter _meter;
+    private readonly KindCatalog _kinds;
+    private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
+    private readonly PrometheusExporter _exporter;
+
+    public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
+    {
+        (_meter, _kinds) = (meter, kinds);
+        _exporter = new PrometheusExporter(meter);
+        ProcessMetrics.AddTo(meter);
+        AddSlots("readOnly", limits.Reads);
+        AddSlots("mutating", limits.Writes);
+    }
+
+    /// <summary>
+    /// The metrics for a request; null for unknown paths, because clients could create any number of series with them.
+    /// </summary>
+    public RequestSeries? Find(RequestInfo info, HttpRequest request)
+    {
+        var labels = RequestLabels.Of(info, request);
+        return _series.TryGetValue(labels, out RequestSeries? found) ? found
+            : !IsServed(info) ? null
+            : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), _meter);
+    }
+
+    /// <summary>Renders all metrics.</summary>
+    public Answer Describe() => new DocumentAnswer(Encoding.UTF8.GetBytes(_exporter.Render()))
+    {
+        ContentType = PrometheusExporter.ContentType,
+    };
+
+    public void Dispose() => _exporter.Dispose();
+
+    private bool IsServed(RequestInfo info) => !info.IsResource
+        ? info.Path is "/healthz" or "/livez" or "/readyz" or Path
+        : _kinds.Current.Find(info.Group, info.Version, info.Resource)?.Has(info.Subresource) ?? IsReview(info);
+
+    private static bool IsReview(RequestInfo info) =>
+        info.Subresource.Length == 0 && ReviewDispatcher.Find(info) is not null;
+
+    private void AddSlots(string kind, InFlightSlots slots) => _meter.CreateObservableGauge(
+        "apiserver_current_inflight_requests",
+        () => (long)slots.RecentPeak,
+        null,
+        "Maximal number of currently used inflight request limit of this apiserver per request kind in last second.",
+        [new("request_kind", kind)]);
+}

@@ -1,0 +1,39 @@
+using Keelson.ApiServer.Requests;
+using Keelson.Etcd;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Pipeline;
+
+/// <summary>Turns clients away at once, with the reason, while this server cannot serve any object.</summary>
+/// <param name="space">Null for a store in another process.</param>
+internal sealed class RequestGate(IStoreSpace? space)
+{
+    private static readonly StatusError Starting =
+        StatusErrors.Unavailable("this server is waiting for its KMS plugin to decrypt the objects that it needs");
+
+    private static readonly StatusError Stalled =
+        StatusErrors.Unavailable("this master's disk is full, so it cannot follow the other masters");
+
+    private volatile bool _isInitialized;
+
+    public bool IsOpen => Error is null;
+
+    private StatusError? Error => !_isInitialized ? Starting : space?.IsStalled == true ? Stalled : null;
+
+    /// <summary>Called once the server has read its roles and admission rules.</summary>
+    public void Open() => _isInitialized = true;
+
+    /// <summary>Null if the request may go on.</summary>
+    public StatusError? Check(HttpContext context, RequestInfo info)
+    {
+        if (Error is not { } error || info.Path is "/livez" or "/version" or Metrics.ServerMetrics.Path)
+        {
+            return null;
+        }
+
+        // Behind a Service or a load balancer, only a new connection reaches another server.
+        context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        return error;
+    }
+}

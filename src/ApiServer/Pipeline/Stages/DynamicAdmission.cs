@@ -1,0 +1,113 @@
+using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Admission.Matching;
+using Keelson.ApiServer.Admission.Plugins;
+using Keelson.ApiServer.Admission.Policies;
+using Keelson.ApiServer.Admission.Webhooks;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Rpc.Server;
+
+namespace Keelson.ApiServer.Pipeline.Stages;
+
+/// <summary>
+/// The admission that users add, in upstream's order: mutating webhooks, policies, validating webhooks. None of them
+/// sees the objects that configure them, so an administrator can always remove one that is broken.
+/// </summary>
+internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
+{
+    private readonly MatchServices _services;
+    private readonly WebhookEvents _events;
+    private readonly WebhookAdmission _webhooks;
+    private readonly PolicyAdmission _policies;
+    private readonly PolicyStatuses _statuses;
+    private AdmissionChain _builtIn = new([]);
+
+    public DynamicAdmission(MatchServices services, WebhookCaller caller, RandomNames names)
+    {
+        _services = services;
+        _events = new WebhookEvents(services, names);
+        _webhooks = new WebhookAdmission(services, new WebhookCalls(services, caller, names, _events));
+        _policies = new PolicyAdmission(services);
+        _statuses = new PolicyStatuses(services, _policies.Policies);
+    }
+
+    /// <inheritdoc cref="ApiServerOptions.ChecksPolicyTypes"/>
+    public bool ChecksTypes { get; init; }
+
+    public IObjectFollower Follower => new ObjectFollowers(
+        _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
+
+    public IWriteObserver[] Observers =>
+        [_webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings];
+
+    private bool Mutates => _webhooks.Mutating.All.Length > 0;
+
+    private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
+
+    /// <param name="builtIn">The plugins that come first, and again after a webhook has changed the object.</param>
+    /// <returns>Those, followed by this one's.</returns>
+    public IAdmissionPlugin[] After(IAdmissionPlugin[] builtIn)
+    {
+        _builtIn = new AdmissionChain(builtIn);
+        return [.. builtIn, new ParameterAccess(_services, _policies.Policies), this, new RepeatedOwners()];
+    }
+
+    public Task RunAsync(ObjectWriter writer, ServerLoops loops) => Task.WhenAll(
+        loops.RunAsync(stop => _events.RunAsync(writer, stop)),
+        ChecksTypes ? loops.RunAsync(stop => _statuses.RunAsync(writer, stop)) : Task.CompletedTask);
+
+    public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
+        Mutates && Submit(request) is { } submission ? _webhooks.MutateAsync(submission, _builtIn) : default;
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
+        Validates && Submit(request) is { } submission ? ValidateAsync(submission) : default;
+
+    public async ValueTask<StatusError?> ReviewAsync(Submission submission)
+    {
+        if (submission.Value is KubernetesObject sent)
+        {
+            ObjectDefaults.Apply(sent);
+        }
+
+        return (Mutates ? await _webhooks.MutateAsync(submission, _builtIn) : null)
+            ?? (Validates ? await ValidateAsync(submission) : null);
+    }
+
+    private static Submission? Submit(AdmissionRequest request) =>
+        request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group ? null : Submission.Of(request);
+
+    private async ValueTask<StatusError?> ValidateAsync(Submission submission)
+    {
+        var inspection = new Inspection(submission, _services);
+        StatusError? refusal = await _policies.ValidateAsync(inspection) ?? await _webhooks.ValidateAsync(inspection);
+        if (refusal is not null && submission.Attempt is { ReliesOnCache: true } attempt
+            && await IsCurrentAsync(attempt))
+        {
+            attempt.MarkFinal();
+        }
+
+        return refusal;
+    }
+
+    /// <summary>
+    /// Plugins may have completed the object from an outdated cache, which only another attempt would refresh.
+    /// </summary>
+    private async ValueTask<bool> IsCurrentAsync(AdmissionRequest attempt)
+    {
+        foreach ((ReadOnlyMemory<byte> key, Revision expected) in attempt.Guards)
+        {
+            ApiResult<KeyResult> read = await _services.Storage.ReadAsync(key, attempt.Write.Cancellation);
+            if (!read.IsOK || (read.Value.Stored?.ModRevision ?? default) != expected)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,58 @@
+using Keelson.ApiServer.Authentication.Tokens;
+using Keelson.ApiServer.Extensions.Aggregation;
+using Keelson.ApiServer.Extensions.ResourceMetrics;
+using Keelson.ApiServer.Handlers;
+using Keelson.ApiServer.Registry.Resources;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Pipeline.Stages;
+
+/// <summary>The last stage: the handlers of all paths, with their connections to nodes and aggregated APIs.</summary>
+internal sealed class HandlerStage : IAsyncDisposable
+{
+    private readonly ProxyVerb _proxy;
+    private readonly NodeReadings _readings;
+
+    public HandlerStage(ServerContext context, StorageStage storage, AdmissionStage admission, FilterStage filters)
+    {
+        (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
+        var aggregation = new AggregationServices(storage.Objects, admission.Writer, storage.BuiltIn, time, logger)
+        {
+            Identity = options.Certificates.LoadFrontProxy(),
+            Connect = options.ProxyConnect,
+        };
+        Aggregator = new Aggregator(aggregation, context.Names);
+        admission.Writer.AddObservers(Aggregator);
+        Nodes = new NodeClient(options.Certificates.NodeClientTls()) { TrustsUnknown = options.TrustsUnknownNodes };
+        _proxy = new ProxyVerb(new ObjectReader(storage.Objects), context.Names, Nodes, options.ProxyConnect);
+        _readings = new NodeReadings(Nodes.ReadSummaryAsync, time, logger);
+        var services = new VerbServices(storage.Objects, storage.Hub, admission.Writer, time)
+        {
+            Tokens = new TokenIssuer(storage.Objects, filters.Signer, time),
+            Review = admission.Dynamic,
+            Nodes = Nodes,
+            Proxy = _proxy,
+        };
+        var resources = new ResourceVerbs(storage.BuiltIn, services);
+        Dispatcher = new Dispatcher(storage.Kinds, services, resources, filters.Reviews)
+        {
+            Aggregator = Aggregator,
+            Definitions = admission.Definitions.Catalog,
+            Usage = new UsageApi(services, storage.BuiltIn, _readings),
+        };
+    }
+
+    public Aggregator Aggregator { get; }
+
+    public NodeClient Nodes { get; }
+
+    public Dispatcher Dispatcher { get; }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Aggregator.DisposeAsync();
+        _readings.Dispose();
+        _proxy.Dispose();
+        Nodes.Dispose();
+    }
+}

@@ -1,0 +1,13 @@
+using System.Diagnostics.Metrics;
+using Keelson.ApiServer.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Pipeline.Stages;
+
+/// <summary>What every stage of a server is built with.</summary>
+internal sealed record ServerContext(ApiServerOptions Options, TimeProvider Time, ILogger Logger)
+{
+    public Meter Meter { get; } = new("Keelson.ApiServer");
+
+    public RandomNames Names { get; } = new(Options.Random);
+}

@@ -1,0 +1,50 @@
+using Keelson.ApiServer.Pipeline.Metrics;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.Storage.Encryption;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Etcd;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Pipeline.Stages;
+
+/// <summary>The first stage: the kinds, their stored objects, and the watch cache over them.</summary>
+internal sealed class StorageStage
+{
+    public StorageStage(ServerContext context, IKeyValueStore store)
+    {
+        (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
+        Store = store;
+        BuiltIn = KindTable.Create(time, options.EventLife);
+        Kinds = new KindCatalog(BuiltIn);
+        Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
+        Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
+        Hub = new EventHub(Objects, BuiltIn.All, time, logger) { WindowBytesMax = options.EventWindowBytes };
+        Kinds.Withdrawn += Hub.Keep;
+        Counts = new ObjectCounts(context.Meter, Objects, Kinds);
+        Compactor = new HistoryCompactor(store, time, logger)
+        {
+            Interval = options.CompactionInterval,
+            BytesMax = options.HistoryBytesMax,
+            Written = () => Hub.WrittenBytes,
+        };
+    }
+
+    public IKeyValueStore Store { get; }
+
+    public ServedKinds BuiltIn { get; }
+
+    /// <summary>The built-in kinds and the custom ones, which change while the server runs.</summary>
+    public KindCatalog Kinds { get; }
+
+    public ResourceEncryption Encryption { get; }
+
+    public ObjectStorage Objects { get; }
+
+    public EventHub Hub { get; }
+
+    public ObjectCounts Counts { get; }
+
+    public HistoryCompactor Compactor { get; }
+}

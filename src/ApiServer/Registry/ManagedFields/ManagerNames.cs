@@ -1,0 +1,35 @@
+using System.Text;
+
+namespace Keelson.ApiServer.Registry.ManagedFields;
+
+/// <summary>Who manages the fields of an ordinary write (apiserver, pkg/endpoints/handlers/create.go).</summary>
+internal static class ManagerNames
+{
+    /// <summary>apimachinery, apis/meta/v1/validation: FieldManagerMaxLength.</summary>
+    public const int BytesMax = 128;
+
+    /// <param name="asked">The parameter fieldManager; may be empty.</param>
+    /// <param name="userAgent">Its part before the version names the program.</param>
+    public static string Of(string asked, string userAgent)
+    {
+        if (asked.Length > 0)
+        {
+            return asked;
+        }
+
+        var name = new StringBuilder();
+        int bytes = 0;
+        foreach (Rune one in userAgent.EnumerateRunes())
+        {
+            bytes += Rune.IsControl(one) ? 0 : one.Utf8SequenceLength;
+            if (one.Value == '/' || bytes > BytesMax)
+            {
+                break;
+            }
+
+            name.Append(Rune.IsControl(one) ? "" : one.ToString());
+        }
+
+        return name.Length > 0 ? name.ToString() : "unknown";
+    }
+}

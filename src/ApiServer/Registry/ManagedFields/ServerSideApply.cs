@@ -1,0 +1,159 @@
+using System.Text.Json;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.Json;
+using Keelson.Objects.Owners;
+
+namespace Keelson.ApiServer.Registry.ManagedFields;
+
+/// <summary>
+/// Makes an object from the stored one and a manager's configuration: merges, removes what the manager gave up, and
+/// refuses to change what others own (structured-merge-diff, merge/update.go: Apply).
+/// </summary>
+internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite write)
+{
+    /// <summary>Owns what an object had when it had no managedFields.</summary>
+    private const string BeforeFirstApply = "before-first-apply";
+
+    /// <summary>Counts as owned, so that the metadata is not pruned when its last label is removed.</summary>
+    private static readonly FieldSet Name = FieldSet.OfPaths("metadata.name");
+
+    private readonly OwnerName _name = new(write.Manager, write.Subresource, UpdatedVersion: null);
+
+    /// <param name="stored">Null if the object is to be created.</param>
+    public async ValueTask<ApiResult<KubernetesObject>> RunAsync(KubernetesObject? stored)
+    {
+        try
+        {
+            return await MergeAsync(stored ?? write.Blank());
+        }
+        catch (ObjectFormatException exception)
+        {
+            return new StatusError(500, "", $"failed to convert new object to proper version: {exception.Message}");
+        }
+    }
+
+    private async ValueTask<ApiResult<KubernetesObject>> MergeAsync(KubernetesObject before)
+    {
+        OwnerList owners = OwnersOf(before);
+        IReadOnlyList<KindDescription> others = write.OtherVersionsOf(owners);
+        KindDescription[] versions = [write.Kind, .. others];
+        Owner? last = owners.Find(_name);
+        var own = new Owner(_name, write.ApiVersion)
+        {
+            Fields = write.Filter.Apply(ValueFields.Of(applied.Value, write.Type)),
+            Time = last?.Time,
+        };
+        owners.Put(own);
+        JsonElement live = JsonValues.Of(before);
+        ApiResult<JsonElement> next = ValueMerge.Of(live, applied.Value, write.Type);
+        if (last is not null && (last.ApiVersion != own.ApiVersion || !last.Fields.Except(own.Fields).IsEmpty))
+        {
+            next = await PruneAsync(next.Value, last, owners, versions);
+            // Pruning also takes an object or list that the manager now states as empty.
+            next = next.IsOK ? ValueMerge.Of(next.Value, applied.Value, write.Type) : next;
+        }
+
+        if (!next.IsOK)
+        {
+            return next.Error;
+        }
+
+        var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
+        FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
+        List<(OwnerName Owner, FieldSet Fields)> conflicts =
+            owners.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
+        foreach (KindDescription version in others)
+        {
+            ApiResult<FieldChanges> there = await write.CompareAsync(before, value, version);
+            if (!there.IsOK)
+            {
+                return there.Error;
+            }
+
+            conflicts.AddRange(
+                owners.RemoveChanged(version.ApiVersion, there.Value, MergeType.Of(version.Schema), _name));
+        }
+
+        if (Refuse(conflicts, before, live) is { } refusal)
+        {
+            return refusal;
+        }
+
+        own.Time = JsonValues.AreEqual(live, next.Value) ? own.Time : write.Now;
+        value.Metadata.ManagedFields = owners.ToEntries();
+        LastApplied.Renew(value, applied, write);
+        return value;
+    }
+
+    private OwnerList OwnersOf(KubernetesObject before)
+    {
+        OwnerList owners;
+        try
+        {
+            owners = OwnerList.ReadWhole(before.Metadata.ManagedFields);
+        }
+        catch (ObjectFormatException)
+        {
+            // Earlier releases stored whatever clients sent.
+            owners = new OwnerList();
+        }
+
+        if (owners.Count == 0)
+        {
+            owners.Update(
+                new OwnerName(BeforeFirstApply, write.Subresource, write.ApiVersion),
+                FieldChanges.Between(write.Blank(), before).Through(write.Filter), write.Type, write.Now);
+        }
+
+        return owners;
+    }
+
+    private StatusError? Refuse(
+        List<(OwnerName Owner, FieldSet Fields)> conflicts, KubernetesObject before, JsonElement live)
+    {
+        if (conflicts.Count == 0 || applied.Forces)
+        {
+            return null;
+        }
+
+        FieldSet inherited = LastApplied.FieldsOf(before, live, write);
+        conflicts = conflicts.ConvertAll(one => (one.Owner, one.Fields.Except(inherited)));
+        conflicts.RemoveAll(static one => one.Fields.IsEmpty);
+        return conflicts.Count == 0 ? null : ApplyConflicts.Refuse(conflicts);
+    }
+
+    /// <summary>Each owner's fields are looked for in the version in which they are named.</summary>
+    private async ValueTask<ApiResult<JsonElement>> PruneAsync(
+        JsonElement merged, Owner last, OwnerList owners, KindDescription[] versions)
+    {
+        KindDescription used = Array.Find(versions, version => version.ApiVersion == last.ApiVersion)!;
+        MergeType type = MergeType.Of(used.Schema);
+        ApiResult<JsonElement> whole = await write.ConvertAsync(merged, write.Kind, used);
+        if (!whole.IsOK)
+        {
+            return whole;
+        }
+
+        var pruning = new Pruning(keepsEmptied: write.Kind.Custom is not null);
+        FieldSet had = ValueFields.Fit(last.Fields, type);
+        (JsonElement pruned, KindDescription at) = (pruning.RemoveApplied(whole.Value, had, type), used);
+        foreach (KindDescription version in versions.OrderBy(version => version != used))
+        {
+            ApiResult<JsonElement> all = await write.ConvertAsync(merged, write.Kind, version);
+            ApiResult<JsonElement> rest = all.IsOK ? await write.ConvertAsync(pruned, at, version) : all;
+            if (!rest.IsOK)
+            {
+                return rest;
+            }
+
+            MergeType there = MergeType.Of(version.Schema);
+            FieldSet owned = ValueFields.Fit(owners.OwnedIn(version.ApiVersion), there).Union(Name);
+            (pruned, at) = (pruning.Restore(all.Value, rest.Value, owned, there), version);
+        }
+
+        ApiResult<JsonElement> kept = await write.ConvertAsync(pruned, at, used);
+        return kept.IsOK
+            ? await write.ConvertAsync(pruning.RestoreDangling(whole.Value, kept.Value, had, type), used, write.Kind)
+            : kept;
+    }
+}

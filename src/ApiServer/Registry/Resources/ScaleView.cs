@@ -1,0 +1,116 @@
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.AutoscalingV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Custom;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Selection;
+
+namespace Keelson.ApiServer.Registry.Resources;
+
+/// <summary>
+/// The scale subresource: a number of replicas, the same for every kind that has them, so that autoscalers need not
+/// know the kind (kubernetes, pkg/registry/apps/deployment/storage: ScaleREST, and others).
+/// </summary>
+internal sealed class ScaleView() : ObjectView(Scale.Definition)
+{
+    public static readonly ScaleView Instance = new();
+
+    /// <summary>Null unless the object is a custom one that does not say how many replicas it wants.</summary>
+    public static StatusError? FaultOf(KubernetesObject value) =>
+        value is CustomObject { Kind.Custom.Scale.SpecReplicasPath: var path } custom
+        && DottedPaths.ReadNumber(custom.Content, path) is (null, var fault)
+            ? new StatusError(500, "InternalError", "Internal error occurred: "
+                + (fault ?? $"the spec replicas field \"{path}\" does not exist"))
+            : null;
+
+    public override KubernetesObject FromStored(KubernetesObject value)
+    {
+        (int? wanted, int found, string selector) = value switch
+        {
+            Deployment { Spec: var spec, Status: var status } =>
+                (spec.Replicas, status.Replicas, LabelSelectors.Write(spec.Selector)),
+            ReplicaSet { Spec: var spec, Status: var status } =>
+                (spec.Replicas, status.Replicas, LabelSelectors.Write(spec.Selector)),
+            StatefulSet { Spec: var spec, Status: var status } =>
+                (spec.Replicas, status.Replicas, LabelSelectors.Write(spec.Selector)),
+            ReplicationController { Spec: var spec, Status: var status } =>
+                (spec.Replicas, status.Replicas, LabelSelectors.Write(
+                    new LabelSelector { MatchLabels = spec.Selector })),
+            CustomObject { Kind.Custom.Scale: { } paths, Content: var content } => (
+                (int)(DottedPaths.ReadNumber(content, paths.SpecReplicasPath).Value ?? 0),
+                (int)(DottedPaths.ReadNumber(content, paths.StatusReplicasPath).Value ?? 0),
+                DottedPaths.ReadText(content, paths.LabelSelectorPath ?? ".").Value ?? ""),
+            _ => throw new InvalidOperationException($"{value.Kind} has no scale"),
+        };
+        return new Scale
+        {
+            Metadata = new ObjectMeta
+            {
+                Name = value.Metadata.Name,
+                Namespace = value.Metadata.Namespace,
+                Uid = value.Metadata.Uid,
+                ResourceVersion = value.Metadata.ResourceVersion,
+                CreationTimestamp = value.Metadata.CreationTimestamp,
+            },
+            // The default of a missing field.
+            Spec = new ScaleSpec { Replicas = wanted ?? 1 },
+            Status = new ScaleStatus { Replicas = found, Selector = selector },
+        };
+    }
+
+    public override ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before)
+    {
+        Invariant.Require(before is not null);
+        int replicas = ((Scale)served).Spec.Replicas;
+        if (replicas < 0 && before is not CustomObject)
+        {
+            return StatusErrors.Invalid(
+                served.Kind,
+                before.Metadata.Name,
+                [
+                    new StatusCause
+                    {
+                        Reason = "FieldValueInvalid",
+                        Message = $"Invalid value: {replicas}: must be greater than or equal to 0",
+                        Field = "spec.replicas",
+                    },
+                ]);
+        }
+
+        KubernetesObject value = before.Clone();
+        value.Metadata.Name = served.Metadata.Name;
+        value.Metadata.Namespace = served.Metadata.Namespace;
+        value.Metadata.Uid = served.Metadata.Uid;
+        value.Metadata.ResourceVersion = served.Metadata.ResourceVersion;
+        SetReplicas(value, replicas);
+        // The schema may not know the path.
+        return value is CustomObject changed ? CustomVersions.Relabel(changed, value.Kind) : value;
+    }
+
+    private static void SetReplicas(KubernetesObject value, int replicas)
+    {
+        switch (value)
+        {
+            case Deployment deployment:
+                deployment.Spec.Replicas = replicas;
+                break;
+            case ReplicaSet set:
+                set.Spec.Replicas = replicas;
+                break;
+            case StatefulSet set:
+                set.Spec.Replicas = replicas;
+                break;
+            case ReplicationController controller:
+                controller.Spec.Replicas = replicas;
+                break;
+            case CustomObject { Kind.Custom.Scale: { } paths } custom:
+                var number = new DocumentScalar(ScalarKind.Number, replicas.ToString(CultureInfo.InvariantCulture));
+                DottedPaths.Write(custom.Content, paths.SpecReplicasPath, number);
+                break;
+            default:
+                throw new InvalidOperationException($"{value.Kind} has no scale");
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Registry.Resources;
+
+/// <summary>An object in its stored form.</summary>
+/// <param name="Kind">The object's kind.</param>
+/// <param name="Value">The stored bytes; the provider says how long they are valid.</param>
+/// <param name="Revision">Of the last change; clients see it as resourceVersion.</param>
+internal readonly record struct StoredObject(ServedKind Kind, ReadOnlyMemory<byte> Value, Revision Revision)
+{
+    /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
+    public KubernetesObject Decode() => Kind.Form.Decode(Value.Span, Revision);
+
+    /// <inheritdoc cref="StoredForm.DecodeForTable"/>
+    public KubernetesObject DecodeForTable() => Kind.Form.DecodeForTable(Value.Span, Revision);
+}

@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Keelson.Objects.AutoscalingV2;
+using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>Annotations that hold the fields that autoscaling/v1 lacks (kubernetes, pkg/apis/autoscaling).</summary>
+internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
+{
+    public const string Metrics = $"{Prefix}metrics";
+    public const string CurrentMetrics = $"{Prefix}current-metrics";
+    public const string Conditions = $"{Prefix}conditions";
+
+    private const string Prefix = "autoscaling.alpha.kubernetes.io/";
+    private const string BehaviorName = $"{Prefix}behavior";
+
+    private static readonly string[] Own = [Metrics, CurrentMetrics, Conditions, BehaviorName];
+
+    /// <summary>Null if there are none.</summary>
+    public Dictionary<string, string>? All => all.Count == 0 ? null : all;
+
+    /// <summary>Scaling behavior. This annotation uses the fields' Go names.</summary>
+    public HorizontalPodAutoscalerBehavior? Behavior
+    {
+        get => Try(BehaviorName, static text => Rename(JsonNode.Parse(text), char.ToLowerInvariant) is { } written
+            ? Read(written, HorizontalPodAutoscalerBehavior.ReadJson)
+            : null);
+        set
+        {
+            if (value is not null)
+            {
+                JsonNode written = Write(value, HorizontalPodAutoscalerBehavior.WriteJson);
+                all[BehaviorName] = Rename(written, char.ToUpperInvariant)!.ToJsonString();
+            }
+        }
+    }
+
+    /// <summary>The annotations without those that hold fields.</summary>
+    public static Dictionary<string, string>? Clear(Dictionary<string, string>? annotations)
+    {
+        Dictionary<string, string> rest = (annotations ?? []).Where(static annotation => !Own.Contains(annotation.Key))
+            .ToDictionary(annotation => annotation.Key, annotation => annotation.Value);
+        return rest.Count == 0 ? null : rest;
+    }
+
+    public void Write<T>(
+        string name,
+        List<T>? values,
+        JsonValueWriter<T> write,
+        Func<JsonObject, JsonObject> convert)
+    {
+        if (values is { Count: > 0 })
+        {
+            JsonNode?[] nodes = [.. values.Select(value => convert(Write(value, write).AsObject()))];
+            all[name] = new JsonArray(nodes).ToJsonString();
+        }
+    }
+
+    /// <summary>
+    /// Null if the annotation is missing or invalid: an invalid annotation does not make the object invalid.
+    /// </summary>
+    public List<T>? Read<T>(string name, JsonValueReader<T> read, Func<JsonObject, JsonObject> convert) =>
+        Try(name, text => JsonNode.Parse(text) is JsonArray values
+            ? values.Select(value => Read(convert(value!.AsObject()), read)).ToList()
+            : null);
+
+    private static JsonNode Write<T>(T value, JsonValueWriter<T> write)
+    {
+        var output = new PooledBuffer();
+        write(new JsonWriter(output), value);
+        JsonNode node = JsonNode.Parse(output.Written)!;
+        output.Release();
+        return node;
+    }
+
+    private static T Read<T>(JsonNode value, JsonValueReader<T> read)
+    {
+        var reader = new JsonObjectReader(Encoding.UTF8.GetBytes(value.ToJsonString()));
+        return read(ref reader);
+    }
+
+    private static JsonNode? Rename(JsonNode? value, Func<char, char> change) => value switch
+    {
+        null => null,
+        JsonObject found => new JsonObject(found.Select(
+            field => KeyValuePair.Create(change(field.Key[0]) + field.Key[1..], Rename(field.Value, change)))),
+        JsonArray found => new JsonArray([.. found.Select(element => Rename(element, change))]),
+        _ => value.DeepClone(),
+    };
+
+    private T? Try<T>(string name, Func<string, T?> read)
+        where T : class
+    {
+        try
+        {
+            return all.TryGetValue(name, out string? text) ? read(text) : null;
+        }
+        catch (Exception exception)
+            when (exception is JsonException or ObjectFormatException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

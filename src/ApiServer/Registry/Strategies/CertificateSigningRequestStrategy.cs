@@ -1,0 +1,114 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>kubernetes, pkg/registry/certificates/certificates/strategy.go.</summary>
+internal sealed class CertificateSigningRequestStrategy : StatusStrategy<CertificateSigningRequest>
+{
+    private const string Approved = "Approved";
+    private const string Denied = "Denied";
+
+    private readonly TimeProvider _time;
+
+    public CertificateSigningRequestStrategy(TimeProvider time)
+        : base(static (to, from) => to.Status = from.Status)
+    {
+        _time = time;
+        FaultsOfName = Names.FaultsOfPathSegment;
+    }
+
+    /// <summary>Records the user that sends the request; signers rely on it.</summary>
+    public override void PrepareCreate(KubernetesObject value, WriteRequest request)
+    {
+        base.PrepareCreate(value, request);
+        CertificateSigningRequestSpec spec = ((CertificateSigningRequest)value).Spec;
+        Objects.AuthenticationV1.UserInfo user = request.User.ToDocument();
+        spec.Username = user.Username;
+        spec.Uid = user.Uid;
+        spec.Groups = user.Groups;
+        spec.Extra = user.Extra;
+    }
+
+    /// <summary>The spec is immutable.</summary>
+    public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
+    {
+        base.PrepareUpdate(value, before);
+        ((CertificateSigningRequest)value).Spec = ((CertificateSigningRequest)before).Spec;
+    }
+
+    /// <summary>
+    /// Signers add the certificate. The status may not approve or deny: existing Approved and Denied conditions are
+    /// kept, and new ones are refused.
+    /// </summary>
+    public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
+    {
+        var after = (CertificateSigningRequest)base.PrepareStatus(value, before);
+        List<CertificateSigningRequestCondition> conditions = after.Status.Conditions ?? [];
+        List<CertificateSigningRequestCondition> old = ConditionsOf(before);
+        for (int index = 0; index < conditions.Count; index++)
+        {
+            CertificateSigningRequestCondition sent = conditions[index];
+            conditions[index] = IsDecision(sent) ? old.Find(one => one.Type == sent.Type) ?? sent : sent;
+        }
+
+        FillTimes(conditions, old);
+        return after;
+    }
+
+    /// <summary>The "approval" subresource, where requests are approved or denied.</summary>
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    {
+        var request = (CertificateSigningRequest)value;
+        List<CertificateSigningRequestCondition> conditions = request.Status.Conditions ?? [];
+        var old = ((CertificateSigningRequest)before).Clone();
+        FillTimes(conditions, old.Status.Conditions ?? []);
+        request.Spec = old.Spec;
+        request.Status = old.Status;
+        request.Status.Conditions = conditions;
+        return request;
+    }
+
+    /// <summary>kubernetes, pkg/apis/certificates/validation: validateCertificateSigningRequestUpdate.</summary>
+    public override IReadOnlyList<FieldFault> CheckSubresource(
+        string part, KubernetesObject value, KubernetesObject before)
+    {
+        if (part != "status")
+        {
+            return KindRules.CheckStatus(value, before);
+        }
+
+        var faults = new FieldFaults();
+        foreach (CertificateSigningRequestCondition sent in ConditionsOf(value).Where(IsDecision))
+        {
+            if (!ConditionsOf(before).Exists(old => old.Type == sent.Type))
+            {
+                faults.Forbidden(
+                    FieldPath.Of("status").Child("conditions"),
+                    $"updates may not add a condition of type \"{sent.Type}\"");
+            }
+        }
+
+        return faults.All;
+    }
+
+    private static List<CertificateSigningRequestCondition> ConditionsOf(KubernetesObject value) =>
+        ((CertificateSigningRequest)value).Status.Conditions ?? [];
+
+    private static bool IsDecision(CertificateSigningRequestCondition condition) =>
+        condition.Type is Approved or Denied;
+
+    /// <summary>Fills in missing times of conditions.</summary>
+    private void FillTimes(
+        List<CertificateSigningRequestCondition> conditions, List<CertificateSigningRequestCondition> old)
+    {
+        DateTimeOffset now = ObjectLifecycle.Now(_time);
+        foreach (CertificateSigningRequestCondition condition in conditions)
+        {
+            CertificateSigningRequestCondition? previous = old.Find(other => other.Type == condition.Type);
+            condition.LastUpdateTime ??= now;
+            condition.LastTransitionTime ??= previous?.Status == condition.Status ? previous.LastTransitionTime : now;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Keelson.ApiServer.Admission.Plugins;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>kubernetes, pkg/registry/core/namespace: strategy.go and storage/storage.go.</summary>
+internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
+{
+    /// <summary>Keeps a deleted namespace until it is empty.</summary>
+    private const string Finalizer = "kubernetes";
+
+    /// <summary>A label with the name, so that namespace selectors can match a single namespace.</summary>
+    private const string NameLabel = "kubernetes.io/metadata.name";
+
+
+    public NamespaceStrategy()
+        : base(static (to, from) => to.Status = from.Status)
+    {
+        FaultsOfName = Names.FaultsOfDnsLabel;
+        ReturnsDeleted = true;
+    }
+
+    public override void PrepareCreate(KubernetesObject value, WriteRequest request)
+    {
+        var ns = (Namespace)value;
+        ns.Status = new NamespaceStatus { Phase = "Active" };
+        List<string> finalizers = ns.Spec.Finalizers ??= [];
+        if (!finalizers.Contains(Finalizer))
+        {
+            finalizers.Add(Finalizer);
+        }
+
+        WriteName(value);
+    }
+
+    /// <summary>The spec's finalizers can only be removed through the finalize subresource.</summary>
+    public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
+    {
+        base.PrepareUpdate(value, before);
+        ((Namespace)value).Spec.Finalizers = ((Namespace)before).Spec.Finalizers;
+        WriteName(value);
+    }
+
+    /// <summary>
+    /// The "finalize" subresource: the namespace controller removes the finalizer once the namespace is empty.
+    /// </summary>
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    {
+        base.PrepareUpdate(value, before);
+        WriteName(value);
+        return value;
+    }
+
+    public override bool HasFinalizers(KubernetesObject value) =>
+        base.HasFinalizers(value) || ((Namespace)value).Spec.Finalizers is { Count: > 0 };
+
+    /// <summary>From now on no objects can be created in it.</summary>
+    public override void MarkDeleted(KubernetesObject value)
+    {
+        value.Metadata.DeletionGracePeriodSeconds = null;
+        ((Namespace)value).Status.Phase = NamespaceLifecycle.Terminating;
+    }
+
+    private static void WriteName(KubernetesObject value) =>
+        (value.Metadata.Labels ??= [])[NameLabel] = value.Metadata.Name;
+}

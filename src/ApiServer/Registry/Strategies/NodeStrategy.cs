@@ -1,0 +1,16 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>kubernetes, pkg/registry/core/node/strategy.go.</summary>
+internal sealed class NodeStrategy() : StatusStrategy<Node>(static (to, from) => to.Status = from.Status)
+{
+    /// <summary>A new node keeps the status that its kubelet sends.</summary>
+    public override void PrepareCreate(KubernetesObject value, WriteRequest request)
+    {
+        var node = (Node)value;
+        node.Spec.ConfigSource = null;
+        node.Status.Config = null;
+    }
+}

@@ -1,0 +1,159 @@
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Rules;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>
+/// Changes the CPU and memory of running containers (kubernetes, pkg/registry/core/pod: dropNonResizeUpdates, and
+/// pkg/apis/core/validation: ValidatePodResize).
+/// </summary>
+internal static class PodResize
+{
+    public const string Part = "resize";
+
+    private const string Sidecar = "Always";
+
+    private static readonly FieldPath Spec = FieldPath.Of("spec");
+
+    /// <summary>
+    /// The stored containers with the new resources. If the containers themselves differ, the new ones, so that the
+    /// validation refuses them.
+    /// </summary>
+    public static List<Container>? Merge(List<Container>? containers, List<Container>? before)
+    {
+        IEnumerable<string> names = (containers ?? []).Select(static container => container.Name);
+        if (before is null || !names.SequenceEqual(before.Select(static container => container.Name)))
+        {
+            return containers;
+        }
+
+        return before.ConvertAll(old =>
+        {
+            Container sent = containers!.Find(container => container.Name == old.Name)!;
+            Container merged = old.Clone();
+            merged.Resources = sent.Resources;
+            merged.ResizePolicy = sent.ResizePolicy;
+            return merged;
+        });
+    }
+
+    public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before)
+    {
+        var faults = new FieldFaults();
+        if (FaultOf(before) is { } fault)
+        {
+            faults.Forbidden(FieldPath.Of("[]"), fault);
+            return faults.All;
+        }
+
+        if (QosClass.Of(pod.Spec) != QosClass.Of(before.Spec))
+        {
+            faults.Invalid(Spec, before.Status.QosClass, "Pod QOS Class may not change as a result of resizing");
+        }
+
+        if (!IsSupported(before))
+        {
+            faults.Forbidden(Spec, "Pod running on node without support for resize");
+        }
+
+        if (AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", faults)
+            && AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", faults))
+        {
+            CheckAll(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", faults);
+            CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", faults);
+        }
+
+        return [.. KindRules.CheckResources(pod, before), .. faults.All];
+    }
+
+    private static string? FaultOf(Pod pod) =>
+        PodStrategy.IsStatic(pod) ? "static pods cannot be resized"
+        : pod.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
+        : pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
+            ? "pods with pod-level resources cannot be resized"
+        : null;
+
+    /// <summary>Kubelets that support resizing report the resources of running containers.</summary>
+    private static bool IsSupported(Pod pod) =>
+        pod.Status.ContainerStatuses?.Find(static status => status.State.Running is not null)
+            is not { Resources: null };
+
+    private static bool AreSame(List<Container> containers, List<Container> before, string name, FieldFaults faults)
+    {
+        if (containers.Count != before.Count)
+        {
+            faults.Forbidden(Spec.Child(name), $"{name} may not be added or removed on resize");
+            return false;
+        }
+
+        bool areSame = true;
+        for (int index = 0; index < containers.Count; index++)
+        {
+            if (containers[index].Name != before[index].Name)
+            {
+                areSame = false;
+                faults.Forbidden(
+                    Spec.Child(name).At(index).Child("name"), $"{name} may not be renamed or reordered on resize");
+            }
+        }
+
+        return areSame;
+    }
+
+    private static void CheckAll(List<Container> containers, List<Container> before, string name, FieldFaults faults)
+    {
+        for (int index = 0; index < containers.Count; index++)
+        {
+            Container container = containers[index];
+            Container old = before[index];
+            bool isInitial = name == "initContainers";
+            if (isInitial && container.RestartPolicy != Sidecar)
+            {
+                if (!container.DeepEquals(old))
+                {
+                    faults.Forbidden(Spec, "resources for non-sidecar init containers are immutable");
+                }
+
+                continue;
+            }
+
+            FieldPath field = Spec.Child(name).At(index).Child("resources");
+            CheckKept(container.Resources.Requests, old.Resources.Requests, field.Child("requests"), faults);
+            CheckKept(container.Resources.Limits, old.Resources.Limits, field.Child("limits"), faults);
+            if (!WithoutChangeable(container, old).DeepEquals(old))
+            {
+                string whose = isInitial ? " for sidecar containers" : "";
+                faults.Forbidden(Spec, $"only cpu and memory resources{whose} are mutable");
+            }
+        }
+    }
+
+    private static void CheckKept(
+        Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? before, FieldPath field,
+            FieldFaults faults)
+    {
+        if (before?.Keys.Any(name => amounts?.ContainsKey(name) != true) == true)
+        {
+            string what = field.ToString().EndsWith("limits", StringComparison.Ordinal) ? "limits" : "requests";
+            faults.Forbidden(field, $"resource {what} cannot be removed");
+        }
+    }
+
+    /// <summary>The container with its changeable fields reset to the old values.</summary>
+    private static Container WithoutChangeable(Container container, Container before)
+    {
+        Container rest = container.Clone();
+        rest.Resources.Requests = WithoutChangeable(rest.Resources.Requests, before.Resources.Requests);
+        rest.Resources.Limits = WithoutChangeable(rest.Resources.Limits, before.Resources.Limits);
+        return rest;
+    }
+
+    private static Dictionary<string, Quantity> WithoutChangeable(
+        Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? before)
+    {
+        static bool IsChangeable(string name) => name is "cpu" or "memory";
+        return (amounts ?? []).Where(amount => !IsChangeable(amount.Key))
+            .Concat((before ?? []).Where(amount => IsChangeable(amount.Key)))
+            .ToDictionary(amount => amount.Key, amount => amount.Value);
+    }
+}

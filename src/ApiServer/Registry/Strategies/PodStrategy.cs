@@ -1,0 +1,130 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.Rules;
+using Keelson.Objects.Warnings;
+
+namespace Keelson.ApiServer.Registry.Strategies;
+
+/// <summary>kubernetes, pkg/registry/core/pod/strategy.go.</summary>
+internal sealed class PodStrategy : StatusStrategy<Pod>
+{
+    private const string EphemeralPart = "ephemeralcontainers";
+
+    /// <summary>
+    /// A mirror pod represents a static pod, which the kubelet runs from a file; the object only shows it.
+    /// </summary>
+    private const string MirrorAnnotation = "kubernetes.io/config.mirror";
+
+    public PodStrategy()
+        : base(static (to, from) => to.Status = from.Status)
+    {
+        HasGeneration = true;
+        NameUse = "the Pod's hostname";
+        ReturnsDeleted = true;
+    }
+
+    public static bool IsStatic(Pod pod) => pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true;
+
+    public override void PrepareCreate(KubernetesObject value, WriteRequest request)
+    {
+        var pod = (Pod)value;
+        MatchLabelKeysRule.Apply(pod);
+        AppArmorProfiles.CopyToFields(pod);
+        pod.Status = new PodStatus
+        {
+            Phase = "Pending",
+            QosClass = QosClass.Of(pod.Spec),
+            Conditions = pod.Spec.SchedulingGates is not { Count: > 0 } ? null :
+            [
+                new PodCondition
+                {
+                    Type = "PodScheduled",
+                    Status = "False",
+                    Reason = "SchedulingGated",
+                    Message = "Scheduling is blocked due to non-empty scheduling gates",
+                    LastTransitionTime = pod.Metadata.CreationTimestamp,
+                },
+            ],
+        };
+    }
+
+    /// <summary>
+    /// Kubelets write the status. Old versions also overwrote owners and the quality of service class, so these are
+    /// kept.
+    /// </summary>
+    public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
+    {
+        var after = (Pod)base.PrepareStatus(value, before);
+        after.Metadata.OwnerReferences = before.Metadata.OwnerReferences;
+        PodStatus old = ((Pod)before).Status;
+        if (after.Status.QosClass.Length == 0)
+        {
+            after.Status.QosClass = old.QosClass;
+        }
+
+        // Old kubelets do not know this field.
+        after.Status.ResourceClaimStatuses ??= old.ResourceClaimStatuses;
+        KeepObserved(after.Status, old);
+        return after;
+    }
+
+    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    {
+        if (part == PodBinding.Part)
+        {
+            return value;
+        }
+
+        var pod = (Pod)value;
+        var after = (Pod)before.Clone();
+        after.Metadata.ManagedFields = pod.Metadata.ManagedFields;
+        if (part == EphemeralPart)
+        {
+            after.Spec.EphemeralContainers = pod.Spec.EphemeralContainers;
+        }
+        else
+        {
+            after.Spec.Containers = PodResize.Merge(pod.Spec.Containers, after.Spec.Containers);
+            after.Spec.InitContainers = PodResize.Merge(pod.Spec.InitContainers, after.Spec.InitContainers);
+        }
+
+        after.Metadata.Generation += HasSpecChanged(after, before) ? 1 : 0;
+        return after;
+    }
+
+    /// <summary>Only for creations: most updates come from controllers, not people.</summary>
+    public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
+        [.. base.WarnOnCreate(value), .. PodWarnings.Of((Pod)value)];
+
+    /// <summary>A binding was validated before.</summary>
+    public override IReadOnlyList<FieldFault> CheckSubresource(
+        string part, KubernetesObject value, KubernetesObject before) => part switch
+        {
+            EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before),
+            PodResize.Part => PodResize.Check((Pod)value, (Pod)before),
+            _ => [],
+        };
+
+    /// <summary>
+    /// The grace period from the request or the pod's spec; zero for pods that were never scheduled or have finished.
+    /// </summary>
+    public override long? GracePeriodOf(KubernetesObject value, long? asked)
+    {
+        var pod = (Pod)value;
+        bool mayRun = pod.Spec.NodeName.Length > 0 && pod.Status.Phase is not ("Succeeded" or "Failed");
+        long period = asked ?? pod.Spec.TerminationGracePeriodSeconds ?? 0;
+        return !mayRun ? 0 : period < 0 ? 1 : period;
+    }
+
+    /// <summary>Clients that do not send observedGeneration must not reset it.</summary>
+    private static void KeepObserved(PodStatus status, PodStatus before)
+    {
+        status.ObservedGeneration =
+            status.ObservedGeneration == 0 ? before.ObservedGeneration : status.ObservedGeneration;
+        foreach (PodCondition condition in (status.Conditions ?? []).Where(static one => one.ObservedGeneration == 0))
+        {
+            condition.ObservedGeneration =
+                before.Conditions?.Find(old => old.Type == condition.Type)?.ObservedGeneration ?? 0;
+        }
+    }
+}

@@ -1,6 +1,0 @@
-namespace Keelson.ApiServer.Resources;
-
-/// <summary>What a client's request is about, as its path says.</summary>
-/// <param name="Kind">In the group and version of the path.</param>
-/// <param name="Subresource">"scale" too; empty for the whole object.</param>
-internal sealed record RequestedPath(ServedKind Kind, string Subresource);

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Keelson.ApiServer.Storage.Encryption.Messages;
+using Calls = Keelson.ApiServer.Storage.Encryption.Messages.KeyManagementService.KeyManagementServiceClient;
+
+namespace Keelson.ApiServer.Storage.Encryption;
+
+/// <summary>
+/// The client of a KMS plugin. Each call has its own connection: calls are rare, and a restarted plugin is reached at
+/// once. Each returns an answer or an error within the timeout.
+/// </summary>
+internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
+{
+    /// <summary>Keeps the deadline within the range of a date.</summary>
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
+
+    public Task<(StatusResponse? Answer, string? Fault)> StatusAsync() =>
+        CallAsync("Status", static (client, options) => client.StatusAsync(new StatusRequest(), options));
+
+    public Task<(EncryptResponse? Answer, string? Fault)> EncryptAsync(byte[] secret)
+    {
+        var request = new EncryptRequest { Plaintext = ByteString.CopyFrom(secret), Uid = $"{Guid.NewGuid()}" };
+        return CallAsync("Encrypt", (client, options) => client.EncryptAsync(request, options));
+    }
+
+    public Task<(DecryptResponse? Answer, string? Fault)> DecryptAsync(SealedValue head)
+    {
+        var request = new DecryptRequest
+        {
+            Ciphertext = head.SealedSecret,
+            Uid = $"{Guid.NewGuid()}",
+            KeyId = head.KeyId,
+            Annotations = { head.Annotations },
+        };
+        return CallAsync("Decrypt", (client, options) => client.DecryptAsync(request, options));
+    }
+
+    /// <summary>As Go names it.</summary>
+    private static string NameOf(StatusCode code) => code == StatusCode.Cancelled ? "Canceled" : $"{code}";
+
+    private async Task<(T? Answer, string? Fault)> CallAsync<T>(
+        string method, Func<Calls, CallOptions, AsyncUnaryCall<T>> call)
+        where T : class
+    {
+        using var channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
+            DisposeHttpClient = true,
+        });
+        // gRPC compares it with the machine's clock.
+        DateTime deadline = TimeProvider.System.GetUtcNow().UtcDateTime
+            .AddTicks(Math.Min(settings.ReadTimeout().Ticks, TimeoutMax.Ticks));
+        long began = Stopwatch.GetTimestamp();
+        StatusCode code = StatusCode.OK;
+        try
+        {
+            return (await call(new Calls(channel), new CallOptions(deadline: deadline)), null);
+        }
+        catch (RpcException exception)
+        {
+            code = exception.StatusCode;
+            string detail = code == StatusCode.DeadlineExceeded ? "context deadline exceeded"
+                : exception.Status.DebugException?.GetBaseException() is not { } cause ? exception.Status.Detail
+                : cause is SocketException ? $"nobody answers at {settings.Endpoint}"
+                : cause.Message;
+            return (null, $"rpc error: code = {NameOf(code)} desc = {detail}");
+        }
+        finally
+        {
+            metrics.Call(settings.Name!, $"/v2.KeyManagementService/{method}", NameOf(code), began);
+        }
+    }
+
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(settings.ReadSocket()!), cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

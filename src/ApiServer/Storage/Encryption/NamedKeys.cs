@@ -1,0 +1,12 @@
+namespace Keelson.ApiServer.Storage.Encryption;
+
+/// <summary>The keys of a provider that has them in the file.</summary>
+internal sealed class NamedKeys
+{
+    public NamedKey[]? Keys { get; set; }
+
+    /// <param name="path">The provider's field.</param>
+    /// <param name="sizes">The lengths that a key may have.</param>
+    public IEnumerable<string> FindFaults(string path, int[] sizes) =>
+        EncryptionConfiguration.FaultsOf($"{path}.keys", Keys, key => key.FindFaults(sizes));
+}

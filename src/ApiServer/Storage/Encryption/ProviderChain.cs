@@ -1,0 +1,69 @@
+using System.Diagnostics;
+
+namespace Keelson.ApiServer.Storage.Encryption;
+
+/// <summary>
+/// The keys of one resource. The first encrypts. Any key whose prefix a value has may decrypt it; the value is stale if
+/// that is not the first key (apiserver, pkg/storage/value/transformer.go).
+/// </summary>
+internal sealed class ProviderChain(string resource, ProviderKey[] keys, EncryptionMetrics metrics) : IValueCipher
+{
+    public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain)
+    {
+        long began = Stopwatch.GetTimestamp();
+        ProviderKey first = keys[0];
+        Transformed rest = first.Cipher.Encrypt(key, plain);
+        metrics.Transform(resource, EncryptionMetrics.ToStorage, first.Provider, rest.Fault is null, began);
+        return rest.Fault is not null || first.Prefix.Length == 0
+            ? rest
+            : new((byte[])[.. first.Prefix, .. rest.Value.Span]);
+    }
+
+    public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
+    {
+        long began = Stopwatch.GetTimestamp();
+        (Transformed plain, string provider) = Read(key, stored);
+        if (plain.FetchKey is null)
+        {
+            metrics.Transform(resource, EncryptionMetrics.FromStorage, provider, plain.Fault is null, began);
+        }
+
+        return plain;
+    }
+
+    private (Transformed Plain, string Provider) Read(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
+    {
+        (Transformed, string)? failed = null;
+        foreach (ProviderKey one in keys)
+        {
+            if (one.Prefix.Length == 0 ? IdentityCipher.IsEncrypted(stored.Span) : !stored.Span.StartsWith(one.Prefix))
+            {
+                continue;
+            }
+
+            Transformed plain = one.Cipher.Decrypt(key, stored[one.Prefix.Length..]);
+            if (plain.Fault is null)
+            {
+                return (plain with { IsStale = plain.IsStale || one != keys[0] }, one.Provider);
+            }
+
+            // Two keys may have the same name, so keep trying.
+            failed ??= (plain, one.Provider);
+        }
+
+        return failed ?? ExplainMiss(stored.Span);
+    }
+
+    private (Transformed Plain, string Provider) ExplainMiss(ReadOnlySpan<byte> stored)
+    {
+        foreach (ProviderKey one in keys)
+        {
+            if (one.ExplainMiss(stored) is { } fault)
+            {
+                return (Transformed.Failed(fault), one.Provider);
+            }
+        }
+
+        return (Transformed.Failed("no matching prefix found"), "unknown");
+    }
+}

@@ -1,0 +1,30 @@
+namespace Keelson.ApiServer.Storage.Encryption;
+
+/// <summary>One provider: exactly one property is set.</summary>
+internal sealed class ProviderChoice
+{
+    private static readonly int[] AesBytes = [16, 24, 32];
+    private static readonly int[] SecretboxBytes = [32];
+
+    public NamedKeys? Aesgcm { get; set; }
+
+    public NamedKeys? Aescbc { get; set; }
+
+    public NamedKeys? Secretbox { get; set; }
+
+    public NoSettings? Identity { get; set; }
+
+    public KmsSettings? Kms { get; set; }
+
+    /// <param name="plugins">The names of earlier plugins; gets this one's.</param>
+    public IEnumerable<string> FindFaults(HashSet<string> plugins) =>
+        new object?[] { Aesgcm, Aescbc, Secretbox, Identity, Kms }.Count(static one => one is not null) switch
+        {
+            0 => [": expected one of aesgcm, aescbc, secretbox, kms and `identity: {}`"],
+            1 => Aesgcm?.FindFaults(".aesgcm", AesBytes) ?? Aescbc?.FindFaults(".aescbc", AesBytes)
+                ?? Secretbox?.FindFaults(".secretbox", SecretboxBytes) ?? Kms?.FindFaults(plugins) ?? [],
+            _ => [": more than one provider specified in a single element, should split into different list elements"],
+        };
+
+    internal sealed class NoSettings;
+}

@@ -1,0 +1,47 @@
+using System.Net.Security;
+using System.Text;
+using Keelson.Client.Connections;
+
+namespace Keelson.ApiServer.Transport;
+
+/// <summary>Makes the clients that send requests to nodes and pods.</summary>
+internal static class Dialer
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(30);
+
+    /// <summary>A connection keeps the certificate that it was made with, which must not expire under it.</summary>
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromDays(1);
+
+    /// <param name="tls">The trusted CAs and the client certificate.</param>
+    /// <param name="connectTimeout">How long a server may take to accept a connection; null for the default.</param>
+    /// <param name="connect">Null for TCP to the request's address.</param>
+    public static HttpMessageInvoker CreateClient(
+        SslClientAuthenticationOptions tls,
+        TimeSpan? connectTimeout = null,
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
+        new(new DialingHandler(CreateHandler(tls, connectTimeout, connect)));
+
+    /// <inheritdoc cref="CreateClient"/>
+    public static SocketsHttpHandler CreateHandler(
+        SslClientAuthenticationOptions tls,
+        TimeSpan? connectTimeout = null,
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
+        new()
+        {
+            SslOptions = tls,
+            UseProxy = false,
+            // Cookies must not leak between users, and a node must not redirect this server's credentials elsewhere.
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ActivityHeadersPropagator = null,
+            ConnectTimeout = connectTimeout ?? ConnectTimeout,
+            PooledConnectionLifetime = ConnectionLifetime,
+            ConnectCallback = connect
+                ?? (static (context, cancellation) => TransportDefaults.DialAsync(context, KeepAlive, cancellation)),
+            MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+            // Latin-1 keeps every byte, whatever encoding the server meant.
+            ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+        };
+}

@@ -1,0 +1,57 @@
+using Keelson.Objects.ApiregistrationV1;
+
+namespace Keelson.ApiServer.Transport.Webhooks;
+
+/// <summary>Where a webhook is reached, and how its certificate is verified.</summary>
+/// <param name="Url">For a service, with the name that its certificate must have.</param>
+/// <param name="Service">Null if the URL's host is dialled.</param>
+/// <param name="CaBundle">PEM; empty for the machine's own roots.</param>
+internal sealed record WebhookAddress(string Url, ServiceReference? Service, byte[] CaBundle)
+{
+    private const int HttpsPort = 443;
+
+    public static WebhookAddress Of(Objects.AdmissionregistrationV1.WebhookClientConfig config) =>
+        config.Service is { } service
+            ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
+            : new(Clean(config.Url ?? ""), null, config.CaBundle ?? []);
+
+    public static WebhookAddress Of(Objects.ApiextensionsV1.WebhookClientConfig config) =>
+        config.Service is { } service
+            ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
+            : new(Clean(config.Url ?? ""), null, config.CaBundle ?? []);
+
+    private static WebhookAddress Of(string ns, string name, int? port, string? path, byte[]? bundle) => new(
+        Clean($"https://{name}.{ns}.svc:{port ?? HttpsPort}/{path}"),
+        new ServiceReference { Namespace = ns, Name = name, Port = port ?? HttpsPort },
+        bundle ?? []);
+
+    /// <summary>
+    /// client-go cleans the path as Go's path.Join does: no empty or dot segments, and no slash at the end.
+    /// </summary>
+    private static string Clean(string url)
+    {
+        if (url.Split('/', 4) is not [var scheme, "", var host, .. var rest])
+        {
+            return url;
+        }
+
+        // Uri would read leading zeros as octal.
+        string name = host.Split(':')[0];
+        host = IPText.TryParse(name, out var address) ? $"{address}{host[name.Length..]}" : host;
+        List<string> kept = [];
+        string path = string.Concat(rest).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+        foreach (string segment in path.Split('/'))
+        {
+            if (segment == ".." && kept.Count > 0)
+            {
+                kept.RemoveAt(kept.Count - 1);
+            }
+            else if (segment is not ("" or "." or ".."))
+            {
+                kept.Add(segment);
+            }
+        }
+
+        return $"{scheme}//{host}/{string.Join('/', kept)}";
+    }
+}

@@ -1,0 +1,185 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Text;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Client.Connections;
+
+namespace Keelson.ApiServer.Transport.Webhooks;
+
+/// <summary>
+/// Posts reviews to webhooks, for admission and conversion (apiserver, pkg/util/webhook/client.go). Connections are
+/// reused, and no credentials are sent.
+/// </summary>
+/// <param name="storage">Has services and their slices.</param>
+/// <param name="random">Chooses among the pods of a service.</param>
+/// <param name="time">The clock.</param>
+internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, TimeProvider time) : IDisposable
+{
+    /// <summary>A patch may replace an object of 3 MiB, and is sent in base64.</summary>
+    public const int AnswerBytesMax = 8 << 20;
+
+    /// <summary>Upstream's. One client serves all webhooks with the same bundle.</summary>
+    private const int ClientsMax = 200;
+
+    /// <summary>
+    /// How many pods are tried if connecting fails. That is safe, since nothing has been sent to them.
+    /// </summary>
+    private const int PodsMax = 3;
+
+    private const int RefusalBytesMax = 2048;
+
+    private readonly ConcurrentDictionary<string, HttpMessageInvoker> _clients = new(StringComparer.Ordinal);
+    private readonly EndpointCache _endpoints = new(new ServiceLookup(storage), time);
+
+    /// <summary>Null for TCP.</summary>
+    public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
+
+    /// <summary>For webhooks that have a URL; pods are always dialed directly.</summary>
+    public IWebProxy Proxy { get; init; } = new EnvironmentProxy();
+
+    /// <summary>Never throws: a cancellation is a fault too.</summary>
+    /// <param name="address">Of the webhook.</param>
+    /// <param name="review">JSON.</param>
+    /// <param name="timeout">For everything, from looking for the service to the answer's last byte.</param>
+    /// <param name="bytesMax">A longer answer is a fault.</param>
+    /// <param name="cancellation">Of the client's request.</param>
+    public async Task<WebhookReply> PostAsync(
+        WebhookAddress address,
+        ReadOnlyMemory<byte> review,
+        TimeSpan timeout,
+        int bytesMax,
+        CancellationToken cancellation)
+    {
+        var call = new OutgoingReview(
+            address, $"{address.Url}?timeout={Math.Ceiling(timeout.TotalSeconds)}s", review, bytesMax);
+        using var limit = new CancellationTokenSource(timeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        try
+        {
+            return address.Service is null
+                ? await SendAsync(call, new Uri(call.Url), host: null, linked.Token)
+                : await SendToServiceAsync(call, linked.Token);
+        }
+        catch (Exception exception) when (
+            exception is HttpRequestException or IOException or OperationCanceledException or UriFormatException
+                or InvalidDataException)
+        {
+            _endpoints.Forget(address.Service);
+            return limit.IsCancellationRequested ? call.Failed("context deadline exceeded") with { IsTimeout = true }
+                : cancellation.IsCancellationRequested ? call.Failed("context canceled")
+                : call.Failed(CallFaults.Of(exception));
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (HttpMessageInvoker client in _clients.Values)
+        {
+            client.Dispose();
+        }
+    }
+
+    private static async Task<WebhookReply> ReadAsync(
+        OutgoingReview call, HttpResponseMessage response, CancellationToken cancellation)
+    {
+        int code = (int)response.StatusCode;
+        if (!response.IsSuccessStatusCode)
+        {
+            byte[] text = new byte[RefusalBytesMax];
+            Stream body = await response.Content.ReadAsStreamAsync(cancellation);
+            int length = await body.ReadAtLeastAsync(text, text.Length, throwOnEndOfStream: false, cancellation);
+            // client-go shows only a body that is text.
+            bool isText =
+                response.Content.Headers.ContentType?.MediaType?.StartsWith("text/", StringComparison.Ordinal) ?? true;
+            string shown = isText ? Encoding.UTF8.GetString(text, 0, length).Trim() : "unknown";
+            return new(null, CallFaults.Of(code, shown)) { Code = code };
+        }
+
+        try
+        {
+            await response.Content.LoadIntoBufferAsync(call.BytesMax, cancellation);
+            return new(await response.Content.ReadAsByteArrayAsync(cancellation)) { Code = code };
+        }
+        catch (HttpRequestException exception)
+            when (exception.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            return call.Failed($"the answer is longer than {call.BytesMax} bytes") with { Code = code };
+        }
+    }
+
+    private async Task<WebhookReply> SendToServiceAsync(OutgoingReview call, CancellationToken cancellation)
+    {
+        var service = call.Address.Service!;
+        var named = new Uri(call.Url);
+        for (List<string> tried = []; ;)
+        {
+            ResolvedService? endpoints = await _endpoints.FindAsync(service, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            if (endpoints is not { Authorities.Count: > 0 })
+            {
+                return call.Failed(CallFaults.Of(service, endpoints));
+            }
+
+            string[] left = endpoints.Authorities.Except(tried).ToArray() is { Length: > 0 } untried
+                ? untried
+                : [.. endpoints.Authorities];
+            tried.Add(left[random.NewNumber() % left.Length]);
+            try
+            {
+                var target = new Uri($"https://{tried[^1]}{named.PathAndQuery}");
+                return await SendAsync(call, target, $"{named.Host}:{service.Port}", cancellation);
+            }
+            catch (HttpRequestException exception)
+                when (exception.HttpRequestError == HttpRequestError.ConnectionError && tried.Count < PodsMax)
+            {
+                _endpoints.Forget(service);
+            }
+        }
+    }
+
+    private async Task<WebhookReply> SendAsync(
+        OutgoingReview call, Uri target, string? host, CancellationToken cancellation)
+    {
+        var backend = new Backend(ClientFor(call.Address), target, host);
+        using HttpRequestMessage request = backend.CreateRequest(HttpMethod.Post);
+        request.Headers.TryAddWithoutValidation("Accept", "application/json, */*");
+        request.Headers.TryAddWithoutValidation("User-Agent", "kube-apiserver-admission");
+        request.Content = new ReadOnlyMemoryContent(call.Review);
+        // Webhooks compare the whole header, so it has no charset.
+        request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+        using HttpResponseMessage response = await backend.Client.SendAsync(request, cancellation);
+        return await ReadAsync(call, response, cancellation);
+    }
+
+    private HttpMessageInvoker ClientFor(WebhookAddress address)
+    {
+        bool usesProxy = Connect is null && address.Service is null;
+        string key = $"{usesProxy} {Convert.ToBase64String(SHA256.HashData(address.CaBundle))}";
+        if (_clients.TryGetValue(key, out HttpMessageInvoker? client))
+        {
+            return client;
+        }
+
+        if (_clients.Count >= ClientsMax)
+        {
+            // Not disposed, as calls may be under way. Idle connections close after a minute.
+            _clients.Clear();
+        }
+
+        return _clients.GetOrAdd(key, _ =>
+        {
+            SocketsHttpHandler pool =
+                Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect);
+            (pool.UseProxy, pool.Proxy, pool.AutomaticDecompression) = (usesProxy, Proxy, DecompressionMethods.GZip);
+            return new(WebhookHandler.WithRetries(new DialingHandler(pool), time, mayLeaveHost: true));
+        });
+    }
+
+    private sealed record OutgoingReview(WebhookAddress Address, string Url, ReadOnlyMemory<byte> Review, int BytesMax)
+    {
+        public WebhookReply Failed(string why) => new(null, $"Post \"{Url}\": {why}");
+    }
+}

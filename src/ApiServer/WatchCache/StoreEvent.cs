@@ -1,0 +1,120 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>One change of an object, shared by all watches.</summary>
+internal sealed class StoreEvent
+{
+    private readonly WatchEvent _change;
+
+    public StoreEvent(WatchEvent change)
+    {
+        _change = change;
+        KeyText = System.Text.Encoding.UTF8.GetString(change.Current.Key.Span);
+    }
+
+    public string KeyText { get; }
+
+    /// <summary>The object after the change is still as it was stored, and cannot be read.</summary>
+    public bool IsEncrypted { get; private init; }
+
+    /// <summary>The same for the object before the change.</summary>
+    public bool WasEncrypted { get; private init; }
+
+    /// <summary>As the store sent it, but decrypted.</summary>
+    public WatchEvent Change => _change;
+
+    /// <summary>Of the change; deletions have a revision too.</summary>
+    public Revision Revision => _change.Current.ModRevision;
+
+    public bool IsDelete => _change.IsDelete;
+
+    /// <summary>The object existed before the change.</summary>
+    public bool HadObject => IsDelete || _change.Current.Version > 1;
+
+    /// <summary>
+    /// The deleted object is unknown because the store had compacted it; watches cannot report the deletion.
+    /// </summary>
+    public bool LacksPrevious => IsDelete && _change.Previous is null;
+
+    /// <summary>Of the object after the change. Null until a selector needed it, and for a deletion.</summary>
+    public ObjectHeader? Header { get; private set; }
+
+    /// <inheritdoc cref="Header"/>
+    public ObjectHeader? PreviousHeader { get; private set; }
+
+    /// <summary>Memory that the event takes.</summary>
+    public int Bytes =>
+        _change.Current.Value.Length + (_change.Previous?.Value.Length ?? 0) + _change.Current.Key.Length;
+
+    /// <summary>
+    /// The object after the change; for a deletion its last state. The version is the event's revision.
+    /// </summary>
+    public StoredObject ObjectOf(ServedKind kind) =>
+        new(kind, (IsDelete ? _change.Previous : _change.Current)?.Value ?? default, Revision);
+
+    /// <summary>
+    /// The object before the change, with the event's revision: what a watch reports as DELETED when the object stops
+    /// matching its selector.
+    /// </summary>
+    public StoredObject PreviousOf(ServedKind kind) => new(kind, _change.Previous?.Value ?? default, Revision);
+
+    /// <summary>An event from the store, decrypted as far as that is possible without waiting.</summary>
+    public StoreEvent DecryptNow(IValueTransformer? transformer)
+    {
+        StoredValue? current = IsDelete ? _change.Current : transformer.DecryptNow(_change.Current);
+        StoredValue? previous = _change.Previous is { } before ? transformer.DecryptNow(before) : null;
+        return ReferenceEquals(current, _change.Current) && ReferenceEquals(previous, _change.Previous)
+            ? this
+            : new StoreEvent(new WatchEvent(IsDelete, current ?? _change.Current, previous ?? _change.Previous))
+            {
+                IsEncrypted = current is null,
+                WasEncrypted = previous is null && _change.Previous is not null,
+            };
+    }
+
+    /// <summary>A copy in which the parts that <see cref="DecryptNow"/> left encrypted are decrypted too.</summary>
+    /// <param name="transformer">The one that was used then.</param>
+    /// <param name="hasSelectors">Without them only a deletion needs the object before the change.</param>
+    /// <param name="cancellation">Ends the wait for a key.</param>
+    public async ValueTask<ApiResult<StoreEvent>> DecryptAsync(
+        IValueTransformer transformer, bool hasSelectors, CancellationToken cancellation)
+    {
+        StoredValue? before = IsDelete || hasSelectors ? _change.Previous : null;
+        Transformed current = IsEncrypted
+            ? await transformer.DecryptAsync(_change.Current, cancellation)
+            : new(_change.Current.Value);
+        Transformed previous = WasEncrypted && before is not null
+            ? await transformer.DecryptAsync(before, cancellation)
+            : new(before?.Value ?? default);
+        return (current.Fault ?? previous.Fault) is { } fault
+            ? InternalErrors.Of(fault)
+            : new StoreEvent(new WatchEvent(
+                IsDelete,
+                _change.Current with { Value = current.Value },
+                before is null ? null : before with { Value = previous.Value }));
+    }
+
+    /// <summary>Reads both headers. Safe for concurrent callers, which compute the same.</summary>
+    public void ReadHeaders(ServedKind kind, HeaderReader reader)
+    {
+        if (IsEncrypted || WasEncrypted)
+        {
+            throw new ObjectFormatException("it is encrypted");
+        }
+
+        if (_change.Previous is { } previous)
+        {
+            PreviousHeader ??= reader.Read(KeyText, new StoredObject(kind, previous.Value, previous.ModRevision));
+        }
+
+        if (!IsDelete)
+        {
+            Header ??= reader.Read(KeyText, ObjectOf(kind));
+        }
+    }
+}

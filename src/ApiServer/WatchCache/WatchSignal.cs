@@ -1,0 +1,74 @@
+using System.Threading.Tasks.Sources;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>
+/// The signal that a watch waits for. Several events before the watch reads cause one wake-up. Only one task may wait.
+/// </summary>
+/// <param name="prefix">Prefix of the keys that the watch covers.</param>
+/// <param name="exactKey">The only key that the watch covers; null for a collection.</param>
+internal sealed class WatchSignal(string prefix, string? exactKey) : IValueTaskSource
+{
+    private readonly Lock _lock = new();
+    private ManualResetValueTaskSourceCore<bool> _source = new() { RunContinuationsAsynchronously = true };
+    private bool _isWaiting;
+    private bool _isWoken;
+    private long _due = long.MaxValue;
+
+    public string Prefix => prefix;
+
+    public string? ExactKey => exactKey;
+
+    public void Wake()
+    {
+        lock (_lock)
+        {
+            if (!_isWaiting)
+            {
+                _isWoken = true;
+                return;
+            }
+
+            _isWaiting = false;
+        }
+
+        _source.SetResult(true);
+    }
+
+    public void WakeIfDue(long now)
+    {
+        if (now >= Volatile.Read(ref _due))
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Completes on the next wake-up, or at once if there was one since the last wait; also at the deadline.
+    /// </summary>
+    /// <param name="due">The deadline, in the hub's milliseconds.</param>
+    public ValueTask WaitAsync(long due)
+    {
+        Volatile.Write(ref _due, due);
+        lock (_lock)
+        {
+            if (_isWoken)
+            {
+                _isWoken = false;
+                return ValueTask.CompletedTask;
+            }
+
+            _isWaiting = true;
+            _source.Reset();
+            return new ValueTask(this, _source.Version);
+        }
+    }
+
+    void IValueTaskSource.GetResult(short token) => _source.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _source.GetStatus(token);
+
+    void IValueTaskSource.OnCompleted(
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _source.OnCompleted(continuation, state, token, flags);
+}

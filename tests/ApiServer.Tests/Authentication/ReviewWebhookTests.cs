@@ -1,0 +1,168 @@
+using System.Text;
+using Keelson.ApiServer.Access.Options;
+using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Authorization.Webhooks;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Tokens;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.ApiServer.Tests.Authentication;
+
+/// <summary>Goal: answers of webhooks are remembered as long as configured, and failures let nobody in.</summary>
+internal sealed class ReviewWebhookTests
+{
+    private const string Head = "apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthorizationConfiguration\n";
+
+    private static readonly AccessRequest Question = new(new UserInfo("ann", ["a"]), "get") { Path = "/x" };
+
+    private readonly string _file = Path.GetTempFileName();
+    private TestReviewer _hook = null!;
+    private TestTime _time = null!;
+
+    private string Authorizers => $$"""
+        authorizers:
+        - type: Webhook
+          name: first
+          webhook: {timeout: 3s, failurePolicy: Deny, subjectAccessReviewVersion: v1beta1, unauthorizedTTL: 10s,
+            connectionInfo: {type: KubeConfigFile, kubeConfigFile: {{_file}} },
+            matchConditionSubjectAccessReviewVersion: v1, matchConditions: [{expression: "request.user != 'bob'"}]}
+        - {type: RBAC, name: rbac}
+        """;
+
+    [SetUp]
+    public void Reset() => (_hook, _time) = (new TestReviewer(), new TestTime());
+
+    [OneTimeTearDown]
+    public void DeleteFile() => File.Delete(_file);
+
+    [TestCase("""{"authenticated":true,"user":{"username":"ann"}}""", "ann", "", 1)]
+    [TestCase("""{"authenticated":true,"user":{"username":"ann"},"audiences":["vault"]}""", null, "", 1)]
+    [TestCase("""{"authenticated":true}""", null, "", 1)]
+    [TestCase("""{"user":{"username":"ann"}}""", null, "", 1)]
+    [TestCase("""{"error":"treasure is unknown"}""", null, "... is unknown", 2)]
+    [TestCase("""{"authenticated":"true"}""", null, "the answer of the webhook is no TokenReview", 2)]
+    [TestCase("403", null, "the server responded with the status code 403 but did not return more information", 2)]
+    public async Task Token_ThatIsShownTwice_IsReviewedAgainOnlyAfterAnError(
+        string status, string? user, string fault, int calls)
+    {
+        _hook.Answer = _ => status;
+        var minute = TimeSpan.FromMinutes(1);
+        var webhook = new TokenWebhook(
+            new() { TokenWebhook = new("", "v1", minute, minute), ReadKubeconfig = _hook.Connect },
+            _time,
+            NullLogger.Instance);
+        await webhook.FindAsync("treasure", [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
+        TokenAnswer? answer =
+            await webhook.FindAsync("treasure", [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
+        Assert.That((answer!.User?.Name, answer.Fault, _hook.Reviews.Count), Is.EqualTo((user, fault, calls)));
+        Assert.That((await webhook.FindAsync("treasure", ["other"], CancellationToken.None))!.User, Is.Null);
+    }
+
+    [TestCase("""{"allowed":true}""", "", "", 299, 1)]
+    [TestCase("""{"allowed":true}""", "", "", 300, 2)]
+    [TestCase("""{"denied":true}""", "", "", 9, 1)]
+    [TestCase("{}", "", "", 10, 2)]
+    [TestCase("""{"allowed":true}""", "3s,", "3s, cacheAuthorizedRequests: false,", 0, 2)]
+    [TestCase("{}", "3s,", "3s, cacheUnauthorizedRequests: false,", 0, 2)]
+    [TestCase("503", "", "", 0, 2)]
+    [TestCase("{}", "'bob'", "'ann'", 10, 0)]
+    public async Task Decision_IsRememberedForItsTime(string status, string old, string changed, int seconds, int calls)
+    {
+        _hook.Answer = _ => status;
+        WebhookAuthorizer webhook = Create(old, changed).Steps[0].Hook!;
+        await webhook.DecideAsync(Question, CancellationToken.None);
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        await webhook.DecideAsync(Question, CancellationToken.None);
+        Assert.That(_hook.Reviews, Has.Count.EqualTo(calls));
+    }
+
+    [TestCase(null, "3s", "10ms", true, "Post \"https://hook.invalid/review\": context deadline exceeded")]
+    [TestCase("404", "Deny", "NoOpinion", false, "could not find")]
+    [TestCase("""{"allowed":true,"denied":true}""", "Deny", "NoOpinion", true, "both allow and deny")]
+    [TestCase("""{"allowed":true}""", "request.user", "request.resourceAttributes.verb", true, "no such key")]
+    public async Task Failure_AllowsNothing(string? status, string old, string changed, bool isDenied, string error)
+    {
+        _hook.Answer = _ => status;
+        AccessDecision decision = await Create(old, changed).Steps[0].Hook!.DecideAsync(Question, default);
+        Assert.That((decision.IsAllowed, decision.IsDenied), Is.EqualTo((false, isDenied)));
+        Assert.That(decision.Error, Does.Contain(error));
+    }
+
+    [Test]
+    public async Task Review_ThatMeetsAFailure_IsSentAgainInItsVersion()
+    {
+        _hook.Answer = _ => _hook.Reviews.Count == 1 ? "500" : """{"allowed":true}""";
+        Assert.That((await Create("3s", "30s").Steps[0].Hook!.DecideAsync(Question, default)).IsAllowed, Is.True);
+        Assert.That((string?)_hook.Reviews.Last()["apiVersion"], Is.EqualTo("authorization.k8s.io/v1beta1"));
+        Assert.That(
+            _hook.Reviews.Last()["spec"]!.AsObject().Select(static one => one.Key),
+            Is.EquivalentTo(["nonResourceAttributes", "user", "group"]));
+    }
+
+    [Test]
+    public async Task Cache_SharesQuestionsAndKeepsAYesAmongManyRefusals()
+    {
+        int asked = 0;
+        var yes = new TaskCompletionSource<bool>();
+        var cache = new AnswerCache<bool>(_time, static answer => (answer, TimeSpan.FromHours(1)));
+        Task<bool> AskAsync(string question, CancellationToken cancellation = default) => cache.GetAsync(
+            Encoding.UTF8.GetBytes(question),
+            _ => ++asked > 0 && question == "good" ? yes.Task : Task.FromResult(false),
+            cancellation).AsTask();
+
+        Task<bool> impatient = AskAsync("good", new CancellationToken(canceled: true));
+        Task<bool> patient = AskAsync("good");
+        yes.SetResult(true);
+        Assert.That((await patient, impatient.IsCanceled, asked), Is.EqualTo((true, true, 1)));
+        for (int index = 0; index <= AnswerCache<bool>.AnswersMax; index++)
+        {
+            await AskAsync($"{index}");
+        }
+
+        asked = 0;
+        Assert.That((await AskAsync("good"), asked), Is.EqualTo((true, 0)));
+        Assert.That((await AskAsync("0"), asked), Is.EqualTo((false, 1)));
+    }
+
+    [TestCase("Deny", "NoOpinion", false)]
+    [TestCase("Deny", "Allow", true)]
+    [TestCase("type: RBAC", "type: AlwaysAllow", true)]
+    public async Task File_ThatChanges_CountsIfOnlyWebhooksDiffer(string old, string changed, bool stays)
+    {
+        AuthorizerChain chain = Create("", "");
+        IReadOnlyList<AuthorizerStep> before = chain.Steps;
+        Write(old, changed);
+        await chain.PollAsync();
+        Assert.That(ReferenceEquals(chain.Steps, before), Is.EqualTo(stays));
+    }
+
+    [TestCase("timeout: 3s,", "", "authorizers[0].webhook.timeout: Required value")]
+    [TestCase("3s", "31s", "must be > 0s and <= 30s")]
+    [TestCase("10s", "-1s", "unauthorizedTTL: Invalid value")]
+    [TestCase("type: RBAC", "type: ABAC", "Unsupported value: \"ABAC\"")]
+    [TestCase("name: rbac", "name: first", "authorizers[1].name: Duplicate value")]
+    [TestCase("type: RBAC", "type: Webhook", "required when type=Webhook")]
+    [TestCase("File: /", "File: ", "must be an absolute path")]
+    [TestCase("matchConditionSubjectAccessReviewVersion: v1,", "", "ReviewVersion: Required value")]
+    [TestCase(" != 'bob'", "", "must evaluate to bool but got string")]
+    public void File_WithAMistake_IsRefused(string good, string bad, string expected) =>
+        Assert.That(() => Create(good, bad), Throws.TypeOf<FormatException>().With.Message.Contain(expected));
+
+    [TestCase("RBAC,Webhook")]
+    [TestCase("RBAC,RBAC")]
+    [TestCase("rbac")]
+    public void Modes_WithAMistake_AreRefused(string modes) => Assert.That(
+        () => AuthorizerChain.Create(new() { AuthorizationModes = modes.Split(',') }, _time, NullLogger.Instance),
+        Throws.TypeOf<FormatException>());
+
+    private void Write(string old, string changed) => File.WriteAllText(
+        _file, Head + (old.Length == 0 ? Authorizers : Authorizers.Replace(old, changed, StringComparison.Ordinal)));
+
+    private AuthorizerChain Create(string old, string changed)
+    {
+        Write(old, changed);
+        var options = new AccessOptions { AuthorizationFile = _file, ReadKubeconfig = _hook.Connect };
+        return AuthorizerChain.Create(options, _time, NullLogger.Instance)!;
+    }
+}

@@ -1,0 +1,99 @@
+using System.Net;
+using System.Text;
+using Keelson.ApiServer.Authorization.Nodes;
+using Keelson.ApiServer.Serializers;
+
+namespace Keelson.ApiServer.Tests.Authorization;
+
+/// <summary>Goal: of another node's pod, a node learns what policies need and no more, however it asks.</summary>
+public sealed class RedactedPodTests
+{
+    private const string Pods = "/api/v1/namespaces/default/pods";
+    private const string Json = "application/json";
+    private const string Protobuf = "application/vnd.kubernetes.protobuf";
+    private const string Meta = "g=meta.k8s.io;v=v1";
+
+    private TestApiServer _server = null!;
+    private HttpClient _network = null!;
+
+    [OneTimeSetUp]
+    public async Task StartServer()
+    {
+        _server = await TestApiServer.StartAsync();
+        _network = _server.CreateUser("system:node:pier", "system:nodes");
+        _network.DefaultRequestHeaders.Add("Impersonate-User", "system:keelson-network");
+        await CreateAsync("ketch", "quay");
+    }
+
+    [OneTimeTearDown]
+    public async Task StopServer() => await _server.DisposeAsync();
+
+    [TestCase(Json, "")]
+    [TestCase(Json, "pretty=true&labelSelector=app&fieldSelector=spec.nodeName%3Dquay&limit=1")]
+    [TestCase("application/yaml", "fieldSelector=metadata.name%3Dketch")]
+    [TestCase(Protobuf, "")]
+    [TestCase(Protobuf, "watch=true&timeoutSeconds=1")]
+    [TestCase($"{Json};as=Table;{Meta}", "includeObject=Object")]
+    [TestCase($"{Json};as=PartialObjectMetadataList;{Meta}", "")]
+    [TestCase($"{Protobuf};as=PartialObjectMetadataList;{Meta}", "")]
+    public async Task Pods_InEveryFormat_AreRedacted(string accept, string query)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{Pods}?{query}");
+        request.Headers.TryAddWithoutValidation("Accept", accept);
+        using HttpResponseMessage response = await _network.SendAsync(request);
+
+        Assert.That(
+            Encoding.Latin1.GetString(await response.Content.ReadAsByteArrayAsync()),
+            Does.Contain("shown").And.Not.Contain("hidden"));
+    }
+
+    [Test]
+    public async Task Pods_KeepTheirNodeAndNamedPorts() => Assert.That(
+        await _network.GetStringAsync(Pods),
+        Does.Contain("\"nodeName\":\"quay\"").And.Contain("\"name\":\"web\",\"containerPort\":80")
+            .And.Contain("\"name\":\"side\",\"containerPort\":81").And.Not.Contain("\"containerPort\":82"));
+
+    [Test]
+    public async Task Selector_OfAHiddenField_IsForbidden()
+    {
+        using HttpResponseMessage response = await _network.GetAsync($"{Pods}?fieldSelector=spec.serviceAccountName=a");
+
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Forbidden));
+    }
+
+    [Test]
+    public async Task Watch_OfAnOwnPod_HidesItsSuccessorOnAnotherNode()
+    {
+        await CreateAsync("yawl", "pier");
+        using var events = new StreamReader(await _server.CreateUser("system:node:pier", "system:nodes")
+            .GetStreamAsync($"{Pods}?watch=true&fieldSelector=metadata.name%3Dyawl"));
+        string? line = await events.ReadLineAsync();
+        Assert.That(line, Does.Contain("hidden"));
+
+        await _server.SendAsync(HttpMethod.Delete, $"{Pods}/yawl?gracePeriodSeconds=0");
+        await CreateAsync("yawl", "quay");
+        while (!line!.Contains("quay", StringComparison.Ordinal))
+        {
+            line = await events.ReadLineAsync();
+        }
+
+        Assert.That(line, Does.Not.Contain("hidden"));
+    }
+
+    /// <summary>With an inherited default, a long protobuf list would stay in memory, for example.</summary>
+    [Test]
+    public void Redaction_ForwardsEveryMemberOfTheFormat() => Assert.That(
+        typeof(RedactedRepresentation).GetMethods()
+            .Where(static one => one.IsVirtual && one.DeclaringType == typeof(Representation)),
+        Is.Empty);
+
+    private async Task CreateAsync(string name, string node) => Assert.That(
+        (await _server.SendAsync(HttpMethod.Post, $"{Pods}?fieldManager=hidden", $$"""
+            {"metadata":{"name":"{{name}}","labels":{"app":"shown"},"annotations":{"a":"hidden"} },
+            "spec":{"nodeName":"{{node}}","containers":[{"name":"hidden","image":"hidden","args":["hidden"],
+            "env":[{"name":"A","value":"hidden"}],"ports":[{"name":"web","containerPort":80},{"containerPort":82}]}],
+            "initContainers":[{"name":"b","image":"hidden","restartPolicy":"Always",
+            "ports":[{"name":"side","containerPort":81}]}]} }
+            """)).Code,
+        Is.EqualTo(201));
+}

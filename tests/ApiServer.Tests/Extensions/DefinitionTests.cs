@@ -1,0 +1,212 @@
+using System.Text.Json.Nodes;
+using Keelson.ApiServer.Extensions.CustomResources;
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Base.Identity;
+using Microsoft.Extensions.Logging.Abstractions;
+using static Keelson.ApiServer.Tests.Extensions.TestDefinitions;
+
+namespace Keelson.ApiServer.Tests.Extensions;
+
+/// <summary>Goal: a kind is served from the moment its definition says so, and leaves nothing behind.</summary>
+public sealed class DefinitionTests
+{
+    private const string Size = """{"size":{"type":"integer"}}""";
+    private const string Services = "/apis/apiregistration.k8s.io/v1/apiservices";
+
+    private TestApiServer _server = null!;
+
+    [OneTimeSetUp]
+    public async Task StartServer() => _server = await TestApiServer.StartAsync();
+
+    [OneTimeTearDown]
+    public async Task StopServer() => await _server.DisposeAsync();
+
+    [Test]
+    public async Task Kind_ThatIsEstablished_IsServedAtOnce_ByEveryServer()
+    {
+        await using TestApiServer other = await TestApiServer.StartAsync(store: _server.Store);
+        foreach (string group in Enumerable.Range(0, 10).Select(static number => $"soon{number}"))
+        {
+            await _server.InstallAsync(Define(group, Size));
+            await other.ExpectAsync(201, HttpMethod.Post, Widgets(group), Widget(group, "a", "{}"));
+            await _server.GetAsync($"/apis/{group}.test/v1");
+        }
+
+        await using TestApiServer late = await TestApiServer.StartAsync(store: _server.Store);
+        Assert.That(NamesIn(await late.GetAsync(Widgets("soon9"))), Is.EqualTo(new[] { "a" }));
+    }
+
+    [Test]
+    public async Task Name_ThatAnotherKindHas_IsAcceptedWhenThatOneGoes()
+    {
+        await _server.InstallAsync(Define("clash", Size));
+        JsonNode second = Define("clash", Size);
+        (second["metadata"]!["name"], second["spec"]!["names"]!["plural"]) = ("others.clash.test", "others");
+        await _server.ExpectAsync(201, HttpMethod.Post, TestDefinitions.Path, second.ToJsonString());
+        string path = $"{TestDefinitions.Path}/others.clash.test";
+        await _server.UntilAsync(path, static (_, body) => ReasonOf(body, "NamesAccepted") == "ListKindConflict");
+        await _server.ExpectAsync(404, HttpMethod.Get, "/apis/clash.test/v1/others");
+
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{TestDefinitions.Path}/widgets.clash.test");
+        await _server.UntilAsync(path, static (_, body) => ReasonOf(body, "Established") == "InitialNamesAccepted");
+        await _server.GetAsync("/apis/clash.test/v1/others");
+    }
+
+    [Test]
+    public async Task Deletion_WaitsForFinalizers_RefusesNewObjects_AndTellsWatchesEverything()
+    {
+        string path = $"{TestDefinitions.Path}/widgets.gone.test";
+        await _server.InstallAsync(Define("gone", Size));
+        await _server.UntilAsync($"{Services}/v1.gone.test", static (code, _) => code == 200);
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("gone"), Widget("gone", "a", "{}"));
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("gone"), Widget("gone", "b", "{}"));
+        JsonNode held = await _server.ExpectAsync(
+            200, HttpMethod.Patch, $"{Widgets("gone")}/b", """{"metadata":{"finalizers":["a.b/c"]}}""");
+        Task<string[]> watch =
+            await _server.WatchAsync($"{Widgets("gone")}?resourceVersion={held["metadata"]!["resourceVersion"]}");
+
+        await _server.ExpectAsync(200, HttpMethod.Delete, path);
+        JsonNode refusal = await _server.ExpectAsync(403, HttpMethod.Post, Widgets("gone"), Widget("gone", "c", "{}"));
+        Assert.That((string?)refusal["message"], Does.EndWith("while custom resource definition is terminating"));
+        await _server.UntilAsync(
+            $"{Widgets("gone")}/b", static (_, b) => b["metadata"]!["deletionTimestamp"] is not null);
+        await _server.GetAsync(path);
+
+        await _server.ExpectAsync(
+            200, HttpMethod.Patch, $"{Widgets("gone")}/b", """{"metadata":{"finalizers":null}}""");
+        Assert.That(await watch, Is.EquivalentTo(new[] { "DELETED a {}", "MODIFIED b {}", "DELETED b {}" }));
+        await _server.ExpectAsync(404, HttpMethod.Get, path);
+        await _server.UntilAsync($"{Services}/v1.gone.test", static (code, _) => code == 404);
+    }
+
+    [Test]
+    public async Task Objects_CreatedWhileTheirDefinitionGoes_DoNotReturnWithTheNextOne()
+    {
+        await _server.InstallAsync(Define("race", Size));
+        async Task CreateAsync(int writer)
+        {
+            int number = 0;
+            while ((await _server.SendAsync(
+                HttpMethod.Post, Widgets("race"), Widget("race", $"w{writer}-{number++}", "{}"))).Code == 201)
+            {
+            }
+        }
+
+        Task writers = Task.WhenAll(Enumerable.Range(0, 8).Select(CreateAsync));
+        await _server.UntilAsync($"{Widgets("race")}/w0-3", static (code, _) => code == 200);
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{TestDefinitions.Path}/widgets.race.test");
+        await writers;
+        await _server.UntilAsync($"{TestDefinitions.Path}/widgets.race.test", static (code, _) => code == 404);
+        await _server.InstallAsync(Define("race", Size));
+        Assert.That(NamesIn(await _server.GetAsync(Widgets("race"))), Is.Empty);
+    }
+
+    [Test]
+    public async Task Cleanup_ByAServerThatLags_SparesTheObjectsOfTheNextDefinition()
+    {
+        string path = $"{TestDefinitions.Path}/widgets.late.test";
+        string widget = $"{Widgets("late")}/a";
+        await _server.InstallAsync(Define("late", Size));
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("late"), Widget("late", "a", "{}"));
+        await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":["a.b/c"]}}""");
+        await _server.ExpectAsync(200, HttpMethod.Delete, path);
+        DefinitionCleaner lagging = await CreateFrozenCleanerAsync();
+
+        await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":null}}""");
+        await _server.UntilAsync(path, static (code, _) => code == 404);
+        await _server.InstallAsync(Define("late", Size));
+        await _server.ExpectAsync(201, HttpMethod.Post, Widgets("late"), Widget("late", "a", "{}"));
+        await lagging.CleanAllAsync(CancellationToken.None);
+        await _server.GetAsync(widget);
+    }
+
+    [Test]
+    public async Task Definition_OfABuiltInResource_NeitherServesNorDeletesIt()
+    {
+        const string Name = "apiservices.apiregistration.k8s.io";
+        JsonNode definition = Define("x", Size);
+        definition["metadata"] = JsonNode.Parse($$"""
+            {"name":"{{Name}}","annotations":{"api-approved.kubernetes.io":"unapproved"} }
+            """);
+        (definition["spec"]!["group"], definition["spec"]!["names"]!["plural"]) =
+            ("apiregistration.k8s.io", "apiservices");
+        await _server.InstallAsync(definition);
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{TestDefinitions.Path}/{Name}");
+        await _server.UntilAsync($"{TestDefinitions.Path}/{Name}", static (code, _) => code == 404);
+        Assert.That((string?)(await _server.GetAsync($"{Services}/v1.apps"))["kind"], Is.EqualTo("APIService"));
+    }
+
+    [Test]
+    public async Task Schema_IsPublished_WithItsTexts_AndFollowsAChange()
+    {
+        const string Name = "test.told.v1.Widget";
+        await _server.InstallAsync(
+            Define("told", """{"size":{"type":"integer","description":"How big.","nullable":true,"default":1}}"""));
+        async Task<string> FindUrlAsync(string path) =>
+            (string)(await _server.GetAsync("/openapi/v3"))["paths"]![path]!["serverRelativeURL"]!;
+        static string SizeIn(JsonNode? all) =>
+            all![Name]!["properties"]!["spec"]!["properties"]!["size"]!.ToJsonString();
+        (string first, string builtIn) = (await FindUrlAsync("apis/told.test/v1"), await FindUrlAsync("api/v1"));
+        JsonNode document = await _server.GetAsync(first);
+        Assert.That(
+            SizeIn(document["components"]!["schemas"]),
+            Is.EqualTo("""{"default":1,"description":"How big.","nullable":true,"type":"integer"}"""));
+        Assert.That(document.ToJsonString(), Does.Not.Contain("strategic-merge-patch"));
+        Assert.That(
+            SizeIn((await _server.GetAsync("/openapi/v2"))["definitions"]), Is.EqualTo(
+                """{"description":"How big."}"""));
+
+        await _server.ExpectAsync(200, HttpMethod.Patch, $"{TestDefinitions.Path}/widgets.told.test", """
+            [{"op":"replace","value":"New.",
+              "path":"/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/size/description"}]
+            """);
+        Assert.That(await FindUrlAsync("apis/told.test/v1"), Is.Not.EqualTo(first));
+        Assert.That(await FindUrlAsync("api/v1"), Is.EqualTo(builtIn));
+        Assert.That(SizeIn((await _server.GetAsync("/openapi/v2"))["definitions"]), Does.Contain("New."));
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task Schemas_ThatAreHugeDeepOrCircular_AreAnsweredExactly()
+    {
+        static string Many(int count) =>
+            $"{{{string.Join(',', Enumerable.Range(0, count).Select(Field))}}}";
+        static string Field(int number) => $$"""  "f{{number}}":{"type":"string"}""";
+        static string With(string spec) =>
+            Define("bad", "{}").ToJsonString().Replace("{}", spec, StringComparison.Ordinal);
+        static string Deep(int depth) => string.Concat(Enumerable.Repeat("""{"type":"array","items":""", depth))
+            + """{"type":"string"}""" + new string('}', depth);
+        async Task<string> RefuseAsync(int code, string spec) => (string)(await _server.ExpectAsync(
+            code, HttpMethod.Post, TestDefinitions.Path, With(spec)))["message"]!;
+
+        Assert.That(await RefuseAsync(413, Many(120_000)), Does.Contain("limit is 3145728"));
+        Assert.That(await RefuseAsync(413, Many(100_000)), Does.Contain("larger than the store takes"));
+        Assert.That(await RefuseAsync(422, """{"me":{"$ref":"#"}}"""), Does.EndWith("$ref is not supported"));
+        Assert.That(await RefuseAsync(400, $$"""{"a":{{Deep(5000)}} }"""), Does.Contain("depth"));
+        await _server.ExpectAsync(
+            201, HttpMethod.Post, $"{TestDefinitions.Path}?dryRun=All", With($$"""{"a":{{Deep(900)}} }"""));
+    }
+
+    /// <summary>The cleaner of a server that has read the present definitions and hears of no changes.</summary>
+    private async Task<DefinitionCleaner> CreateFrozenCleanerAsync()
+    {
+        TimeProvider time = TimeProvider.System;
+        var kinds = new KindCatalog(KindTable.Create(time));
+        var services = new DefinitionServices(
+            new ObjectStorage(_server.Store, time), kinds, time, NullLogger.Instance)
+        {
+            Webhooks = null!,
+            Random = new RandomNames(null),
+        };
+        var catalog = new DefinitionCatalog(services);
+        using var stop = new CancellationTokenSource();
+        catalog.Changed += stop.Cancel;
+        await catalog.BeginAsync(new Revision(1), CancellationToken.None);
+        await catalog.RunAsync(stop.Token);
+        Assert.That(catalog.All.Any(static one => one.IsDeleted), Is.True);
+        return new DefinitionCleaner(catalog, services);
+    }
+}

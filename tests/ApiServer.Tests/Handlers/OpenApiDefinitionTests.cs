@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.ApiServer.Handlers.OpenApi;
+
+namespace Keelson.ApiServer.Tests.Handlers;
+
+/// <summary>
+/// Goal: clients see the schemas that they know from Kubernetes. Each schema is compared with upstream's, except for
+/// descriptions; intended differences are listed here.
+/// </summary>
+public sealed class OpenApiDefinitionTests
+{
+    /// <summary>Used by paths or fields that this server does not have.</summary>
+    private static readonly string[] Absent =
+    [
+        // Responses of /api, /apis and /version, which are not part of our documents.
+        "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.GroupVersionForDiscovery",
+        "io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR",
+        "io.k8s.apimachinery.pkg.version.Info",
+        // Used by the deprecated paths under /watch/.
+        "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent",
+    ];
+
+    private JsonObject _ours = null!;
+
+    [OneTimeSetUp]
+    public void Write() => _ours = Parse(SpecificationVersion.Two, EveryKind.Served.Versions())["definitions"]!
+        .AsObject();
+
+    [Test]
+    public void Definitions_OfEveryKind_AreUpstreams()
+    {
+        JsonObject theirs = JsonNode.Parse(UpstreamReference.Read("kubernetes-1.34-types.json"))!.AsObject();
+        Assert.That(
+            _ours.Select(pair => pair.Key), Is.EquivalentTo(theirs.Select(pair => pair.Key).Except(Absent)));
+        Assert.Multiple(() =>
+        {
+            foreach ((string name, JsonNode? definition) in _ours)
+            {
+                JsonNode expected = Canonical(theirs[name]!);
+                JsonNode found = Canonical(definition!);
+                Assert.That(
+                    JsonNode.DeepEquals(found, expected), $"{name}\n{found.ToJsonString()}\n{expected.ToJsonString()}");
+            }
+        });
+    }
+
+    [Test]
+    public void Definitions_OfEveryKind_AreExplained()
+    {
+        IEnumerable<string> silent = _ours.Where(pair => pair.Value!["description"] is null).Select(pair => pair.Key);
+        Assert.That(silent, Is.Empty);
+    }
+
+    [Test]
+    public void Reference_InEachVersion3Document_LeadsSomewhere()
+    {
+        foreach (ServedGroupVersion version in EveryKind.Served.Versions())
+        {
+            JsonNode document = Parse(SpecificationVersion.Three, [version]);
+            JsonObject schemas = document["components"]!["schemas"]!.AsObject();
+            IEnumerable<string> named = References(document)
+                .Select(reference => reference.Replace("#/components/schemas/", "", StringComparison.Ordinal));
+            Assert.That(named.Distinct(), Is.EquivalentTo(schemas.Select(pair => pair.Key)), version.ApiVersion);
+        }
+    }
+
+    private static JsonNode Parse(SpecificationVersion form, IEnumerable<ServedGroupVersion> versions)
+    {
+        CachedDocument document = CachedDocument.Make(json => OpenApiDocument.Write(
+            json, form, versions, EveryKind.Served.Versions().Select(version => version.ApiVersion)));
+        return JsonNode.Parse(document.Content.Span)!;
+    }
+
+    private static IEnumerable<string> References(JsonNode? node) => node switch
+    {
+        JsonObject part when part["$ref"] is JsonValue reference => [(string)reference!],
+        JsonObject part => part.SelectMany(pair => References(pair.Value)),
+        JsonArray list => list.SelectMany(References),
+        _ => [],
+    };
+
+    /// <summary>
+    /// Removes descriptions and intended differences: unions, which clients no longer read, and the groups that accept
+    /// common options, of which we have fewer. The order of required fields has no meaning.
+    /// </summary>
+    private static JsonObject Canonical(JsonNode definition)
+    {
+        JsonObject result = definition.DeepClone().AsObject();
+        result.Remove("description");
+        result.Remove("x-kubernetes-unions");
+        if (result["x-kubernetes-group-version-kind"] is JsonArray { Count: > 1 })
+        {
+            result.Remove("x-kubernetes-group-version-kind");
+        }
+
+        if (result["required"] is JsonArray required)
+        {
+            result["required"] = new JsonArray(
+                [.. required.Select(name => (string)name!).Order().Select(name => JsonValue.Create(name))]);
+        }
+
+        foreach ((_, JsonNode? field) in result["properties"]?.AsObject() ?? [])
+        {
+            field!.AsObject().Remove("description");
+        }
+
+        return result;
+    }
+}
