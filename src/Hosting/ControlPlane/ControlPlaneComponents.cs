@@ -9,7 +9,6 @@ using Keelson.Client.Elections;
 using Keelson.Controllers;
 using Keelson.Controllers.Certificates;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Cloud;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Simulated;
@@ -94,17 +93,12 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
     {
-        // Each leader term gets new caches: old ones may not yet show what other leaders have written.
-        await using SharedInformers? termInformers =
-            elector is null ? null : Components.CreateInformers(Admin, Time, _controllersLogger);
-        await using LocalCloud? cloud =
-            options.CloudConfig is { } file ? new LocalCloud(file, _controllersLogger) : null;
         using RSA tokenKey = _certificates.LoadTokenKey();
         X509Certificate2 clients = _certificates.Clients.Certificate;
-        await using var controllers = new ControllerHost(new ControllerHostOptions
+        var controllers = new ControllerHostOptions
         {
             ClientOf = name => WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
-            Informers = termInformers ?? _informers,
+            Informers = _informers,
             RootCertificates = _server.RootCertificates,
             Signers = new SigningAuthorities
             {
@@ -116,14 +110,13 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             TokenKey = tokenKey,
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
-            Cloud = cloud,
             Autoscalers = options.Autoscalers,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
             Time = Time,
             Logger = _controllersLogger,
-        });
-        await controllers.RunAsync(term);
+        };
+        await ControllerTerm.RunAsync(controllers, elector is null ? null : Admin, options.CloudConfig, term);
     }
 
     private void StartScheduler(ControlPlaneOptions options)
