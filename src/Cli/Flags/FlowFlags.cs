@@ -32,5 +32,5 @@ internal static class FlowFlags
     private static Option<int> Limit(string name, int initial, string which) => Define.Flag<int>(
         name, $"Maximum number of concurrent {which} requests.")
         .WithDefault(initial)
-        .Between(1, int.MaxValue, "1 or more");
+        .Between(1, int.MaxValue, "a number of at least 1");
 }

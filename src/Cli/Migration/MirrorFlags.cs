@@ -23,7 +23,7 @@ internal sealed class MirrorFlags
     private readonly Option<int> _operations = Define.Flag<int>(
         "--max-txn-ops", "Maximum operations per transaction at the destination.")
         .WithDefault(128)
-        .Between(2, int.MaxValue, "2 or more");
+        .Between(2, int.MaxValue, "a number of at least 2");
 
     public void AddTo(Command command) =>
         command.AddFlags(HelpGroup.Common, _prefix, _targetPrefix, _hasNoTargetPrefix, _replaces, _operations);
