@@ -6,17 +6,13 @@ namespace Keelson.ApiServer.Admission;
 /// <summary>Completes new pods before their rules are checked.</summary>
 internal abstract class PodPlugin : IAdmissionPlugin
 {
-    /// <summary>
-    /// A mirror pod represents a static pod, which a node runs from a file; nobody but the node decides on it.
-    /// </summary>
-    private const string MirrorAnnotation = "kubernetes.io/config.mirror";
-
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request.Value is not Pod pod || request.IsDelete || request.Write.Subresource.Length > 0 ? default
             : request.Before is Pod before ? new ValueTask<StatusError?>(Update(pod, before))
             : CreateAsync(pod, request);
 
-    protected static bool IsMirror(Pod pod) => pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true;
+    protected static bool IsMirror(Pod pod) =>
+        pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) == true;
 
     protected static StatusError Refuse(Pod pod, string why) => StatusErrors.Forbidden(
         "",

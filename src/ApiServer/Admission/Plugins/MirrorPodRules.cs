@@ -9,12 +9,10 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// </summary>
 internal static class MirrorPodRules
 {
-    private const string Annotation = "kubernetes.io/config.mirror";
-
     /// <summary>Null if the node may create the pod.</summary>
     public static string? FaultOf(string node, Pod pod) =>
-        pod.Metadata.Annotations?.ContainsKey(Annotation) != true
-            ? $"pod does not have \"{Annotation}\" annotation, node \"{node}\" can only create mirror pods"
+        pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) != true
+            ? $"pod does not have \"{WellKnown.MirrorAnnotation}\" annotation, node \"{node}\" can only create mirror pods"
         : pod.Spec.NodeName != node
             ? $"node \"{node}\" can only create pods with spec.nodeName set to itself"
         : FaultOfOwner(node, pod.Metadata.OwnerReferences ?? [])

@@ -13,10 +13,10 @@ internal static class NodeMetadataRules
     /// <summary>kubernetes, staging/src/k8s.io/kubelet/pkg/apis/well_known_labels.go.</summary>
     private static readonly string[] KubeletLabels =
     [
-        "kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
-        "failure-domain.beta.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/region",
+        WellKnown.HostnameLabel, WellKnown.ZoneLabel, WellKnown.RegionLabel,
+        WellKnown.BetaZoneLabel, WellKnown.BetaRegionLabel,
         "beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type",
-        "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
+        WellKnown.OSLabel, WellKnown.ArchLabel, WellKnown.BetaOSLabel, WellKnown.BetaArchLabel,
     ];
 
     private static readonly string[] KubeletLabelNamespaces = ["kubelet.kubernetes.io", "node.kubernetes.io"];

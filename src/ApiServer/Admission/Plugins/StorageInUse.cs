@@ -14,7 +14,7 @@ internal sealed class StorageInUse : IAdmissionPlugin
     {
         string? finalizer = !request.IsCreate ? null : request.Value switch
         {
-            PersistentVolumeClaim => "kubernetes.io/pvc-protection",
+            PersistentVolumeClaim => WellKnown.ClaimFinalizer,
             PersistentVolume => "kubernetes.io/pv-protection",
             VolumeAttributesClass => "kubernetes.io/vac-protection",
             _ => null,

@@ -10,8 +10,6 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 internal sealed record PodLinks(
     string Node, string Namespace, string Name, IReadOnlyList<(LinkedKind Kind, string Name)> Objects)
 {
-    private const string MirrorAnnotation = "kubernetes.io/config.mirror";
-
     /// <summary>
     /// A mirror pod links nothing: its node has written it, and must not give rights to itself (kubernetes,
     /// plugin/pkg/auth/authorizer/node/graph.go: AddPod).
@@ -20,7 +18,7 @@ internal sealed record PodLinks(
         pod.Spec.NodeName,
         pod.Metadata.Namespace,
         pod.Metadata.Name,
-        pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true ? [] : ObjectsOf(pod));
+        pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) == true ? [] : ObjectsOf(pod));
 
     public bool Has(LinkedKind kind, string ns, string name)
     {

@@ -60,7 +60,7 @@ internal sealed record NodeReading(
         }
 
         // A node reports a static pod under a different uid than its mirror pod has.
-        string uid = known.Annotations?.GetValueOrDefault("kubernetes.io/config.mirror") ?? known.Uid;
+        string uid = known.Annotations?.GetValueOrDefault(WellKnown.MirrorAnnotation) ?? known.Uid;
         return (Pods.GetValueOrDefault(known.Uid) ?? Pods.GetValueOrDefault(uid)) is { } containers
             ? new PodMetrics { Metadata = metadata, Timestamp = Time, Window = window, Containers = containers }
             : null;

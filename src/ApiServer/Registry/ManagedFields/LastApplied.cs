@@ -13,7 +13,6 @@ namespace Keelson.ApiServer.Registry.ManagedFields;
 /// </summary>
 internal static class LastApplied
 {
-    private const string Annotation = "kubectl.kubernetes.io/last-applied-configuration";
     private const string Manager = "kubectl";
 
     /// <summary>Of all annotations of an object.</summary>
@@ -49,17 +48,19 @@ internal static class LastApplied
         }
 
         var body = (DocumentObject)DocumentNode.Parse(JsonValues.BytesOf(applied.Value));
-        ((body.Find("metadata") as DocumentObject)?.Find("annotations") as DocumentObject)?.Members.Remove(Annotation);
+        ((body.Find("metadata") as DocumentObject)?.Find("annotations") as DocumentObject)?.Members.Remove(
+            WellKnown.LastAppliedAnnotation);
         Dictionary<string, string> all = value.Metadata.Annotations!;
-        all[Annotation] = $"{Documents.TextOf(body)}\n";
+        all[WellKnown.LastAppliedAnnotation] = $"{Documents.TextOf(body)}\n";
         if (all.Keys.Concat(all.Values).Sum(Encoding.UTF8.GetByteCount) > BytesMax)
         {
-            all.Remove(Annotation);
+            all.Remove(WellKnown.LastAppliedAnnotation);
         }
     }
 
     private static string? Find(KubernetesObject value, ManagedWrite write) =>
-        write.Manager == Manager && value.Metadata.Annotations?.GetValueOrDefault(Annotation) is { Length: > 0 } text
+        write.Manager == Manager
+        && value.Metadata.Annotations?.GetValueOrDefault(WellKnown.LastAppliedAnnotation) is { Length: > 0 } text
             ? text
             : null;
 }

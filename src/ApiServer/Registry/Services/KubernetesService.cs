@@ -81,7 +81,7 @@ internal sealed class KubernetesService(
 
     private static void Correct(EndpointSlice value, List<string> addresses, int port)
     {
-        (value.Metadata.Labels ??= [])["kubernetes.io/service-name"] = Name;
+        (value.Metadata.Labels ??= [])[WellKnown.ServiceNameLabel] = Name;
         value.AddressType = ServiceClaims.FamilyOf(addresses[0]);
         value.Endpoints =
         [

@@ -10,11 +10,6 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
 {
     private const string EphemeralPart = "ephemeralcontainers";
 
-    /// <summary>
-    /// A mirror pod represents a static pod, which the kubelet runs from a file; the object only shows it.
-    /// </summary>
-    private const string MirrorAnnotation = "kubernetes.io/config.mirror";
-
     public PodStrategy()
         : base(static (to, from) => to.Status = from.Status)
     {
@@ -23,7 +18,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         ReturnsDeleted = true;
     }
 
-    public static bool IsStatic(Pod pod) => pod.Metadata.Annotations?.ContainsKey(MirrorAnnotation) == true;
+    public static bool IsStatic(Pod pod) => pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) == true;
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {

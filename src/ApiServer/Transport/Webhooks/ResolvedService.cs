@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// <param name="Message">The condition's message.</param>
 internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string Reason = "", string Message = "")
 {
-    public const string ServiceLabel = "kubernetes.io/service-name";
+    public const string ServiceLabel = WellKnown.ServiceNameLabel;
     public const string NoService = "ServiceNotFound";
     public const string NoPort = "ServicePortError";
 
