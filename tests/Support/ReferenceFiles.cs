@@ -16,6 +16,8 @@ public static class ReferenceFiles
     public static string Require(string name) =>
         Find(name) ?? throw new IgnoreException($"{Variable} names no folder with {name}");
 
+    public static string Read(string name) => File.ReadAllText(Require(name));
+
     private static string? FindAboveRepository()
     {
         for (DirectoryInfo? above = new(AppContext.BaseDirectory); above is not null; above = above.Parent)

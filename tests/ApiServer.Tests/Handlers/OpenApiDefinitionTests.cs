@@ -35,7 +35,7 @@ public sealed class OpenApiDefinitionTests
     [Test]
     public void Definitions_OfEveryKind_AreUpstreams()
     {
-        JsonObject theirs = JsonNode.Parse(UpstreamReference.Read("kubernetes-1.34-types.json"))!.AsObject();
+        JsonObject theirs = JsonNode.Parse(ReferenceFiles.Read("kubernetes-1.34-types.json"))!.AsObject();
         Assert.That(
             _ours.Select(pair => pair.Key), Is.EquivalentTo(theirs.Select(pair => pair.Key).Except(Absent)));
         Assert.Multiple(() =>

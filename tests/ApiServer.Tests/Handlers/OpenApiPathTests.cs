@@ -16,7 +16,7 @@ public sealed class OpenApiPathTests
     public void Paths_OfEveryKind_AreUpstreams()
     {
         HashSet<string> versions = [.. EveryKind.Served.Versions().Select(version => $"/{version.Path}/")];
-        IEnumerable<string> expected = UpstreamReference.Read("kubernetes-1.34-paths.txt").Split('\n')
+        IEnumerable<string> expected = ReferenceFiles.Read("kubernetes-1.34-paths.txt").Split('\n')
             .Where(line => versions.Any(version => line.StartsWith(version, StringComparison.Ordinal)));
         Assert.That(Paths.Select(Describe), Is.EquivalentTo(expected));
     }

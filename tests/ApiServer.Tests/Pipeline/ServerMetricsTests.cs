@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using Keelson.ApiServer.Tests.Authorization;
-using Keelson.StoreServer.Tests.Metrics;
 
 namespace Keelson.ApiServer.Tests.Pipeline;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Google.Protobuf;
 using Keelson.Etcd;
-using Keelson.StoreServer.Tests.Metrics;
 
 namespace Keelson.StoreServer.Tests.Gateway;
 

@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Store.Host.Snapshots;
-using Keelson.StoreServer.Tests.Metrics;
 using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Handlers;

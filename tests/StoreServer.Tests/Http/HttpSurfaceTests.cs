@@ -2,7 +2,6 @@ using System.Net;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Rpc;
-using Keelson.StoreServer.Tests.Metrics;
 using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Http;

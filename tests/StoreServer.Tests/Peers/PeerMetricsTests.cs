@@ -4,7 +4,6 @@ using Keelson.Rpc.Metrics;
 using Keelson.Store.CatchUp;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Peers;
-using Keelson.StoreServer.Tests.Metrics;
 
 namespace Keelson.StoreServer.Tests.Peers;
 

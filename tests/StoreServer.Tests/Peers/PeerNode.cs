@@ -10,7 +10,6 @@ using Keelson.Simulation;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
-using Keelson.StoreServer.Tests.Metrics;
 
 namespace Keelson.StoreServer.Tests.Peers;
 

@@ -1,11 +1,12 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Keelson.StoreServer.Tests.Metrics;
+namespace Keelson.Support;
 
 /// <summary>
 /// A strict parser of the Prometheus text format, written from the format's description and not from the exporter.
 /// </summary>
-internal sealed partial class ScrapeText
+public sealed partial class ScrapeText
 {
     private ScrapeText()
     {
