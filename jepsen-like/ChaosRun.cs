@@ -19,7 +19,7 @@ internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task running = workload.RunAsync(cluster.WaitUntilReadyAsync, ended.Token);
         Task time = Task.Delay(options.Duration, stopping);
-        await new FaultRunner([.. cluster.Members.Select(static one => one.Process)], cluster.Network, _clock)
+        await new FaultRunner([.. cluster.Members.Select(static member => member.Process)], cluster.Network, _clock)
             .RunAsync(FaultPlan.Make(options, canCut), stopping);
         await time.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync();

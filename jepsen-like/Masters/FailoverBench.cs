@@ -34,13 +34,13 @@ internal sealed class FailoverBench(Testbed testbed, RunClock clock)
         }
 
         clock.Log($"{"seconds",-46}{"count",6}{"least",8}{"median",8}{"most",8}{"failed",8}");
-        foreach (IGrouping<string, double?> figure in _samples.GroupBy(one => one.Figure, one => one.Seconds))
+        foreach (IGrouping<string, double?> figure in _samples.GroupBy(sample => sample.Figure, entry => entry.Seconds))
         {
             double[] times = [.. figure.OfType<double>().Order().DefaultIfEmpty(double.NaN)];
             clock.Log(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{figure.Key,-46}{figure.Count(),6}{times[0],8:0.00}{times[times.Length / 2],8:0.00}{times[^1],8:0.00}"
-                + $"{figure.Count(static one => one is null),8}"));
+                + $"{figure.Count(static item => item is null),8}"));
         }
 
         return true;

@@ -114,7 +114,7 @@ internal static class MastersCommands
         {
             string folder = Path.GetFullPath(line.GetRequiredValue(Folder));
             string[] chosen = line.GetResult(Folder) is { Implicit: false } ? [] : [Folder.Name, folder];
-            string[] words = [.. line.Tokens.Select(static one => one.Value), .. chosen];
+            string[] words = [.. line.Tokens.Select(static token => token.Value), .. chosen];
             return Sandbox.IsInside ? RunAsync(line, folder, work, equip ?? (static same => same))
                 : RunInSandboxAsync(words, folder, Console.WriteLine, stopping);
         });

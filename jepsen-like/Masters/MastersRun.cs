@@ -52,17 +52,17 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     public async Task<bool> RunAsync(CancellationToken stopping)
     {
         RunHistory history = await RecordAsync(stopping);
-        int unknown = history.Calls.Count(static one => one.Outcome == ObjectOutcome.Unknown);
+        int unknown = history.Calls.Count(static call => call.Outcome == ObjectOutcome.Unknown);
         clock.Log($"{history.Calls.Count} calls, {unknown} of them without an answer, "
-            + $"{history.Watches.Sum(static one => one.Events.Count)} events, "
+            + $"{history.Watches.Sum(static session => session.Events.Count)} events, "
             + $"{history.Containers.Count} containers of the StatefulSet: checking");
         IReadOnlyList<Anomaly> anomalies = ControlPlaneChecker.Check(history);
         await File.WriteAllTextAsync(
             Path.Combine(Sandbox.Folder, ReportPage.FileName),
             new ReportPage(
-                history, anomalies, [.. testbed.Servers.Select(static one => one.Name)], options.Seed).Render(),
+                history, anomalies, [.. testbed.Servers.Select(static process => process.Name)], options.Seed).Render(),
             CancellationToken.None);
-        foreach (Anomaly first in anomalies.DistinctBy(static one => one.Guarantee))
+        foreach (Anomaly first in anomalies.DistinctBy(static anomaly => anomaly.Guarantee))
         {
             clock.Log($"ANOMALY {first}");
         }
@@ -92,7 +92,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         await Task.WhenAll(leaders, polling, watches);
         return _objects.Record() with
         {
-            Containers = [.. _runtimes.Spans.Where(static one => one.Pod.Split('-')[0] == WorkloadUser.SetName)],
+            Containers = [.. _runtimes.Spans.Where(static span => span.Pod.Split('-')[0] == WorkloadUser.SetName)],
             Faults = [.. _masterFaults.Spans, .. _nodeFaults.Spans, .. _outages.Spans],
             Leaders = await leaders,
             Unsettled = _unsettled,

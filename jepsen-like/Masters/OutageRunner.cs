@@ -37,11 +37,11 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
             FaultKind.FullDisk => [.. Some(Masters), .. Some(testbed.Machines).Except(Masters)],
             // With all masters at new addresses, no machine could know where to look.
             FaultKind.NewAddress => Some(testbed.Machines.Except([Shuffled(Masters)[0]])),
-            FaultKind.DeadRuntime => Some(testbed.Machines.Where(static one => one.Runtime is not null)),
+            FaultKind.DeadRuntime => Some(testbed.Machines.Where(static machine => machine.Runtime is not null)),
             FaultKind.FullQuota => Shuffled(Masters),
             _ => Shuffled(testbed.Machines),
         };
-        clock.Log($"{kind} {string.Join(", ", hit.Select(static one => one.Name))}");
+        clock.Log($"{kind} {string.Join(", ", hit.Select(static machine => machine.Name))}");
         TimeSpan began = clock.Now;
         await (kind switch
         {
@@ -51,7 +51,7 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
             FaultKind.DeadRuntime => KillRuntimesAsync(hit),
             _ => RebootAsync(hit, hasNewAddress: false),
         });
-        _spans.AddRange(hit.Select(one => new FaultSpan(kind, one.Name, began, clock.Now)));
+        _spans.AddRange(hit.Select(machine => new FaultSpan(kind, machine.Name, began, clock.Now)));
     }
 
     private T[] Shuffled<T>(IEnumerable<T> items)

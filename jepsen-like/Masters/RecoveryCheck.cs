@@ -75,14 +75,15 @@ internal sealed class RecoveryCheck(
         ];
         return problems.Length > 0
             ? string.Join("; ", problems)
-            : await Task.Run(() => testbed.Machines.Select(FindInStatus).FirstOrDefault(static one => one is not null));
+            : await Task.Run(
+                () => testbed.Machines.Select(FindInStatus).FirstOrDefault(static item => item is not null));
     }
 
     private async Task<string[]> FindOldAddressesAsync(CancellationToken cancellation) =>
     [
         .. from node in (await testbed.Masters[0].Api.ListAsync<Node>("", null, cancellation)).Items
            join machine in testbed.Machines on node.Metadata.Name equals machine.Name
-           where node.Status.Addresses?.Exists(one => one.Address == $"{machine.Address}") != true
+           where node.Status.Addresses?.Exists(address => address.Address == $"{machine.Address}") != true
            select $"node {machine.Name} does not report its address {machine.Address}",
     ];
 }

@@ -38,8 +38,8 @@ internal sealed class MemberObserver(Member member) : IDisposable
     {
         try
         {
-            using HttpResponseMessage answer = await _http.GetAsync(new Uri($"http://{member.Plan.Client}/health"));
-            answer.EnsureSuccessStatusCode();
+            using HttpResponseMessage response = await _http.GetAsync(new Uri($"http://{member.Plan.Client}/health"));
+            response.EnsureSuccessStatusCode();
             _failures = 0;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)

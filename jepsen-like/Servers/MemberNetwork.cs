@@ -79,7 +79,7 @@ internal sealed class MemberNetwork : IDisposable
         {
             next = IPAddress.Parse($"{_prefix}{First + (_changes++ % First)}");
         }
-        while (Members.Any(one => one.Client.Address.Equals(next)));
+        while (Members.Any(plan => plan.Client.Address.Equals(next)));
 
         Tool.Run("ip", "-n", NamespaceOf(member), "-4", "address", "flush", "dev", "eth0");
         Tool.Run("ip", "-n", NamespaceOf(member), "address", "add", $"{next}/24", "dev", "eth0");

@@ -77,11 +77,11 @@ internal sealed class ApiServerCore : IAsyncDisposable
             await core.StartAsync();
             return core;
         }
-        catch (IOException exception) when (core._storage.Encryption.LastFault is { } fault)
+        catch (IOException exception) when (core._storage.Encryption.LastError is { } error)
         {
             await core.DisposeAsync();
             throw new IOException(
-                $"the start needs objects that cannot be decrypted or encrypted ({fault}): the file of "
+                $"the start needs objects that cannot be decrypted or encrypted ({error}): the file of "
                 + "--encryption-provider-config must have all keys that are in use, and its plugins must run",
                 exception);
         }
@@ -105,7 +105,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _stop.CancelAsync();
         await _initializing;
         await _running;
-        await _storage.Hub.DisposeAsync();
+        await _storage.Cacher.DisposeAsync();
         await _handlers.DisposeAsync();
         await _filters.DisposeAsync();
         _admission.Dispose();
@@ -120,10 +120,10 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _storage.Encryption.RunAsync(_loops),
             _admission.Definitions.RunAsync(Writer, _handlers.Aggregator.Registered, _stop.Token));
         // Requests are served once RBAC has been read, so admission and flow control are read before it.
-        _storage.Hub.Start(
-            _admission.Quotas.Follower,
-            _admission.Dynamic.Follower,
-            _filters.Flows.Follower,
+        _storage.Cacher.Start(
+            _admission.Quotas.Listener,
+            _admission.Dynamic.Listener,
+            _filters.Flows.Listener,
             _authorization.Rbac,
             _authorization.Nodes,
             _handlers.Aggregator,
@@ -137,7 +137,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         // The objects that a start needs may be encrypted. Until the plugin is back, the gate tells clients so.
         _initializing = _loops.RunAsync(InitializeAsync);
         await Task.WhenAny(_initializing, Task.Delay(DegradedStartDelay, _context.Time));
-        if (_storage.Encryption.LastFault is null)
+        if (_storage.Encryption.LastError is null)
         {
             await Task.WhenAny(_initializing, Task.Delay(SlowStartDelay, _context.Time));
         }

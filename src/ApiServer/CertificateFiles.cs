@@ -43,9 +43,9 @@ public sealed class CertificateFiles : IDisposable
     /// <summary>The files in <c>pki</c> that all API servers of a cluster have in common.</summary>
     public static IReadOnlyList<string> SharedFiles { get; } =
     [
-        .. from authority in (string[])["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"]
+        .. from ca in (string[])["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"]
            from extension in (string[])["crt", "key"]
-           select $"{authority}.{extension}",
+           select $"{ca}.{extension}",
         "service-accounts.key",
     ];
 
@@ -148,7 +148,7 @@ public sealed class CertificateFiles : IDisposable
 
     /// <summary>The files for peer connections between members of the store, as both server and client.</summary>
     /// <param name="address">The member's.</param>
-    public (string Certificate, string Key, string Authority) PreparePeer(IPAddress address)
+    public (string Certificate, string Key, string CA) PreparePeer(IPAddress address)
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(address);
@@ -206,7 +206,7 @@ public sealed class CertificateFiles : IDisposable
     /// <returns>What could not be done.</returns>
     internal List<string> Renew()
     {
-        List<string> faults = [];
+        List<string> errors = [];
         lock (_lock)
         {
             foreach ((string file, RotatingCertificate kept) in _rotating)
@@ -216,18 +216,18 @@ public sealed class CertificateFiles : IDisposable
                     kept.Reload();
                     if (!HasTimeLeft(kept.Current))
                     {
-                        faults.Add($"{file} ends with its authority, at {kept.Current.NotAfter.ToUniversalTime():u}");
+                        errors.Add($"{file} ends with its authority, at {kept.Current.NotAfter.ToUniversalTime():u}");
                     }
                 }
                 catch (Exception exception)
                     when (exception is IOException or UnauthorizedAccessException or CryptographicException)
                 {
-                    faults.Add($"{file}: {exception.Message}");
+                    errors.Add($"{file}: {exception.Message}");
                 }
             }
         }
 
-        return faults;
+        return errors;
     }
 
     public void Dispose()

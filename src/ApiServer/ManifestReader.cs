@@ -36,11 +36,11 @@ public static class ManifestReader
         Pod complete = pod.Clone();
         complete.Metadata.Namespace = pod.Metadata.Namespace.Length > 0 ? pod.Metadata.Namespace : "default";
         ObjectDefaults.Apply(complete);
-        string[] faults =
+        string[] errors =
         [
             .. KindRules.Check(complete, before: null, Names.FaultsOfSubdomain)
-                .Select(static one => $"{one.Field}: {one.Message}"),
+                .Select(static error => $"{error.Field}: {error.Message}"),
         ];
-        return faults.Length > 0 ? throw new ObjectFormatException($"invalid pod: {string.Join(", ", faults)}") : pod;
+        return errors.Length > 0 ? throw new ObjectFormatException($"invalid pod: {string.Join(", ", errors)}") : pod;
     }
 }

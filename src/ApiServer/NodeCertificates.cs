@@ -16,14 +16,14 @@ public sealed class NodeCertificates : IDisposable
     private const int ValidityYears = 100;
 
     private readonly Func<SslStreamCertificateContext> _own;
-    private readonly Authority[] _authorities;
+    private readonly Authority[] _cas;
     private readonly TimeProvider _time;
 
     private NodeCertificates(
-        Func<SslStreamCertificateContext> own, IEnumerable<Authority> authorities, TimeProvider time)
+        Func<SslStreamCertificateContext> own, IEnumerable<Authority> cas, TimeProvider time)
     {
         _own = own;
-        _authorities = [.. authorities];
+        _cas = [.. cas];
         _time = time;
     }
 
@@ -85,11 +85,11 @@ public sealed class NodeCertificates : IDisposable
     /// <summary>The user whose certificate it is; null if no known authority has signed it.</summary>
     public (string Name, IReadOnlyList<string> Groups)? Identify(X509Certificate2 certificate) =>
         Array.Exists(
-            _authorities, one => one.HasSigned(certificate, Authority.ClientAuthentication, _time.GetUtcNow()))
+            _cas, ca => ca.HasSigned(certificate, Authority.ClientAuthentication, _time.GetUtcNow()))
             ? CertificateSubject.Read(certificate.SubjectName.RawData)
             : null;
 
-    public void Dispose() => Array.ForEach(_authorities, static one => one.Dispose());
+    public void Dispose() => Array.ForEach(_cas, static ca => ca.Dispose());
 
     private static IEnumerable<Authority> Read(string file)
     {

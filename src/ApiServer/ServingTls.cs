@@ -24,7 +24,7 @@ internal static class ServingTls
     public static RotatingCertificate Load(
         CertificateFiles files, string file, IEnumerable<IPAddress> own, params IReadOnlyList<string> extraNames)
     {
-        ILookup<bool, string> byKind = extraNames.ToLookup(static one => IPText.TryParse(one, out _));
+        ILookup<bool, string> byKind = extraNames.ToLookup(static name => IPText.TryParse(name, out _));
         IPAddress[] addresses =
             [IPAddress.Loopback, IPAddress.IPv6Loopback, .. own, .. byKind[true].Select(IPText.Parse)];
         return files.LoadServing(file, Names.Union(byKind[false]), addresses.Distinct());

@@ -10,7 +10,9 @@ internal sealed class CelBudget(long cost)
 
     public long CostLeft { get; private set; } = cost;
 
-    /// <summary>Enough work for an ordinary expression to spend the whole cost. See <see cref="Meter"/>.</summary>
+    /// <summary>
+    /// Enough work for an ordinary expression to spend the whole cost. See <see cref="CostTracker"/>.
+    /// </summary>
     public long WorkLeft { get; private set; } = CelProgram.WorkMax + 16 * cost;
 
     /// <summary>The part of the work so far that was memory allocation.</summary>

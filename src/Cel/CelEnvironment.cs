@@ -35,14 +35,14 @@ internal sealed class CelEnvironment
 
     public CelCompilation Compile(string source)
     {
-        var faults = new SourceFaults(source);
-        var checker = new Checker(_variables, _library, faults);
+        var errors = new SourceErrors(source);
+        var checker = new Checker(_variables, _library, errors);
         try
         {
-            if (Check(source, checker, faults) is { } root)
+            if (Check(source, checker, errors) is { } root)
             {
-                return Planner.Plan(root) is { } fault
-                    ? new CelCompilation(null, [fault], checker.Steps, IsWellTyped: true)
+                return Planner.Plan(root) is { } error
+                    ? new CelCompilation(null, [error], checker.Steps, IsWellTyped: true)
                     : new CelCompilation(
                         new CelProgram(root, checker.SlotCount, [.. checker.Used]), [], checker.Steps,
                         IsWellTyped: true);
@@ -50,27 +50,27 @@ internal sealed class CelEnvironment
         }
         catch (CompilationStoppedException stop)
         {
-            faults.Add(stop.Offset, stop.Message);
+            errors.Add(stop.Offset, stop.Message);
         }
         catch (Exception exception)
             when (exception is InsufficientExecutionStackException or EvaluationStoppedException)
         {
-            faults.Add(SourceFaults.NoOffset, "max recursion depth exceeded");
+            errors.Add(SourceErrors.NoOffset, "max recursion depth exceeded");
         }
 
-        return new CelCompilation(null, [.. faults.Each()], checker.Steps);
+        return new CelCompilation(null, [.. errors.Each()], checker.Steps);
     }
 
     /// <summary>Each pass runs only if the earlier ones found no error.</summary>
-    private Expr? Check(string source, Checker checker, SourceFaults faults)
+    private Expr? Check(string source, Checker checker, SourceErrors errors)
     {
-        Expr root = Parser.Parse(source, faults, _macros);
-        root = faults.Count == 0 ? checker.CheckAll(root) : root;
-        if (faults.Count == 0)
+        Expr root = Parser.Parse(source, errors, _macros);
+        root = errors.Count == 0 ? checker.CheckAll(root) : root;
+        if (errors.Count == 0)
         {
-            LiteralRules.Check(root, faults);
+            LiteralRules.Check(root, errors);
         }
 
-        return faults.Count == 0 ? root : null;
+        return errors.Count == 0 ? root : null;
     }
 }

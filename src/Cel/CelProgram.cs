@@ -11,7 +11,7 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
     /// <summary>For one evaluation (apiserver, pkg/apis/cel/config.go).</summary>
     public const long CostMax = 1_000_000;
 
-    /// <summary>For one evaluation: about a second, and 128 MB. See <see cref="Meter"/>.</summary>
+    /// <summary>For one evaluation: about a second, and 128 MB. See <see cref="CostTracker"/>.</summary>
     public const long WorkMax = 32_000_000;
 
     public CelType OutputType => root.Type;
@@ -51,23 +51,23 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
     public CelResult Evaluate(CelBindings bindings, CelBudget budget)
     {
         long work = Math.Min(WorkMax, budget.WorkLeft);
-        var meter = new Meter(CostMax, work);
+        var tracker = new CostTracker(CostMax, work);
         CelResult result;
         try
         {
-            result = new CelResult(new Evaluator(bindings, slotCount, meter).Evaluate(root), meter.Cost);
+            result = new CelResult(new Evaluator(bindings, slotCount, tracker).Evaluate(root), tracker.Cost);
         }
         catch (EvaluationStoppedException stop)
         {
-            result = new CelResult(new CelError(stop.Message), meter.Cost, stop.Question is null, stop.Question);
+            result = new CelResult(new CelError(stop.Message), tracker.Cost, stop.Query is null, stop.Query);
         }
         finally
         {
-            meter.End();
+            tracker.End();
         }
 
-        budget.Spend(result.Question is null ? result.Cost : 0, work - meter.WorkLeft);
-        budget.Allocated += meter.Allocated;
+        budget.Spend(result.Query is null ? result.Cost : 0, work - tracker.WorkLeft);
+        budget.Allocated += tracker.Allocated;
         return result;
     }
 }

@@ -42,8 +42,8 @@ internal sealed class CelVariables(
             ? throw new EvaluationStoppedException()
             : program.Evaluate(bindings, budget);
         _allocated = budget.Allocated - others;
-        return _known[name] = result.Question is not null || _allocated > AllocatedMax
-            ? throw new EvaluationStoppedException(result.Question)
+        return _known[name] = result.Query is not null || _allocated > AllocatedMax
+            ? throw new EvaluationStoppedException(result.Query)
             : result.Error is { } error ? new CelError($"composited variable \"{name}\" fails to evaluate: {error}")
             : result.Value;
     }

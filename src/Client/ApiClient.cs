@@ -249,10 +249,10 @@ public sealed class ApiClient(IApiConnection connection)
     private static bool IsEstablished(CustomResourceDefinition definition)
     {
         List<CustomResourceDefinitionCondition> conditions = definition.Status.Conditions ?? [];
-        return conditions.Find(static one => one is { Type: "NamesAccepted", Status: "False" }) is { } clash
+        return conditions.Find(static condition => condition is { Type: "NamesAccepted", Status: "False" }) is { } clash
             ? throw new ApiException(new Status { Code = 409, Reason = "Conflict", Message = clash.Message })
             : definition.Metadata.DeletionTimestamp is null
-                && conditions.Exists(static one => one is { Type: "Established", Status: "True" });
+                && conditions.Exists(static condition => condition is { Type: "Established", Status: "True" });
     }
 
     private static ApiRequest Apply(KubernetesObject value, string manager, bool force) => At(ApiVerb.Patch, value) with

@@ -43,8 +43,8 @@ internal static class MemberOptions
         StoreServerOptions serving = clients.Length > 0
             ? member
             : member with { ListenClientUrls = member.ListenPeerUrls, ClientSecurity = member.PeerSecurity };
-        string[] faults = [.. serving.Validate()];
-        return faults.Length == 0 ? member : throw new ArgumentException(string.Join('\n', faults), nameof(options));
+        string[] errors = [.. serving.Validate()];
+        return errors.Length == 0 ? member : throw new ArgumentException(string.Join('\n', errors), nameof(options));
     }
 
     /// <summary>Makes the checks that the server would otherwise report in terms of its flags.</summary>
@@ -84,7 +84,7 @@ internal static class MemberOptions
         };
 
     private static EndpointUrl Parse(Uri address) =>
-        EndpointUrl.Parse(TextOf(address), out string fault) ?? throw new ArgumentException(fault, nameof(address));
+        EndpointUrl.Parse(TextOf(address), out string error) ?? throw new ArgumentException(error, nameof(address));
 
     public static string TextOf(Uri address) => address.GetLeftPart(UriPartial.Authority);
 }

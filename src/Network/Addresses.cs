@@ -31,7 +31,7 @@ internal static class Addresses
         (texts ?? []).Select(Parse).OfType<IPAddress>();
 
     public static IEnumerable<IPAddress> OfNode(Node node) =>
-        ParseAll(node.Status.Addresses?.Select(static one => one.Address));
+        ParseAll(node.Status.Addresses?.Select(static address => address.Address));
 
     public static IEnumerable<IPNetwork> ParseNetworks(IEnumerable<string>? texts)
     {

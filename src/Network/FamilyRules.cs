@@ -36,7 +36,8 @@ internal sealed class FamilyRules
 
     public void SetPodRanges(PodNetworks pods)
     {
-        _masqueradesPods = pods.OfCluster is not null && pods.OfNode.Any(one => one.BaseAddress.Family == Node.Family);
+        _masqueradesPods =
+            pods.OfCluster is not null && pods.OfNode.Any(network => network.BaseAddress.Family == Node.Family);
         Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node, pods)]);
     }
 

@@ -16,11 +16,11 @@ internal static class PodAddresses
 
     /// <summary>Null if it has none of its own.</summary>
     public static IPAddress? Of(Pod pod, IPFamily family) => !IsInNetwork(pod) ? null
-        : Addresses.ParseAll(pod.Status.PodIPs?.Select(static one => one.Ip) ?? [pod.Status.PodIP])
-            .FirstOrDefault(one => one.Family == family);
+        : Addresses.ParseAll(pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [pod.Status.PodIP])
+            .FirstOrDefault(address => address.Family == family);
 
     /// <summary>The ports of the pod's containers and sidecars.</summary>
     public static IEnumerable<ContainerPort> PortsOf(Pod pod) => (pod.Spec.Containers ?? [])
-        .Concat((pod.Spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"))
-        .SelectMany(static one => one.Ports ?? []);
+        .Concat((pod.Spec.InitContainers ?? []).Where(static container => container.RestartPolicy == "Always"))
+        .SelectMany(static container => container.Ports ?? []);
 }

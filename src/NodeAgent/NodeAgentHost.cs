@@ -139,7 +139,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         }
 
         MountPoints.UnmountVolumes(settings.DataDirectory);
-        foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static one => one.Uid))
+        foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static folder => folder.Uid))
         {
             new LogFiles(settings).Remove(uid);
             _agent.Cgroups.RemoveUnlessSlice(uid);
@@ -150,11 +150,11 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private static NodeDescription WithDiskReserve(NodeAgentOptions options)
     {
         Dictionary<string, Quantity> reserved = new(options.Node.Reserved);
-        foreach (EvictionThreshold one in EvictionThreshold.ParseAll(options.Settings.EvictionHard)
-            .Where(static one => one.Signal == EvictionThreshold.NodeDisk))
+        foreach (EvictionThreshold threshold in EvictionThreshold.ParseAll(options.Settings.EvictionHard)
+            .Where(static threshold => threshold.Signal == EvictionThreshold.NodeDisk))
         {
             long capacity = options.Node.Capacity.GetValueOrDefault(EvictionPlan.Disk).Value;
-            reserved.TryAdd(EvictionPlan.Disk, one.Of(capacity));
+            reserved.TryAdd(EvictionPlan.Disk, threshold.Of(capacity));
         }
 
         return options.Node with { Reserved = reserved };

@@ -27,7 +27,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     /// <exception cref="FormatException">A kubeconfig has a mistake.</exception>
     public async Task PrepareAsync(CancellationToken cancellation)
     {
-        if (FindFault() is not { } fault)
+        if (FindError() is not { } error)
         {
             return;
         }
@@ -35,7 +35,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         if (!File.Exists(bootstrap))
         {
             string missing = bootstrap is null ? "--bootstrap-kubeconfig" : bootstrap;
-            throw new IOException($"{fault}, and there is no {missing}: {Advice}");
+            throw new IOException($"{error}, and there is no {missing}: {Advice}");
         }
 
         try
@@ -46,7 +46,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         catch (ApiException exception) when (exception.Code is 401 or 403)
         {
             string refusal = exception.Code == 401 ? "has run out or is unknown" : $"is refused ({exception.Message})";
-            throw new IOException($"{fault}, and the token in {bootstrap} {refusal}: {Advice}", exception);
+            throw new IOException($"{error}, and the token in {bootstrap} {refusal}: {Advice}", exception);
         }
     }
 
@@ -102,7 +102,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         new CertificateOrder(client, User, options.Time, options.Logger).RunAsync(cancellation);
 
     /// <summary>Why the kubeconfig is of no use; null if it is.</summary>
-    private string? FindFault()
+    private string? FindError()
     {
         try
         {

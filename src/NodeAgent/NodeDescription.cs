@@ -10,8 +10,8 @@ public sealed record NodeDescription
     public IReadOnlyDictionary<string, Quantity> Reserved { get; init; } = new Dictionary<string, Quantity>();
 
     public IReadOnlyDictionary<string, Quantity> Allocatable => Capacity.ToDictionary(
-        static one => one.Key,
-        one => Reserved.TryGetValue(one.Key, out Quantity reserved) ? one.Value - reserved : one.Value);
+        static pair => pair.Key,
+        pair => Reserved.TryGetValue(pair.Key, out Quantity reserved) ? pair.Value - reserved : pair.Value);
 
     /// <summary>Reachable from the other nodes, the main one first.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }

@@ -33,7 +33,8 @@ public static class NodePreflight
         IContainerRuntime runtime, string dataDirectory, CancellationToken cancellation)
     {
         IReadOnlyList<RuntimeSandbox> sandboxes = await runtime.ListPodSandboxAsync("", cancellation);
-        PodIdentity[] running = [.. sandboxes.Where(static one => one.IsReady).Select(static one => one.Pod)];
+        PodIdentity[] running =
+            [.. sandboxes.Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Pod)];
         HashSet<string> own = [.. PodFolder.All(dataDirectory).Select(static folder => folder.Uid)];
         return running.Length == 0 || running.Any(pod => own.Contains(pod.Uid)) ? null : running[0];
     }

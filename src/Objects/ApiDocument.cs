@@ -27,8 +27,8 @@ public abstract class ApiDocument
 
     /// <summary>Checks the fields that have limits of their own.</summary>
     /// <param name="path">The path in the surrounding object; null at the top.</param>
-    /// <param name="faults">Receives the errors.</param>
-    internal virtual void CheckFields(FieldPath? path, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    internal virtual void CheckFields(FieldPath? path, FieldFaults errors)
     {
     }
 

@@ -51,7 +51,7 @@ internal static class CustomKinds
             ],
             Custom = new CustomVersion(columns, version.Subresources?.Scale)
             {
-                StorageVersion = (definition.Spec.Versions?.Find(static one => one.Storage) ?? version).Name,
+                StorageVersion = (definition.Spec.Versions?.Find(static version => version.Storage) ?? version).Name,
                 Source = $"{definition.Metadata.Uid} {definition.Metadata.Generation}",
             },
         };

@@ -15,13 +15,13 @@ internal static class HeldResources
     public static ResourceRequirements Of(Container container, List<ContainerStatus>? statuses, Pod pod)
     {
         ResourceRequirements own = container.Resources;
-        if (statuses?.Find(one => one.Name == container.Name) is not { Resources: { } actual } status)
+        if (statuses?.Find(status => status.Name == container.Name) is not { Resources: { } actual } status)
         {
             return own;
         }
 
         bool isInfeasible = pod.Status.Conditions?.Exists(
-            static one => one is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
+            static condition => condition is { Type: "PodResizePending", Reason: "Infeasible" }) == true;
         ResourceRequirements? asked = isInfeasible ? null : own;
         Dictionary<string, Quantity>? requests =
             Raise(Raise(asked?.Requests, actual.Requests), status.AllocatedResources);

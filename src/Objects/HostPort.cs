@@ -15,7 +15,7 @@ public readonly record struct HostPort(string Address, string Protocol, int Numb
     /// <summary>The host ports of the containers that run at the same time.</summary>
     public static IReadOnlyList<HostPort> Of(PodSpec spec) =>
     [
-        .. from container in (spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always")
+        .. from container in (spec.InitContainers ?? []).Where(static container => container.RestartPolicy == "Always")
                .Concat(spec.Containers ?? [])
            from port in container.Ports ?? []
            where port.HostPort > 0

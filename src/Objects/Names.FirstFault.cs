@@ -50,8 +50,8 @@ public static partial class Names
         First(FaultsOfBeginning(beginning, AllOf(faultOfName)));
 
     /// <summary>Adapts a rule that returns one error to one that returns a list.</summary>
-    internal static Func<string, IReadOnlyList<string>> AllOf(Func<string, string?> faultOfName) =>
-        name => faultOfName(name) is { } fault ? [fault] : NoFaults;
+    internal static Func<string, IReadOnlyList<string>> AllOf(Func<string, string?> errorOfName) =>
+        name => errorOfName(name) is { } error ? [error] : NoErrors;
 
-    private static string? First(IReadOnlyList<string> faults) => faults is [string first, ..] ? first : null;
+    private static string? First(IReadOnlyList<string> errors) => errors is [string first, ..] ? first : null;
 }

@@ -15,7 +15,7 @@ public static partial class Names
     private const string SearchLabelExpression = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
     private const string PathExpression = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
-    private static readonly string[] NoFaults = [];
+    private static readonly string[] NoErrors = [];
 
     private static readonly SearchValues<char> LowerAlphanumeric =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789");
@@ -51,14 +51,14 @@ public static partial class Names
 
     /// <summary>Names of most objects.</summary>
     public static IReadOnlyList<string> FaultsOfSubdomain(string name) =>
-        IsSubdomain(name) ? FaultsOfLength(name, SubdomainLengthMax)
-            : [.. FaultsOfLength(name, SubdomainLengthMax), SubdomainRule];
+        IsSubdomain(name) ? ValidateLength(name, SubdomainLengthMax)
+            : [.. ValidateLength(name, SubdomainLengthMax), SubdomainRule];
 
     /// <summary>Names that are part of a host name: namespaces, pods of stateful sets.</summary>
     public static IReadOnlyList<string> FaultsOfDnsLabel(string name) =>
-        IsDnsLabel(name) ? FaultsOfLength(name, LabelLengthMax) :
+        IsDnsLabel(name) ? ValidateLength(name, LabelLengthMax) :
         [
-            .. FaultsOfLength(name, LabelLengthMax),
+            .. ValidateLength(name, LabelLengthMax),
             IsSubdomain(name) ? "must not contain dots"
                 : "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must "
                     + "start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for "
@@ -80,30 +80,30 @@ public static partial class Names
         }
 
         IReadOnlyList<string> ofPrefix =
-            slash < 0 ? NoFaults : slash == 0 ? ["must be non-empty"] : FaultsOfSubdomain(name[..slash]);
+            slash < 0 ? NoErrors : slash == 0 ? ["must be non-empty"] : FaultsOfSubdomain(name[..slash]);
         if (ofPrefix.Count == 0 && last.Length <= LabelLengthMax && IsWord(last))
         {
-            return NoFaults;
+            return NoErrors;
         }
 
-        List<string> faults = [.. ofPrefix.Select(static fault => $"prefix part {fault}")];
+        List<string> errors = [.. ofPrefix.Select(static error => $"prefix part {error}")];
         if (last.Length is 0 or > LabelLengthMax)
         {
-            faults.Add(last.Length == 0 ? "name part must be non-empty" : $"name part {TooLong(LabelLengthMax)}");
+            errors.Add(last.Length == 0 ? "name part must be non-empty" : $"name part {TooLong(LabelLengthMax)}");
         }
 
         if (!IsWord(last))
         {
-            faults.Add($"name part {QualifiedRule}");
+            errors.Add($"name part {QualifiedRule}");
         }
 
-        return faults;
+        return errors;
     }
 
     public static IReadOnlyList<string> FaultsOfLabelValue(string value) =>
-        value.Length == 0 || IsWord(value) ? FaultsOfLength(value, LabelLengthMax) :
+        value.Length == 0 || IsWord(value) ? ValidateLength(value, LabelLengthMax) :
         [
-            .. FaultsOfLength(value, LabelLengthMax),
+            .. ValidateLength(value, LabelLengthMax),
             "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must "
                 + "start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex "
                 + "used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')",
@@ -112,27 +112,27 @@ public static partial class Names
     /// <summary>Keys in the data of ConfigMaps and Secrets, which become file names.</summary>
     public static IReadOnlyList<string> FaultsOfConfigKey(string key)
     {
-        List<string> faults = [.. FaultsOfLength(key, SubdomainLengthMax)];
+        List<string> errors = [.. ValidateLength(key, SubdomainLengthMax)];
         if (key.Length == 0 || key.AsSpan().ContainsAnyExcept(WordCharacters))
         {
-            faults.Add(
+            errors.Add(
                 "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or "
                 + "'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')");
         }
 
         if (key.StartsWith("..", StringComparison.Ordinal) || key == ".")
         {
-            faults.Add(key.Length > 2 ? "must not start with '..'" : $"must not be '{key}'");
+            errors.Add(key.Length > 2 ? "must not start with '..'" : $"must not be '{key}'");
         }
 
-        return faults;
+        return errors;
     }
 
     /// <summary>Names of services: as <see cref="FaultsOfDnsLabel"/>, but beginning with a letter.</summary>
     public static IReadOnlyList<string> FaultsOfDns1035Label(string name) =>
-        IsDnsLabel(name) && Letters.Contains(name[0]) ? FaultsOfLength(name, LabelLengthMax) :
+        IsDnsLabel(name) && Letters.Contains(name[0]) ? ValidateLength(name, LabelLengthMax) :
         [
-            .. FaultsOfLength(name, LabelLengthMax),
+            .. ValidateLength(name, LabelLengthMax),
             "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic "
                 + "character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for "
                 + "validation is '[a-z]([-a-z0-9]*[a-z0-9])?')",
@@ -150,7 +150,7 @@ public static partial class Names
             {
                 return
                 [
-                    .. FaultsOfLength(name, SubdomainLengthMax),
+                    .. ValidateLength(name, SubdomainLengthMax),
                     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or "
                         + "'.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used "
                         + $"for validation is '{SearchLabelExpression}(\\.{SearchLabelExpression})*')",
@@ -158,15 +158,15 @@ public static partial class Names
             }
         }
 
-        return FaultsOfLength(name, SubdomainLengthMax);
+        return ValidateLength(name, SubdomainLengthMax);
     }
 
     /// <summary>Host names with a wildcard as first label: <c>*.example.com</c>.</summary>
     public static IReadOnlyList<string> FaultsOfWildcard(string name) =>
         name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name.AsSpan(2))
-            ? FaultsOfLength(name, SubdomainLengthMax) :
+            ? ValidateLength(name, SubdomainLengthMax) :
         [
-            .. FaultsOfLength(name, SubdomainLengthMax),
+            .. ValidateLength(name, SubdomainLengthMax),
             "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist "
                 + "of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character (e.g. "
                 + $"'*.example.com', regex used for validation is '\\*\\.{LabelExpression}(\\.{LabelExpression})*')",
@@ -176,47 +176,47 @@ public static partial class Names
     public static IReadOnlyList<string> FaultsOfFullDomain(string name)
     {
         string domain = name.EndsWith('.') ? name[..^1] : name;
-        if (FaultsOfSubdomain(domain) is { Count: > 0 } faults)
+        if (FaultsOfSubdomain(domain) is { Count: > 0 } errors)
         {
-            return [string.Join(',', faults)];
+            return [string.Join(',', errors)];
         }
 
         string[] parts = domain.Split('.');
         return parts.Length < 2 ? ["should be a domain with at least two segments separated by dots"]
-            : parts.Select(FaultsOfDnsLabel).FirstOrDefault(static ofPart => ofPart.Count > 0) ?? NoFaults;
+            : parts.Select(FaultsOfDnsLabel).FirstOrDefault(static ofPart => ofPart.Count > 0) ?? NoErrors;
     }
 
     /// <summary>Names that are only restricted by being a path segment.</summary>
     public static IReadOnlyList<string> FaultsOfPathSegment(string name) =>
         name is "." or ".." ? [$"may not be '{name}'"]
-        : !name.AsSpan().ContainsAny('/', '%') ? NoFaults
+        : !name.AsSpan().ContainsAny('/', '%') ? NoErrors
         : [.. "/%".Where(name.Contains).Select(static character => $"may not contain '{character}'")];
 
     /// <summary>Service names as registered by IANA (RFC 6335, section 5.1).</summary>
     public static IReadOnlyList<string> FaultsOfPortName(string name)
     {
-        List<string> faults = [.. FaultsOfLength(name, PortNameLengthMax)];
+        List<string> errors = [.. ValidateLength(name, PortNameLengthMax)];
         if (name.Length == 0 || name.AsSpan().ContainsAnyExcept(DnsLabel))
         {
-            faults.Add("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+            errors.Add("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
         }
 
         if (!name.AsSpan().ContainsAny(Letters))
         {
-            faults.Add("must contain at least one letter (a-z)");
+            errors.Add("must contain at least one letter (a-z)");
         }
 
         if (name.Contains("--", StringComparison.Ordinal))
         {
-            faults.Add("must not contain consecutive hyphens");
+            errors.Add("must not contain consecutive hyphens");
         }
 
         if (name.StartsWith('-') || name.EndsWith('-'))
         {
-            faults.Add("must not begin or end with a hyphen");
+            errors.Add("must not begin or end with a hyphen");
         }
 
-        return faults;
+        return errors;
     }
 
     /// <summary>Names of environment variables: printable characters except the equals sign.</summary>
@@ -224,10 +224,10 @@ public static partial class Names
         name.Length == 0 ? ["environment variable name must be non-empty"]
         : name.AsSpan().ContainsAnyExceptInRange(' ', '~') || name.Contains('=', StringComparison.Ordinal)
             ? ["a valid environment variable name must consist only of printable ASCII characters other than '='"]
-        : NoFaults;
+        : NoErrors;
 
     public static IReadOnlyList<string> FaultsOfHeader(string name) =>
-        name.Length > 0 && !name.AsSpan().ContainsAnyExcept(HeaderCharacters) ? NoFaults :
+        name.Length > 0 && !name.AsSpan().ContainsAnyExcept(HeaderCharacters) ? NoErrors :
         [
             "a valid HTTP header must consist of alphanumeric characters or '-' (e.g. 'X-Header-Name', regex used for "
                 + "validation is '[-A-Za-z0-9]+')",
@@ -253,8 +253,8 @@ public static partial class Names
         string beginning, Func<string, IReadOnlyList<string>> faultsOfName) =>
         faultsOfName(beginning.Length > 1 && beginning[^1] == '-' ? $"{beginning[..^1]}a" : beginning);
 
-    private static string[] FaultsOfLength(string name, int lengthMax) =>
-        name.Length > lengthMax ? [TooLong(lengthMax)] : NoFaults;
+    private static string[] ValidateLength(string name, int lengthMax) =>
+        name.Length > lengthMax ? [TooLong(lengthMax)] : NoErrors;
 
     private static string TooLong(int lengthMax) => $"must be no more than {lengthMax} characters";
 

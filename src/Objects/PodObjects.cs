@@ -9,14 +9,14 @@ public static class PodObjects
 {
     /// <summary>Names may come more than once.</summary>
     public static IEnumerable<string> SecretsOf(PodSpec spec) =>
-        (spec.ImagePullSecrets ?? []).Select(static one => one.Name)
-            .Concat(VariablesOf(spec).SelectMany(static one => SecretsIn(one.From, one.Env)))
+        (spec.ImagePullSecrets ?? []).Select(static reference => reference.Name)
+            .Concat(VariablesOf(spec).SelectMany(static entry => SecretsIn(entry.From, entry.Env)))
             .Concat((spec.Volumes ?? []).SelectMany(SecretsIn))
             .Where(static name => name?.Length > 0)!;
 
     /// <inheritdoc cref="SecretsOf"/>
     public static IEnumerable<string> ConfigMapsOf(PodSpec spec) =>
-        VariablesOf(spec).SelectMany(static one => ConfigMapsIn(one.From, one.Env))
+        VariablesOf(spec).SelectMany(static entry => ConfigMapsIn(entry.From, entry.Env))
             .Concat((spec.Volumes ?? []).SelectMany(ConfigMapsIn))
             .Where(static name => name?.Length > 0)!;
 
@@ -31,7 +31,7 @@ public static class PodObjects
         : SecretsOf(pod.Spec).Any() ? "secrets"
         : ConfigMapsOf(pod.Spec).Any() ? "configmaps"
         : pod.Spec.ResourceClaims is { Count: > 0 } ? "resourceclaims"
-        : pod.Spec.Volumes?.Select(ResourceOf).FirstOrDefault(static one => one is not null) ?? "";
+        : pod.Spec.Volumes?.Select(ResourceOf).FirstOrDefault(static item => item is not null) ?? "";
 
     private static string? ResourceOf(Volume volume) => volume switch
     {
@@ -39,7 +39,7 @@ public static class PodObjects
         { Glusterfs: not null } => "endpoints (via glusterFS volumes)",
         { PersistentVolumeClaim: not null } => "persistentvolumeclaims",
         { Ephemeral: not null } => "persistentvolumeclaims (via ephemeral volumes)",
-        _ => volume.Projected?.Sources?.Select(ResourceOf).FirstOrDefault(static one => one is not null),
+        _ => volume.Projected?.Sources?.Select(ResourceOf).FirstOrDefault(static item => item is not null),
     };
 
     private static string? ResourceOf(VolumeProjection source) => source switch
@@ -51,16 +51,17 @@ public static class PodObjects
     };
 
     private static IEnumerable<(List<EnvFromSource>? From, List<EnvVar>? Env)> VariablesOf(PodSpec spec) =>
-        (spec.InitContainers ?? []).Concat(spec.Containers ?? []).Select(static one => (one.EnvFrom, one.Env))
-            .Concat((spec.EphemeralContainers ?? []).Select(static one => (one.EnvFrom, one.Env)));
+        (spec.InitContainers ?? []).Concat(spec.Containers ?? [])
+            .Select(static container => (container.EnvFrom, container.Env))
+            .Concat((spec.EphemeralContainers ?? []).Select(static container => (container.EnvFrom, container.Env)));
 
     private static IEnumerable<string?> SecretsIn(List<EnvFromSource>? from, List<EnvVar>? variables) =>
-        (from ?? []).Select(static one => one.SecretRef?.Name)
-            .Concat((variables ?? []).Select(static one => one.ValueFrom?.SecretKeyRef?.Name));
+        (from ?? []).Select(static source => source.SecretRef?.Name)
+            .Concat((variables ?? []).Select(static variable => variable.ValueFrom?.SecretKeyRef?.Name));
 
     private static IEnumerable<string?> ConfigMapsIn(List<EnvFromSource>? from, List<EnvVar>? variables) =>
-        (from ?? []).Select(static one => one.ConfigMapRef?.Name)
-            .Concat((variables ?? []).Select(static one => one.ValueFrom?.ConfigMapKeyRef?.Name));
+        (from ?? []).Select(static source => source.ConfigMapRef?.Name)
+            .Concat((variables ?? []).Select(static variable => variable.ValueFrom?.ConfigMapKeyRef?.Name));
 
     private static IEnumerable<string?> SecretsIn(Volume volume) =>
     [
@@ -74,9 +75,10 @@ public static class PodObjects
         volume.Rbd?.SecretRef?.Name,
         volume.ScaleIO?.SecretRef?.Name,
         volume.Storageos?.SecretRef?.Name,
-        .. (volume.Projected?.Sources ?? []).Select(static one => one.Secret?.Name),
+        .. (volume.Projected?.Sources ?? []).Select(static projection => projection.Secret?.Name),
     ];
 
     private static IEnumerable<string?> ConfigMapsIn(Volume volume) =>
-        [volume.ConfigMap?.Name, .. (volume.Projected?.Sources ?? []).Select(static one => one.ConfigMap?.Name)];
+        [volume.ConfigMap?.Name, .. (volume.Projected?.Sources ?? [])
+            .Select(static projection => projection.ConfigMap?.Name)];
 }

@@ -41,13 +41,13 @@ public static class PodResources
     /// </summary>
     public static Dictionary<string, Quantity> SumLimits(PodSpec spec)
     {
-        Dictionary<string, Quantity> sum = PodRequests.Sum(spec, static one => one.Limits);
+        Dictionary<string, Quantity> sum = PodRequests.Sum(spec, static requirements => requirements.Limits);
         foreach ((string name, Quantity amount) in spec.Resources?.Limits ?? [])
         {
             sum[name] = amount;
         }
 
         return sum.ToDictionary(
-            static one => one.Key, one => one.Value + (spec.Overhead?.GetValueOrDefault(one.Key) ?? default));
+            static pair => pair.Key, pair => pair.Value + (spec.Overhead?.GetValueOrDefault(pair.Key) ?? default));
     }
 }

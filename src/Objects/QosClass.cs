@@ -18,8 +18,10 @@ public static class QosClass
         List<ResourceRequirements> all = pod.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
             ? [pod.Resources]
             : [.. (pod.InitContainers ?? []).Concat(pod.Containers ?? []).Select(container => container.Resources)];
-        return all.TrueForAll(static one => Resources.All(name => IsGuaranteed(one, name))) ? "Guaranteed"
-            : all.Exists(static one => Resources.Any(name => IsNamed(one.Requests, name) || IsNamed(one.Limits, name)))
+        return all.TrueForAll(static requirements => Resources.All(name => IsGuaranteed(requirements, name)))
+                ? "Guaranteed"
+            : all.Exists(static requirements =>
+                Resources.Any(name => IsNamed(requirements.Requests, name) || IsNamed(requirements.Limits, name)))
             ? "Burstable"
             : "BestEffort";
     }

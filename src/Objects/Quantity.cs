@@ -70,9 +70,9 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     public static Quantity Subtract(Quantity left, Quantity right) => left - right;
 
     /// <exception cref="FormatException">The text is no quantity; the message is Kubernetes'.</exception>
-    public static Quantity Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string fault)
+    public static Quantity Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string error)
         ? value
-        : throw new FormatException(fault);
+        : throw new FormatException(error);
 
     /// <summary>Rounds fractions of a thousandth away from zero.</summary>
     public Quantity RoundUpToMilli()

@@ -21,10 +21,10 @@ internal static class QuantityText
 
     private static readonly Int128[] PowersOfTen = CreatePowersOfTen();
 
-    public static bool TryParse(ReadOnlySpan<char> text, out Quantity value, out string fault)
+    public static bool TryParse(ReadOnlySpan<char> text, out Quantity value, out string error)
     {
         value = default;
-        fault = WrongForm;
+        error = WrongForm;
         bool isNegative = text is ['-', ..];
         text = text is ['-' or '+', ..] ? text[1..] : text;
         int length = text.IndexOfAnyExcept(NumberCharacters);
@@ -35,13 +35,13 @@ internal static class QuantityText
             return false;
         }
 
-        fault = WrongSuffix;
+        error = WrongSuffix;
         if (!TryReadSuffix(suffix, out QuantityFormat format, out int exponent))
         {
             return false;
         }
 
-        fault = WrongNumber;
+        error = WrongNumber;
         if (!TryScale(number, format, exponent, out Int128 nanos))
         {
             return false;

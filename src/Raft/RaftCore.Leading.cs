@@ -251,7 +251,7 @@ public sealed partial class RaftCore
             SendAppend(progress, withEntries: false);
         }
 
-        progress.AnswerRound(Math.Min(round, _round), ++_roundAnswers);
+        progress.RespondToRound(Math.Min(round, _round), ++_roundResponses);
         GrantReads();
     }
 

@@ -16,7 +16,7 @@ public sealed partial class RaftCore
     private readonly Queue<Round> _rounds = new();
     private readonly List<ReadPermit> _permits = [];
     private long _round;
-    private long _roundAnswers;
+    private long _roundResponses;
 
     /// <summary>
     /// Requests a read index. The result comes with a <see cref="Ready"/>. On a follower it may never come if a message

@@ -239,20 +239,20 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private Decision? EndReservation(TimeSpan now)
     {
-        if (_reservations.TakeEnded(_cluster.Nodes.Find, now, out string? fault) is not { } ended)
+        if (_reservations.TakeEnded(_cluster.Nodes.Find, now, out string? error) is not { } ended)
         {
             return null;
         }
 
         Pod pod = _queue.Find(ended.Pod.Metadata.Uid)!.Pod;
-        if (fault is null)
+        if (error is null)
         {
             return new Decision.Bind(pod, ended.Node);
         }
 
         _hasStorageGrown = true;
         BindFailed(pod, now);
-        return new Decision.GiveUp(pod, $"running PreBind plugin \"VolumeBinding\": binding volumes: {fault}");
+        return new Decision.GiveUp(pod, $"running PreBind plugin \"VolumeBinding\": binding volumes: {error}");
     }
 
     private Decision Decide(QueuedPod queued, TimeSpan now)

@@ -142,40 +142,40 @@ public sealed record StoreOptions
     /// <exception cref="ArgumentException">Some sizes do not fit together.</exception>
     internal void Check()
     {
-        List<string> faults = [];
+        List<string> errors = [];
         long entryBytes = Math.Max(Tuning.BatchBytesMax, (long)RequestBytesMax) + LogSegmentSlackBytes;
         if (LogSegmentBytes < entryBytes || LogSegmentBytes % LogOptions.BlockBytes != 0)
         {
-            faults.Add(
+            errors.Add(
                 $"{nameof(LogSegmentBytes)} is {LogSegmentBytes}: expected a multiple of {LogOptions.BlockBytes}, " +
                 $"at least {entryBytes} for requests of {RequestBytesMax} bytes");
         }
 
         if (RequestBytesMax <= 0 || TransactionOperationsMax <= 0 || WaitingBytesMax < RequestBytesMax)
         {
-            faults.Add(
+            errors.Add(
                 $"{nameof(RequestBytesMax)} and {nameof(TransactionOperationsMax)} are above zero, and " +
                 $"{nameof(WaitingBytesMax)} holds at least one request");
         }
 
         if (TreeCacheBytesMax <= 0 || ValueCacheBytesMax <= 0 || TailBytesMax <= 0)
         {
-            faults.Add("the cache sizes are above zero");
+            errors.Add("the cache sizes are above zero");
         }
 
         if (HistoryFilesMax <= 0)
         {
-            faults.Add($"{nameof(HistoryFilesMax)} is above zero");
+            errors.Add($"{nameof(HistoryFilesMax)} is above zero");
         }
 
         if (HistoryRetention is { Ticks: <= 0 })
         {
-            faults.Add($"{nameof(HistoryRetention)} is above zero, or null for ever");
+            errors.Add($"{nameof(HistoryRetention)} is above zero, or null for ever");
         }
 
-        if (faults.Count > 0)
+        if (errors.Count > 0)
         {
-            throw new ArgumentException(string.Join("; ", faults));
+            throw new ArgumentException(string.Join("; ", errors));
         }
 
         Tuning.Check();

@@ -37,15 +37,15 @@ internal sealed class AccessServices
     private void AddQueries()
     {
         var authenticate = new AuthenticateHandler(_store, _administration, _passwords);
-        Add("Authenticate", AuthenticateRequest.Parser, authenticate.AnswerAsync);
-        Add("AuthStatus", AuthStatusRequest.Parser, (_, _) => AccessQueries.AnswerAsync(_store, AccessQueries.Status));
+        Add("Authenticate", AuthenticateRequest.Parser, authenticate.RespondAsync);
+        Add("AuthStatus", AuthStatusRequest.Parser, (_, _) => AccessQueries.RespondAsync(_store, AccessQueries.Status));
         Add("UserList", AuthUserListRequest.Parser, (_, _) =>
-            AccessQueries.AnswerAsync(_store, AccessQueries.ListUsers));
+            AccessQueries.RespondAsync(_store, AccessQueries.ListUsers));
         Add("RoleList", AuthRoleListRequest.Parser, (_, _) =>
-            AccessQueries.AnswerAsync(_store, AccessQueries.ListRoles));
-        Add("UserGet", AuthUserGetRequest.Parser, (_, request) => AccessQueries.AnswerAsync(
+            AccessQueries.RespondAsync(_store, AccessQueries.ListRoles));
+        Add("UserGet", AuthUserGetRequest.Parser, (_, request) => AccessQueries.RespondAsync(
             _store, (state, header) => AccessQueries.GetUser(state, header, request.Name)));
-        Add("RoleGet", AuthRoleGetRequest.Parser, (_, request) => AccessQueries.AnswerAsync(
+        Add("RoleGet", AuthRoleGetRequest.Parser, (_, request) => AccessQueries.RespondAsync(
             _store, (state, header) => AccessQueries.GetRole(state, header, request.Role)));
     }
 
@@ -93,20 +93,20 @@ internal sealed class AccessServices
         string method,
         MessageParser<TRequest> parser,
         Func<RpcCall, TRequest, ValueTask<RpcStatus>> change,
-        Func<ResponseHeader, TResponse> answer)
+        Func<ResponseHeader, TResponse> response)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         Add<TRequest, TResponse>(method, parser, async (call, request) =>
         {
             RpcStatus status = await change(call, request);
-            return status.IsOK ? new RpcResult<TResponse>(answer(_store.MessageHeader())) : status;
+            return status.IsOK ? new RpcResult<TResponse>(response(_store.MessageHeader())) : status;
         });
 
     private void Add<TRequest, TResponse>(
         string method,
         MessageParser<TRequest> parser,
-        Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> answer)
+        Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> response)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        _routes.AddUnary(Service, method, new MessageUnaryHandler<TRequest, TResponse>(parser, answer));
+        _routes.AddUnary(Service, method, new MessageUnaryHandler<TRequest, TResponse>(parser, response));
 }

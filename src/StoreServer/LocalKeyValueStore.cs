@@ -127,9 +127,9 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
             return await route!.Unary!.HandleAsync(
                 new LocalCall(name, cancellationToken, caller), method.ToMessage(command).ToByteArray(), response);
         }
-        catch (Exception exception) when (store.Faults.Explain(exception) is { } fault)
+        catch (Exception exception) when (store.Errors.Explain(exception) is { } error)
         {
-            return fault;
+            return error;
         }
     }
 

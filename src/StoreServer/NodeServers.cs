@@ -144,8 +144,8 @@ internal sealed class NodeServers : IAsyncDisposable
     };
 
     /// <summary>One client's calls and watches must fit into the memory budget for responses.</summary>
-    private int StreamsMax(AdmissionGate answers) =>
-        (int)Math.Min(_options.ConcurrentStreamsMax, Math.Min(answers.Capacity / StreamBytes, 1 << 20));
+    private int StreamsMax(AdmissionGate responses) =>
+        (int)Math.Min(_options.ConcurrentStreamsMax, Math.Min(responses.Capacity / StreamBytes, 1 << 20));
 
     private int ClientConnectionsMax()
     {

@@ -32,29 +32,29 @@ internal static class Services
         voters.AddUnary(Leases, "LeaseTimeToLive",
             new MessageUnaryHandler<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
                 LeaseTimeToLiveRequest.Parser,
-                (call, request) => LeaseTimeToLiveHandler.AnswerAsync(store, call, request)));
-        Add(voters, Leases, "LeaseLeases", LeaseLeasesRequest.Parser, call => LeaseLeasesHandler.Answer(store, call));
+                (call, request) => LeaseTimeToLiveHandler.RespondAsync(store, call, request)));
+        Add(voters, Leases, "LeaseLeases", LeaseLeasesRequest.Parser, call => LeaseLeasesHandler.Respond(store, call));
         voters.AddUnary(Cluster, "MemberList", new MessageUnaryHandler<MemberListRequest, MemberListResponse>(
-            MemberListRequest.Parser, (_, request) => MemberListHandler.AnswerAsync(store, request)));
+            MemberListRequest.Parser, (_, request) => MemberListHandler.RespondAsync(store, request)));
         voters.AddUnary(Cluster, "MemberAdd", new MessageUnaryHandler<MemberAddRequest, MemberAddResponse>(
-            MemberAddRequest.Parser, (call, request) => MemberAddHandler.AnswerAsync(store, call, request)));
+            MemberAddRequest.Parser, (call, request) => MemberAddHandler.RespondAsync(store, call, request)));
         voters.AddUnary(Cluster, "MemberRemove", new MessageUnaryHandler<MemberRemoveRequest, MemberRemoveResponse>(
-            MemberRemoveRequest.Parser, (call, request) => MemberRemoveHandler.AnswerAsync(store, call, request)));
+            MemberRemoveRequest.Parser, (call, request) => MemberRemoveHandler.RespondAsync(store, call, request)));
         voters.AddUnary(Cluster, "MemberUpdate", new MessageUnaryHandler<MemberUpdateRequest, MemberUpdateResponse>(
-            MemberUpdateRequest.Parser, (call, request) => MemberUpdateHandler.AnswerAsync(store, call, request)));
+            MemberUpdateRequest.Parser, (call, request) => MemberUpdateHandler.RespondAsync(store, call, request)));
         voters.AddUnary(Cluster, "MemberPromote", new MessageUnaryHandler<MemberPromoteRequest, MemberPromoteResponse>(
-            MemberPromoteRequest.Parser, (call, request) => MemberPromoteHandler.AnswerAsync(store, call, request)));
+            MemberPromoteRequest.Parser, (call, request) => MemberPromoteHandler.RespondAsync(store, call, request)));
         voters.AddUnaryForAll(Maintenance, "Status", new MessageUnaryHandler<StatusRequest, StatusResponse>(
-            StatusRequest.Parser, (_, _) => new ValueTask<RpcResult<StatusResponse>>(StatusHandler.Answer(store))));
+            StatusRequest.Parser, (_, _) => new ValueTask<RpcResult<StatusResponse>>(StatusHandler.Respond(store))));
         voters.AddUnary(Maintenance, "Alarm", new AlarmHandler(store));
-        Add(voters, Maintenance, "Defragment", DefragmentRequest.Parser, _ => DefragmentHandler.Answer(store));
-        Add(voters, Maintenance, "Hash", HashRequest.Parser, _ => HashHandler.Answer(store));
+        Add(voters, Maintenance, "Defragment", DefragmentRequest.Parser, _ => DefragmentHandler.Respond(store));
+        Add(voters, Maintenance, "Hash", HashRequest.Parser, _ => HashHandler.Respond(store));
         voters.AddUnary(Maintenance, "HashKV", new MessageUnaryHandler<HashKVRequest, HashKVResponse>(
-            HashKVRequest.Parser, (call, request) => HashKVHandler.AnswerAsync(store, gates, call, request)));
+            HashKVRequest.Parser, (call, request) => HashKVHandler.RespondAsync(store, gates, call, request)));
         voters.AddUnary(Maintenance, "MoveLeader", new MessageUnaryHandler<MoveLeaderRequest, MoveLeaderResponse>(
-            MoveLeaderRequest.Parser, (_, request) => MoveLeaderHandler.AnswerAsync(store, request)));
+            MoveLeaderRequest.Parser, (_, request) => MoveLeaderHandler.RespondAsync(store, request)));
         voters.AddUnary(Maintenance, "Downgrade", new MessageUnaryHandler<DowngradeRequest, DowngradeResponse>(
-            DowngradeRequest.Parser, (_, request) => DowngradeHandler.AnswerAsync(store, request)));
+            DowngradeRequest.Parser, (_, request) => DowngradeHandler.RespondAsync(store, request)));
         voters.AddServerStreamForAll(Maintenance, "Snapshot", new SnapshotHandler(store, gates));
         AccessServices.AddTo(voters, store);
     }
@@ -94,12 +94,12 @@ internal static class Services
         string service,
         string method,
         MessageParser<TRequest> parser,
-        Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> answer)
+        Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> response)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         router.AddUnary(service, method, new MessageUnaryHandler<TRequest, TResponse>(parser, async (call, request) =>
         {
-            RpcResult<TResponse> result = await answer(call, request);
+            RpcResult<TResponse> result = await response(call, request);
             return result.Status.Code
                 is StatusCode.OK or StatusCode.Unavailable or StatusCode.Canceled or StatusCode.DeadlineExceeded
                 ? result
@@ -112,9 +112,9 @@ internal static class Services
         string service,
         string method,
         MessageParser<TRequest> parser,
-        Func<RpcCall, RpcResult<TResponse>> answer)
+        Func<RpcCall, RpcResult<TResponse>> response)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         router.AddUnary(service, method, new MessageUnaryHandler<TRequest, TResponse>(
-            parser, (call, _) => new ValueTask<RpcResult<TResponse>>(answer(call))));
+            parser, (call, _) => new ValueTask<RpcResult<TResponse>>(response(call))));
 }

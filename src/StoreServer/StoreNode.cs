@@ -77,7 +77,7 @@ public sealed class StoreNode : IAsyncDisposable
     internal ReadGates Gates { get; } = new(AnswerMemory.OfThisProcess());
 
     /// <summary>The memory budget for unsent responses, which another server in this process shares.</summary>
-    public AdmissionGate UnsentAnswers => Gates.Answers;
+    public AdmissionGate UnsentAnswers => Gates.Responses;
 
     /// <summary>Completes when the node fails; the log contains the reason.</summary>
     public Task Failed => _failed.Task;
@@ -296,7 +296,7 @@ public sealed class StoreNode : IAsyncDisposable
                 _member!, CallerTokens.Create(_options, TimeProvider.System),
                 _options.ClientSecurity.RequiresClientCertificate),
             Cluster = _cluster,
-            Faults = new ReadFaults(_member!, identity.Member, _options.RequestTimeoutMilliseconds, _logger),
+            Errors = new ReadErrors(_member!, identity.Member, _options.RequestTimeoutMilliseconds, _logger),
             Stopping = _stopping.Token,
         };
         var history = new HistoryChecks(store, TimeProvider.System, _logger);
@@ -311,7 +311,7 @@ public sealed class StoreNode : IAsyncDisposable
         var observer = new CallObserver(_meter, router, _options, _logger)
         {
             Journal = store.Journal,
-            Explanation = store.Faults.Explain,
+            Explanation = store.Errors.Explain,
         };
         var gate = new ClientGate(
             _member!, new ClientRequests(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
@@ -349,9 +349,9 @@ public sealed class StoreNode : IAsyncDisposable
 
     private Task StartCompacting(ServedStore store, ServerLoops loops)
     {
-        string? fault = CompactionPolicy.Parse(
+        string? error = CompactionPolicy.Parse(
             _options.AutoCompactionMode, _options.AutoCompactionRetention, out CompactionPolicy policy);
-        Invariant.Require(fault is null);
+        Invariant.Require(error is null);
         return policy.IsOn
             ? loops.RunAsync(new AutoCompactor(store, policy, TimeProvider.System, _logger).RunAsync)
             : Task.CompletedTask;

@@ -10,31 +10,31 @@ internal static partial class ConditionRules
     private const int MessageBytesMax = 32 * 1024;
     private const string ReasonExpression = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
 
-    public static void Check(List<Condition> conditions, FieldPath field, FieldFaults faults)
+    public static void Check(List<Condition> conditions, FieldPath field, FieldFaults errors)
     {
         HashSet<string> types = new(StringComparer.Ordinal);
         for (int index = 0; index < conditions.Count; index++)
         {
             if (!types.Add(conditions[index].Type))
             {
-                faults.Duplicate(field.At(index).Child("type"), conditions[index].Type);
+                errors.Duplicate(field.At(index).Child("type"), conditions[index].Type);
             }
 
-            Check(conditions[index], field.At(index), faults);
+            Check(conditions[index], field.At(index), errors);
         }
     }
 
-    private static void Check(Condition condition, FieldPath field, FieldFaults faults)
+    private static void Check(Condition condition, FieldPath field, FieldFaults errors)
     {
-        faults.InvalidIf(field.Child("type"), condition.Type, Names.FaultsOfQualifiedName(condition.Type));
+        errors.InvalidIf(field.Child("type"), condition.Type, Names.FaultsOfQualifiedName(condition.Type));
         if (condition.Status is not ("True" or "False" or "Unknown"))
         {
-            faults.NotSupported(field.Child("status"), condition.Status, "False", "True", "Unknown");
+            errors.NotSupported(field.Child("status"), condition.Status, "False", "True", "Unknown");
         }
 
         if (condition.ObservedGeneration < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("observedGeneration"),
                 condition.ObservedGeneration,
                 "must be greater than or equal to zero");
@@ -42,22 +42,22 @@ internal static partial class ConditionRules
 
         if (condition.LastTransitionTime is null)
         {
-            faults.Required(field.Child("lastTransitionTime"), "must be set");
+            errors.Required(field.Child("lastTransitionTime"), "must be set");
         }
 
-        CheckReason(condition.Reason, field.Child("reason"), faults);
-        CheckLength(condition.Message, MessageBytesMax, field.Child("message"), faults);
+        CheckReason(condition.Reason, field.Child("reason"), errors);
+        CheckLength(condition.Message, MessageBytesMax, field.Child("message"), errors);
     }
 
-    private static void CheckReason(string reason, FieldPath field, FieldFaults faults)
+    private static void CheckReason(string reason, FieldPath field, FieldFaults errors)
     {
         if (reason.Length == 0)
         {
-            faults.Required(field, "must be set");
+            errors.Required(field, "must be set");
         }
         else if (!Reason().IsMatch(reason))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 reason,
                 "a condition reason must start with alphabetic character, optionally followed by a string of "
@@ -66,14 +66,14 @@ internal static partial class ConditionRules
                 + $"for validation is '{ReasonExpression}')");
         }
 
-        CheckLength(reason, ReasonBytesMax, field, faults);
+        CheckLength(reason, ReasonBytesMax, field, errors);
     }
 
-    private static void CheckLength(string text, int bytesMax, FieldPath field, FieldFaults faults)
+    private static void CheckLength(string text, int bytesMax, FieldPath field, FieldFaults errors)
     {
         if (System.Text.Encoding.UTF8.GetByteCount(text) > bytesMax)
         {
-            faults.TooLong(field, bytesMax);
+            errors.TooLong(field, bytesMax);
         }
     }
 

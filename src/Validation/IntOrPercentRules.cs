@@ -6,11 +6,11 @@ namespace Keelson.Validation;
 /// </summary>
 internal static class IntOrPercentRules
 {
-    public static void Check(IntOrString? share, FieldPath field, FieldFaults faults)
+    public static void Check(IntOrString? share, FieldPath field, FieldFaults errors)
     {
         if (share?.Text is { } text && !IsPercent(text))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 text,
                 "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', "
@@ -18,15 +18,15 @@ internal static class IntOrPercentRules
         }
         else if (share is { Text: null, Number: < 0 })
         {
-            faults.Invalid(field, share.Value, "must be greater than or equal to 0");
+            errors.Invalid(field, share.Value, "must be greater than or equal to 0");
         }
     }
 
-    public static void CheckAtMost100Percent(IntOrString? share, FieldPath field, FieldFaults faults)
+    public static void CheckAtMost100Percent(IntOrString? share, FieldPath field, FieldFaults errors)
     {
         if (share is { Text: not null } && ValueOf(share) > 100)
         {
-            faults.Invalid(field, share.Value, "must not be greater than 100%");
+            errors.Invalid(field, share.Value, "must not be greater than 100%");
         }
     }
 

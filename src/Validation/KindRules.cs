@@ -86,14 +86,14 @@ public static class KindRules
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName)
     {
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         if (before is null)
         {
-            ObjectMetaRules.Check(value.Metadata, faultsOfName, faults);
+            ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
         }
         else
         {
-            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
+            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
         }
 
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
@@ -101,24 +101,24 @@ public static class KindRules
             // The server's own finalizer of definitions has no slash, so it would fail this check.
             if (rules is not DefinitionRules)
             {
-                ObjectMetaRules.CheckStandardFinalizers(value.Metadata, faults);
+                ObjectMetaRules.CheckStandardFinalizers(value.Metadata, errors);
             }
 
             if (before is null)
             {
-                rules.CheckNew(value, faults);
+                rules.CheckNew(value, errors);
             }
             else
             {
-                rules.CheckChange(value, before, faults);
+                rules.CheckChange(value, before, errors);
             }
         }
         else
         {
-            value.CheckFields(path: null, faults);
+            value.CheckFields(path: null, errors);
         }
 
-        return faults.All;
+        return errors.All;
     }
 
     [Obsolete("names may have several faults: give a function that says all")]
@@ -131,14 +131,14 @@ public static class KindRules
     /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before)
     {
-        var faults = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
+        var errors = new FieldFaults();
+        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
-            rules.CheckStatusChange(value, before, faults);
+            rules.CheckStatusChange(value, before, errors);
         }
 
-        return faults.All;
+        return errors.All;
     }
 
     /// <summary>Validates an update of the ephemeralcontainers subresource.</summary>
@@ -146,10 +146,10 @@ public static class KindRules
     /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before)
     {
-        var faults = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
-        PodRules.CheckEphemeralContainers(value, before, faults);
-        return faults.All;
+        var errors = new FieldFaults();
+        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        PodRules.CheckEphemeralContainers(value, before, errors);
+        return errors.All;
     }
 
     /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
@@ -157,9 +157,9 @@ public static class KindRules
     /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before)
     {
-        var faults = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
-        PodRules.CheckAgain(value, faults);
-        return faults.All;
+        var errors = new FieldFaults();
+        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        PodRules.CheckAgain(value, errors);
+        return errors.All;
     }
 }

@@ -7,21 +7,21 @@ namespace Keelson.Validation;
 internal static class LabelRules
 {
     /// <summary>Errors of keys and values have the path of the map.</summary>
-    public static void Check(Dictionary<string, string>? labels, FieldPath field, FieldFaults faults)
+    public static void Check(Dictionary<string, string>? labels, FieldPath field, FieldFaults errors)
     {
         foreach ((string key, string value) in labels ?? [])
         {
-            faults.InvalidIf(field, key, Names.FaultsOfQualifiedName(key));
-            faults.InvalidIf(field, value, Names.FaultsOfLabelValue(value));
+            errors.InvalidIf(field, key, Names.FaultsOfQualifiedName(key));
+            errors.InvalidIf(field, value, Names.FaultsOfLabelValue(value));
         }
     }
 
-    public static void CheckSelector(LabelSelector? selector, FieldPath field, FieldFaults faults)
+    public static void CheckSelector(LabelSelector? selector, FieldPath field, FieldFaults errors)
     {
-        Check(selector?.MatchLabels, field.Child("matchLabels"), faults);
+        Check(selector?.MatchLabels, field.Child("matchLabels"), errors);
         for (int index = 0; index < (selector?.MatchExpressions?.Count ?? 0); index++)
         {
-            CheckExpression(selector!.MatchExpressions![index], field.Child("matchExpressions").At(index), faults);
+            CheckExpression(selector!.MatchExpressions![index], field.Child("matchExpressions").At(index), errors);
         }
     }
 
@@ -50,28 +50,28 @@ internal static class LabelRules
     public static bool IsEmpty(LabelSelector selector) =>
         selector is { MatchLabels: not { Count: > 0 }, MatchExpressions: not { Count: > 0 } };
 
-    private static void CheckExpression(LabelSelectorRequirement expression, FieldPath field, FieldFaults faults)
+    private static void CheckExpression(LabelSelectorRequirement expression, FieldPath field, FieldFaults errors)
     {
         bool hasValues = expression.Values is { Count: > 0 };
         switch (OperatorOf(expression.Operator))
         {
             case LabelOperator.In or LabelOperator.NotIn when !hasValues:
-                faults.Required(field.Child("values"), "must be specified when `operator` is 'In' or 'NotIn'");
+                errors.Required(field.Child("values"), "must be specified when `operator` is 'In' or 'NotIn'");
                 break;
             case LabelOperator.Exists or LabelOperator.DoesNotExist when hasValues:
-                faults.Forbidden(
+                errors.Forbidden(
                     field.Child("values"), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
                 break;
             case null:
-                faults.Invalid(field.Child("operator"), expression.Operator, "not a valid selector operator");
+                errors.Invalid(field.Child("operator"), expression.Operator, "not a valid selector operator");
                 break;
         }
 
-        faults.InvalidIf(field.Child("key"), expression.Key, Names.FaultsOfQualifiedName(expression.Key));
+        errors.InvalidIf(field.Child("key"), expression.Key, Names.FaultsOfQualifiedName(expression.Key));
         for (int index = 0; index < (expression.Values?.Count ?? 0); index++)
         {
             string value = expression.Values![index];
-            faults.InvalidIf(field.Child("values").At(index), value, Names.FaultsOfLabelValue(value));
+            errors.InvalidIf(field.Child("values").At(index), value, Names.FaultsOfLabelValue(value));
         }
     }
 

@@ -5,36 +5,36 @@ internal static class NetworkRules
 {
     public const int PortMax = 65535;
 
-    public static string? FaultOfAddress(string text) =>
+    public static string? ValidateAddress(string text) =>
         NetworkAddress.TryParse(text, out _)
             ? null
             : "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 
-    public static string? FaultOfRange(string text) =>
+    public static string? ValidateRange(string text) =>
         NetworkRange.TryParse(text, out _)
             ? null
             : "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
-    /// <summary>The same as <see cref="FaultOfCanonicalAddress"/>, as a list.</summary>
-    public static IReadOnlyList<string> FaultsOfCanonicalAddress(string text) =>
-        FaultOfCanonicalAddress(text) is { } fault ? [fault] : [];
+    /// <summary>The same as <see cref="CheckCanonicalAddress"/>, as a list.</summary>
+    public static IReadOnlyList<string> ValidateCanonicalAddress(string text) =>
+        CheckCanonicalAddress(text) is { } error ? [error] : [];
 
     /// <summary>
     /// Newer fields accept only canonical addresses (apimachinery, util/validation/ip.go: IsValidIP, IsValidCIDR).
     /// </summary>
-    public static string? FaultOfCanonicalAddress(string text) =>
-        !NetworkAddress.TryParse(text, out NetworkAddress address) ? FaultOfAddress(text)
+    public static string? CheckCanonicalAddress(string text) =>
+        !NetworkAddress.TryParse(text, out NetworkAddress address) ? ValidateAddress(text)
         : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
         : address.ToString() == text ? null
         : address.IsVersion6 ? $"must be in canonical form ({GoStrings.Quote(address.ToString())})"
         : "must not have leading 0s";
 
-    /// <inheritdoc cref="FaultOfCanonicalAddress"/>
-    public static string? FaultOfCanonicalRange(string text)
+    /// <inheritdoc cref="CheckCanonicalAddress"/>
+    public static string? ValidateCanonicalRange(string text)
     {
         if (!NetworkRange.TryParse(text, out NetworkRange range))
         {
-            return FaultOfRange(text);
+            return ValidateRange(text);
         }
 
         string first = text[..text.IndexOf('/', StringComparison.Ordinal)];
@@ -47,30 +47,30 @@ internal static class NetworkRules
             : $"must be in canonical form ({GoStrings.Quote(whole)})";
     }
 
-    public static string? FaultOfPort(int number) =>
+    public static string? ValidatePort(int number) =>
         number is >= 1 and <= PortMax ? null : $"must be between 1 and {PortMax}, inclusive";
 
-    public static void CheckPort(IntOrString port, FieldPath field, FieldFaults faults)
+    public static void CheckPort(IntOrString port, FieldPath field, FieldFaults errors)
     {
         if (port.Text is { } name)
         {
-            faults.InvalidIf(field, name, Names.FaultsOfPortName(name));
+            errors.InvalidIf(field, name, Names.FaultsOfPortName(name));
         }
         else
         {
-            faults.InvalidIf(field, port.Number, FaultOfPort(port.Number));
+            errors.InvalidIf(field, port.Number, ValidatePort(port.Number));
         }
     }
 
     /// <summary>Refuses loopback, link-local and other addresses that other hosts cannot reach.</summary>
-    public static void CheckReachable(string text, FieldPath field, FieldFaults faults)
+    public static void CheckReachable(string text, FieldPath field, FieldFaults errors)
     {
         if (!NetworkAddress.TryParse(text, out NetworkAddress address))
         {
             return;
         }
 
-        faults.InvalidIf(
+        errors.InvalidIf(
             field,
             text,
             address.IsUnspecified ? $"may not be unspecified ({text})"

@@ -89,10 +89,10 @@ public static class ObjectMetaRules
     /// Metadata of templates can only have labels and annotations, because each created object gets its own name
     /// (kubernetes, pkg/apis/core/validation: ValidateTemplateObjectMeta).
     /// </summary>
-    internal static void CheckTemplate(ObjectMeta metadata, FieldPath field, FieldFaults faults)
+    internal static void CheckTemplate(ObjectMeta metadata, FieldPath field, FieldFaults errors)
     {
-        CheckAnnotations(metadata.Annotations, field.Child("annotations"), faults);
-        LabelRules.Check(metadata.Labels, field.Child("labels"), faults);
+        CheckAnnotations(metadata.Annotations, field.Child("annotations"), errors);
+        LabelRules.Check(metadata.Labels, field.Child("labels"), errors);
         ReadOnlySpan<(string Name, bool IsSet)> others =
         [
             ("name", metadata.Name.Length > 0),
@@ -110,61 +110,61 @@ public static class ObjectMetaRules
         {
             if (isSet)
             {
-                faults.Forbidden(field.Child(name), "cannot be set");
+                errors.Forbidden(field.Child(name), "cannot be set");
             }
         }
     }
 
-    internal static void CheckStandardFinalizer(string finalizer, FieldPath field, FieldFaults faults)
+    internal static void CheckStandardFinalizer(string finalizer, FieldPath field, FieldFaults errors)
     {
         if (finalizer is not ("kubernetes" or Orphan or Foreground) && !finalizer.Contains(
             '/', StringComparison.Ordinal))
         {
-            faults.Invalid(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified");
+            errors.Invalid(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified");
         }
     }
 
-    internal static void CheckAnnotations(Dictionary<string, string>? annotations, FieldPath field, FieldFaults faults)
+    internal static void CheckAnnotations(Dictionary<string, string>? annotations, FieldPath field, FieldFaults errors)
     {
         long bytes = 0;
         foreach ((string key, string value) in annotations ?? [])
         {
             // Unlike keys of labels, these are converted to lower case first.
-            faults.InvalidIf(field, key, Names.FaultsOfQualifiedName(key.ToLowerInvariant()));
+            errors.InvalidIf(field, key, Names.FaultsOfQualifiedName(key.ToLowerInvariant()));
             bytes += System.Text.Encoding.UTF8.GetByteCount(key) + System.Text.Encoding.UTF8.GetByteCount(value);
         }
 
         if (bytes > AnnotationBytesMax)
         {
-            faults.TooLong(field, AnnotationBytesMax);
+            errors.TooLong(field, AnnotationBytesMax);
         }
     }
 
-    private static void CheckContent(ObjectMeta metadata, FieldFaults faults)
+    private static void CheckContent(ObjectMeta metadata, FieldFaults errors)
     {
-        LabelRules.Check(metadata.Labels, Metadata.Child("labels"), faults);
-        CheckAnnotations(metadata.Annotations, Metadata.Child("annotations"), faults);
-        CheckOwners(metadata.OwnerReferences ?? [], faults);
+        LabelRules.Check(metadata.Labels, Metadata.Child("labels"), errors);
+        CheckAnnotations(metadata.Annotations, Metadata.Child("annotations"), errors);
+        CheckOwners(metadata.OwnerReferences ?? [], errors);
         foreach (string finalizer in metadata.Finalizers ?? [])
         {
-            faults.InvalidIf(Finalizers, finalizer, Names.FaultsOfQualifiedName(finalizer));
+            errors.InvalidIf(Finalizers, finalizer, Names.FaultsOfQualifiedName(finalizer));
         }
 
         if (metadata.Finalizers?.Contains(Orphan) == true && metadata.Finalizers.Contains(Foreground))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Finalizers, metadata.Finalizers, $"finalizer {Orphan} and {Foreground} cannot be both set");
         }
     }
 
-    private static void CheckOwners(List<OwnerReference> owners, FieldFaults faults)
+    private static void CheckOwners(List<OwnerReference> owners, FieldFaults errors)
     {
         FieldPath field = Metadata.Child("ownerReferences");
         string? controller = null;
         for (int index = 0; index < owners.Count; index++)
         {
             OwnerReference owner = owners[index];
-            CheckOwner(owner, field, faults);
+            CheckOwner(owner, field, errors);
             if (owner.Controller != true)
             {
                 continue;
@@ -173,7 +173,7 @@ public static class ObjectMetaRules
             string name = $"{owner.Kind}/{owner.Name}";
             if (controller is not null)
             {
-                faults.Invalid(
+                errors.Invalid(
                     field,
                     FieldValue.Of(owners, WriteOwners),
                     "Only one reference can have Controller set to true. "
@@ -184,18 +184,18 @@ public static class ObjectMetaRules
         }
     }
 
-    private static void CheckOwner(OwnerReference owner, FieldPath field, FieldFaults faults)
+    private static void CheckOwner(OwnerReference owner, FieldPath field, FieldFaults errors)
     {
         string[] parts = owner.ApiVersion.Split('/');
         if (owner.ApiVersion.Length > 0 && (parts.Length > 2 || parts[^1].Length == 0))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("apiVersion"), owner.ApiVersion, "must be <group>/<version> or <version>");
         }
 
         else if (owner.ApiVersion.Length == 0)
         {
-            faults.Invalid(field.Child("apiVersion"), "", "version must not be empty");
+            errors.Invalid(field.Child("apiVersion"), "", "version must not be empty");
         }
 
         ReadOnlySpan<(string Name, string Value)> needed =
@@ -204,13 +204,13 @@ public static class ObjectMetaRules
         {
             if (text.Length == 0)
             {
-                faults.Invalid(field.Child(name), "", "must not be empty");
+                errors.Invalid(field.Child(name), "", "must not be empty");
             }
         }
 
         if (owner is { ApiVersion: "v1", Kind: "Event" })
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 FieldValue.Of(owner, OwnerReference.WriteJson),
                 "/v1, Kind=Event is disallowed from being an owner");
@@ -218,23 +218,23 @@ public static class ObjectMetaRules
     }
 
     /// <summary>A deleted object must not get new finalizers; its deletion might never complete.</summary>
-    private static void CheckNoNewFinalizers(List<string> finalizers, List<string> before, FieldFaults faults)
+    private static void CheckNoNewFinalizers(List<string> finalizers, List<string> before, FieldFaults errors)
     {
         string[] added = [.. finalizers.Except(before).Order(StringComparer.Ordinal)];
         if (added.Length > 0)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Finalizers,
                 "no new finalizers can be added if the object is being deleted, "
                     + $"found new finalizers []string{{{GoStrings.QuoteAll(added)}}}");
         }
     }
 
-    private static void CheckSame(string name, string? value, string? before, FieldFaults faults)
+    private static void CheckSame(string name, string? value, string? before, FieldFaults errors)
     {
         if (value != before)
         {
-            faults.Immutable(Metadata.Child(name), value);
+            errors.Immutable(Metadata.Child(name), value);
         }
     }
 

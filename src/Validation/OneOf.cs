@@ -5,8 +5,8 @@ namespace Keelson.Validation;
 /// <summary>Allows one of several fields. The first that is set is accepted, others are errors.</summary>
 /// <param name="parent">The object with these fields.</param>
 /// <param name="detail">The message for further fields.</param>
-/// <param name="faults">Receives the errors.</param>
-internal sealed class OneOf(FieldPath parent, string detail, FieldFaults faults)
+/// <param name="errors">Receives the errors.</param>
+internal sealed class OneOf(FieldPath parent, string detail, FieldFaults errors)
 {
     public bool IsTaken { get; private set; }
 
@@ -20,7 +20,7 @@ internal sealed class OneOf(FieldPath parent, string detail, FieldFaults faults)
 
         if (IsTaken)
         {
-            faults.Forbidden(parent.Child(name), detail);
+            errors.Forbidden(parent.Child(name), detail);
             return false;
         }
 

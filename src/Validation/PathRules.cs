@@ -6,50 +6,50 @@ internal static class PathRules
     private const int ModeMax = 511;
 
     /// <summary>A backstep is a ".." segment.</summary>
-    public static void CheckNoBacksteps(string path, FieldPath field, FieldFaults faults)
+    public static void CheckNoBacksteps(string path, FieldPath field, FieldFaults errors)
     {
         if (HasBacksteps(path))
         {
-            faults.Invalid(field, path, "must not contain '..'");
+            errors.Invalid(field, path, "must not contain '..'");
         }
     }
 
     public static bool HasBacksteps(string path) => path.Split('/').Contains("..");
 
     /// <summary>The path must be relative and must not leave its directory.</summary>
-    public static void CheckDescending(string path, FieldPath field, FieldFaults faults)
+    public static void CheckDescending(string path, FieldPath field, FieldFaults errors)
     {
         if (path.StartsWith('/'))
         {
-            faults.Invalid(field, path, "must be a relative path");
+            errors.Invalid(field, path, "must be a relative path");
         }
 
-        CheckNoBacksteps(path, field, faults);
+        CheckNoBacksteps(path, field, errors);
     }
 
     /// <summary>
     /// A file in a volume that the kubelet fills. Names that begin with ".." are reserved for the kubelet.
     /// </summary>
-    public static void CheckFile(string path, FieldPath field, FieldFaults faults)
+    public static void CheckFile(string path, FieldPath field, FieldFaults errors)
     {
         if (path.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
 
-        CheckDescending(path, field, faults);
+        CheckDescending(path, field, errors);
         if (path.StartsWith("..", StringComparison.Ordinal) && path != ".."
             && !path.StartsWith("../", StringComparison.Ordinal))
         {
-            faults.Invalid(field, path, "must not start with '..'");
+            errors.Invalid(field, path, "must not start with '..'");
         }
     }
 
-    public static void CheckMode(int? mode, FieldPath field, FieldFaults faults)
+    public static void CheckMode(int? mode, FieldPath field, FieldFaults errors)
     {
         if (mode is < 0 or > ModeMax)
         {
-            faults.Invalid(field, mode, "must be a number between 0 and 0777 (octal), both inclusive");
+            errors.Invalid(field, mode, "must be a number between 0 and 0777 (octal), both inclusive");
         }
     }
 }

@@ -49,7 +49,7 @@ public static class PodWarnings
         .. OfNames(spec, field),
         .. VolumeWarnings.OfAmount(spec.Overhead, "memory", field.Child("overhead")),
         .. VolumeWarnings.OfAmount(spec.Overhead, "ephemeral-storage", field.Child("overhead")),
-        .. PodContainers.Of(spec, field).SelectMany(one => ContainerWarnings.Of(one.Container, one.Field)),
+        .. PodContainers.Of(spec, field).SelectMany(entry => ContainerWarnings.Of(entry.Container, entry.Field)),
         .. PortWarnings.Of(spec, field),
         .. spec.TerminationGracePeriodSeconds < 0
             ? [$"{field.Child("terminationGracePeriodSeconds")}: must be >= 0; negative values are invalid and will be "

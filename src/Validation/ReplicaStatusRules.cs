@@ -5,43 +5,43 @@ internal static class ReplicaStatusRules
 {
     private static readonly FieldPath Status = FieldPath.Of("status");
 
-    public static void CheckCounts(ReadOnlySpan<(string Name, long? Count)> counts, FieldFaults faults)
+    public static void CheckCounts(ReadOnlySpan<(string Name, long? Count)> counts, FieldFaults errors)
     {
         foreach ((string name, long? count) in counts)
         {
             if (count < 0)
             {
-                faults.Invalid(Status.Child(name), count, "must be greater than or equal to 0");
+                errors.Invalid(Status.Child(name), count, "must be greater than or equal to 0");
             }
         }
     }
 
     /// <summary>No counter may exceed the total.</summary>
-    public static void CheckParts(int replicas, ReadOnlySpan<(string Name, int Count)> parts, FieldFaults faults)
+    public static void CheckParts(int replicas, ReadOnlySpan<(string Name, int Count)> parts, FieldFaults errors)
     {
         foreach ((string name, int count) in parts)
         {
             if (count > replicas)
             {
-                faults.Invalid(Status.Child(name), count, "cannot be greater than status.replicas");
+                errors.Invalid(Status.Child(name), count, "cannot be greater than status.replicas");
             }
         }
     }
 
-    public static void CheckAvailable(int available, int ready, string readyName, FieldFaults faults)
+    public static void CheckAvailable(int available, int ready, string readyName, FieldFaults errors)
     {
         if (available > ready)
         {
-            faults.Invalid(Status.Child("availableReplicas"), available, $"cannot be greater than {readyName}");
+            errors.Invalid(Status.Child("availableReplicas"), available, $"cannot be greater than {readyName}");
         }
     }
 
     /// <summary>The collision count is part of generated names and must not decrease.</summary>
-    public static void CheckCollisions(int? count, int? before, FieldFaults faults)
+    public static void CheckCollisions(int? count, int? before, FieldFaults errors)
     {
         if (before is not null && (count ?? -1) < before)
         {
-            faults.Invalid(Status.Child("collisionCount"), count ?? 0, "cannot be decremented");
+            errors.Invalid(Status.Child("collisionCount"), count ?? 0, "cannot be decremented");
         }
     }
 }

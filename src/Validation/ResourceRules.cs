@@ -35,7 +35,7 @@ internal static class ResourceRules
         QuantityNames.Contains(name) || ObjectCountNames.Contains(name) || IsHugePages(name)
         || name.StartsWith($"requests.{HugePages}", StringComparison.Ordinal);
 
-    public static bool CheckName(string name, FieldPath field, FieldFaults faults)
+    public static bool CheckName(string name, FieldPath field, FieldFaults errors)
     {
         IReadOnlyList<string> found = Names.FaultsOfQualifiedName(name);
         if (found.Count == 0 && !name.Contains('/', StringComparison.Ordinal) && name != "storage"
@@ -44,110 +44,110 @@ internal static class ResourceRules
             found = ["must be a standard resource type or fully qualified"];
         }
 
-        faults.InvalidIf(field, name, found);
+        errors.InvalidIf(field, name, found);
         return found.Count == 0;
     }
 
     /// <summary>The name of a resource that containers can request.</summary>
-    public static void CheckContainerName(string name, FieldPath field, FieldFaults faults)
+    public static void CheckContainerName(string name, FieldPath field, FieldFaults errors)
     {
-        _ = CheckName(name, field, faults);
+        _ = CheckName(name, field, errors);
         if (!name.Contains('/', StringComparison.Ordinal))
         {
             if (name is not ("cpu" or "memory" or "ephemeral-storage") && !IsHugePages(name))
             {
-                faults.Invalid(field, name, "must be a standard resource for containers");
+                errors.Invalid(field, name, "must be a standard resource for containers");
             }
         }
         else if (!IsNative(name) && !IsExtended(name))
         {
-            faults.Invalid(field, name, "doesn't follow extended resource name standard");
+            errors.Invalid(field, name, "doesn't follow extended resource name standard");
         }
     }
 
-    public static void CheckAmount(string name, Quantity amount, FieldPath field, FieldFaults faults)
+    public static void CheckAmount(string name, Quantity amount, FieldPath field, FieldFaults errors)
     {
-        CheckNotNegative(amount, field, faults);
+        CheckNotNegative(amount, field, errors);
         if (!amount.IsWhole && (ObjectCountNames.Contains(name) || IsExtended(name)))
         {
-            faults.Invalid(field, amount, "must be an integer");
+            errors.Invalid(field, amount, "must be an integer");
         }
     }
 
-    public static void CheckNotNegative(Quantity amount, FieldPath field, FieldFaults faults)
+    public static void CheckNotNegative(Quantity amount, FieldPath field, FieldFaults errors)
     {
         if (amount < default(Quantity))
         {
-            faults.Invalid(field, amount, "must be greater than or equal to 0");
+            errors.Invalid(field, amount, "must be greater than or equal to 0");
         }
     }
 
     /// <summary>Checks a quantity, with the messages for volume sizes.</summary>
-    public static void CheckBasic(Quantity amount, FieldPath field, FieldFaults faults)
+    public static void CheckBasic(Quantity amount, FieldPath field, FieldFaults errors)
     {
         if (amount < default(Quantity))
         {
-            faults.Invalid(field, amount.Value, "must be a valid resource quantity");
+            errors.Invalid(field, amount.Value, "must be a valid resource quantity");
         }
     }
 
-    public static void CheckPositive(Quantity amount, FieldPath field, FieldFaults faults)
+    public static void CheckPositive(Quantity amount, FieldPath field, FieldFaults errors)
     {
         if (amount <= default(Quantity))
         {
-            faults.Invalid(field, amount, "must be greater than zero");
+            errors.Invalid(field, amount, "must be greater than zero");
         }
     }
 
     /// <summary>Limits and requests.</summary>
-    public static void Check(ResourceRequirements resources, FieldPath field, FieldFaults faults)
+    public static void Check(ResourceRequirements resources, FieldPath field, FieldFaults errors)
     {
         foreach ((string name, Quantity amount) in resources.Limits ?? [])
         {
-            CheckOne(name, amount, field.Child("limits").Key(name), faults);
+            CheckOne(name, amount, field.Child("limits").Key(name), errors);
         }
 
         foreach ((string name, Quantity amount) in resources.Requests ?? [])
         {
-            CheckOne(name, amount, field.Child("requests").Key(name), faults);
-            CheckRequest(name, amount, resources, field, faults);
+            CheckOne(name, amount, field.Child("requests").Key(name), errors);
+            CheckRequest(name, amount, resources, field, errors);
         }
 
         string[] names = [.. resources.Limits?.Keys.ToArray() ?? [], .. resources.Requests?.Keys.ToArray() ?? []];
         if (names.Any(IsHugePages) && !names.Any(name => name is "cpu" or "memory"))
         {
-            faults.Forbidden(field, "HugePages require cpu or memory");
+            errors.Forbidden(field, "HugePages require cpu or memory");
         }
     }
 
-    private static void CheckOne(string name, Quantity amount, FieldPath field, FieldFaults faults)
+    private static void CheckOne(string name, Quantity amount, FieldPath field, FieldFaults errors)
     {
-        CheckContainerName(name, field, faults);
-        CheckAmount(name, amount, field, faults);
+        CheckContainerName(name, field, errors);
+        CheckAmount(name, amount, field, errors);
         if (IsHugePages(name) && !IsMultiple(amount, name[HugePages.Length..]))
         {
-            faults.Invalid(field, amount, $"{amount} is not positive integer multiple of {name}");
+            errors.Invalid(field, amount, $"{amount} is not positive integer multiple of {name}");
         }
     }
 
     private static void CheckRequest(
-        string name, Quantity amount, ResourceRequirements resources, FieldPath field, FieldFaults faults)
+        string name, Quantity amount, ResourceRequirements resources, FieldPath field, FieldFaults errors)
     {
         FieldPath requests = field.Child("requests");
         if (resources.Limits is null || !resources.Limits.TryGetValue(name, out Quantity limit))
         {
             if (!CanOvercommit(name))
             {
-                faults.Required(field.Child("limits"), "Limit must be set for non overcommitable resources");
+                errors.Required(field.Child("limits"), "Limit must be set for non overcommitable resources");
             }
         }
         else if (amount != limit && !CanOvercommit(name))
         {
-            faults.Invalid(requests, amount, $"must be equal to {name} limit of {limit}");
+            errors.Invalid(requests, amount, $"must be equal to {name} limit of {limit}");
         }
         else if (amount > limit)
         {
-            faults.Invalid(requests, amount, $"must be less than or equal to {name} limit of {limit}");
+            errors.Invalid(requests, amount, $"must be less than or equal to {name} limit of {limit}");
         }
     }
 

@@ -13,35 +13,35 @@ internal abstract class RulesOf<T> : IKindRules
         CheckStatusChange((T)value, (T)before, faults);
 
     /// <summary>Validates every object, new or updated, beyond the limits in the descriptions.</summary>
-    protected abstract void Check(T value, FieldFaults faults);
+    protected abstract void Check(T value, FieldFaults errors);
 
-    protected virtual void CheckNew(T value, FieldFaults faults) => CheckWhole(value, faults);
+    protected virtual void CheckNew(T value, FieldFaults errors) => CheckWhole(value, errors);
 
-    protected virtual void CheckChange(T value, T before, FieldFaults faults) => CheckWhole(value, faults);
+    protected virtual void CheckChange(T value, T before, FieldFaults errors) => CheckWhole(value, errors);
 
-    protected virtual void CheckStatusChange(T value, T before, FieldFaults faults)
+    protected virtual void CheckStatusChange(T value, T before, FieldFaults errors)
     {
     }
 
     /// <summary>Runs the kind's own rules, in Kubernetes' order, then the limits in the descriptions.</summary>
-    protected void CheckWhole(T value, FieldFaults faults)
+    protected void CheckWhole(T value, FieldFaults errors)
     {
-        int start = faults.Count;
-        Check(value, faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        Check(value, errors);
+        CheckRest(value, start, errors);
     }
 
     /// <summary>
     /// Checks the limits in the descriptions, except for fields that have errors since <paramref name="start"/>.
     /// </summary>
-    protected static void CheckRest(T value, int start, FieldFaults faults) =>
-        faults.Overlap(start, () => value.CheckFields(path: null, faults));
+    protected static void CheckRest(T value, int start, FieldFaults errors) =>
+        errors.Overlap(start, () => value.CheckFields(path: null, errors));
 
     /// <summary>For kinds for which Kubernetes runs the rules for new objects again on an update.</summary>
-    protected void CheckWholeTwice(T value, FieldFaults faults)
+    protected void CheckWholeTwice(T value, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckWhole(value, faults);
-        faults.Repeat(start);
+        int start = errors.Count;
+        CheckWhole(value, errors);
+        errors.Repeat(start);
     }
 }

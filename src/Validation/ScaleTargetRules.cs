@@ -8,35 +8,35 @@ internal static class ScaleTargetRules
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    public static void CheckBounds(int? lowest, int highest, FieldFaults faults)
+    public static void CheckBounds(int? lowest, int highest, FieldFaults errors)
     {
         if (lowest < 1)
         {
-            faults.Invalid(Spec.Child("minReplicas"), lowest, "must be greater than or equal to 1");
+            errors.Invalid(Spec.Child("minReplicas"), lowest, "must be greater than or equal to 1");
         }
 
         if (highest < 1)
         {
-            faults.Invalid(Spec.Child("maxReplicas"), highest, "must be greater than 0");
+            errors.Invalid(Spec.Child("maxReplicas"), highest, "must be greater than 0");
         }
 
         if (highest < lowest)
         {
-            faults.Invalid(Spec.Child("maxReplicas"), highest, "must be greater than or equal to `minReplicas`");
+            errors.Invalid(Spec.Child("maxReplicas"), highest, "must be greater than or equal to `minReplicas`");
         }
     }
 
-    public static void CheckReference(string kind, string name, FieldPath field, FieldFaults faults)
+    public static void CheckReference(string kind, string name, FieldPath field, FieldFaults errors)
     {
-        CheckName(kind, field.Child("kind"), faults);
-        CheckName(name, field.Child("name"), faults);
+        CheckName(kind, field.Child("kind"), errors);
+        CheckName(name, field.Child("name"), errors);
     }
 
     /// <summary>A scale target needs an API group; an object that only provides a metric does not.</summary>
-    public static void CheckVersion(string version, bool needsGroup, FieldPath field, FieldFaults faults)
+    public static void CheckVersion(string version, bool needsGroup, FieldPath field, FieldFaults errors)
     {
         string[] parts = version.Split('/');
-        faults.InvalidIf(
+        errors.InvalidIf(
             field.Child("apiVersion"),
             version,
             parts.Length > 2 ? $"unexpected GroupVersion string: {version}"
@@ -44,15 +44,15 @@ internal static class ScaleTargetRules
                 : null);
     }
 
-    private static void CheckName(string name, FieldPath field, FieldFaults faults)
+    private static void CheckName(string name, FieldPath field, FieldFaults errors)
     {
         if (name.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
         else
         {
-            faults.InvalidIf(field, name, Names.FaultsOfPathSegment(name));
+            errors.InvalidIf(field, name, Names.FaultsOfPathSegment(name));
         }
     }
 }

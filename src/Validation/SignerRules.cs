@@ -5,7 +5,7 @@ internal static class SignerRules
 {
     private const int LengthMax = 253 + 1 + 253 + 63 + 1;
 
-    public static void Check(string signer, FieldPath field, FieldFaults faults)
+    public static void Check(string signer, FieldPath field, FieldFaults errors)
     {
         if (signer.Length == 0)
         {
@@ -15,31 +15,31 @@ internal static class SignerRules
         string[] parts = signer.Split('/');
         if (parts.Length != 2)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, signer, "must be a fully qualified domain and path of the form 'example.com/signer-name'");
             return;
         }
 
-        CheckLabels(parts[0], Names.FaultsOfDnsLabel, field, faults);
+        CheckLabels(parts[0], Names.FaultsOfDnsLabel, field, errors);
         if (!parts[0].Contains('.', StringComparison.Ordinal))
         {
-            faults.Invalid(field, parts[0], "should be a domain with at least two segments separated by dots");
+            errors.Invalid(field, parts[0], "should be a domain with at least two segments separated by dots");
         }
 
-        CheckLabels(parts[1], Names.FaultsOfSubdomain, field, faults);
+        CheckLabels(parts[1], Names.FaultsOfSubdomain, field, errors);
         if (signer.Length > LengthMax)
         {
-            faults.TooLong(field, LengthMax);
+            errors.TooLong(field, LengthMax);
         }
     }
 
     private static void CheckLabels(
-        string part, Func<string, IReadOnlyList<string>> faultsOf, FieldPath field, FieldFaults faults)
+        string part, Func<string, IReadOnlyList<string>> errorsOf, FieldPath field, FieldFaults errors)
     {
         foreach (string label in part.Split('.'))
         {
-            faults.InvalidIf(
-                field, part, [.. faultsOf(label).Select(fault => $"validating label \"{label}\": {fault}")]);
+            errors.InvalidIf(
+                field, part, [.. errorsOf(label).Select(error => $"validating label \"{label}\": {error}")]);
         }
     }
 }

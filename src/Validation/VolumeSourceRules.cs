@@ -10,29 +10,29 @@ internal static partial class VolumeSourceRules
     private const int PortalLengthMax = 64;
     private const int DriverNameLengthMax = 63;
 
-    public static void Check(HostPathVolumeSource source, FieldPath field, FieldFaults faults) =>
-        PathRules.CheckNoBacksteps(source.Path, field.Child("path"), faults);
+    public static void Check(HostPathVolumeSource source, FieldPath field, FieldFaults errors) =>
+        PathRules.CheckNoBacksteps(source.Path, field.Child("path"), errors);
 
-    public static void Check(NFSVolumeSource source, FieldPath field, FieldFaults faults)
+    public static void Check(NFSVolumeSource source, FieldPath field, FieldFaults errors)
     {
         if (!source.Path.StartsWith('/'))
         {
-            faults.Invalid(field.Child("path"), source.Path, "must be an absolute path");
+            errors.Invalid(field.Child("path"), source.Path, "must be an absolute path");
         }
     }
 
-    public static void Check(FCVolumeSource source, FieldPath field, FieldFaults faults)
+    public static void Check(FCVolumeSource source, FieldPath field, FieldFaults errors)
     {
         bool hasTargets = source.TargetWWNs is { Count: > 0 };
         bool hasIds = source.Wwids is { Count: > 0 };
         if (!hasTargets && !hasIds)
         {
-            faults.Required(field.Child("targetWWNs"), "must specify either targetWWNs or wwids, but not both");
+            errors.Required(field.Child("targetWWNs"), "must specify either targetWWNs or wwids, but not both");
         }
 
         if (hasTargets && hasIds)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("targetWWNs"),
                 source.TargetWWNs,
                 "targetWWNs and wwids can not be specified simultaneously");
@@ -40,37 +40,37 @@ internal static partial class VolumeSourceRules
 
         if (hasTargets && source.Lun is null)
         {
-            faults.Required(field.Child("lun"), "lun is required if targetWWNs is specified");
+            errors.Required(field.Child("lun"), "lun is required if targetWWNs is specified");
         }
         else if (hasTargets)
         {
-            faults.InvalidOutside(field.Child("lun"), source.Lun!.Value, 0, LunMax);
+            errors.InvalidOutside(field.Child("lun"), source.Lun!.Value, 0, LunMax);
         }
     }
 
-    public static void Check(FlockerVolumeSource source, FieldPath field, FieldFaults faults)
+    public static void Check(FlockerVolumeSource source, FieldPath field, FieldFaults errors)
     {
         if (source.DatasetName.Length == 0 && source.DatasetUUID.Length == 0)
         {
-            faults.Required(field, "one of datasetName and datasetUUID is required");
+            errors.Required(field, "one of datasetName and datasetUUID is required");
         }
 
         if (source.DatasetName.Length > 0 && source.DatasetUUID.Length > 0)
         {
-            faults.Invalid(field, "resource", "datasetName and datasetUUID can not be specified simultaneously");
+            errors.Invalid(field, "resource", "datasetName and datasetUUID can not be specified simultaneously");
         }
 
         if (source.DatasetName.Contains('/', StringComparison.Ordinal))
         {
-            faults.Invalid(field.Child("datasetName"), source.DatasetName, "must not contain '/'");
+            errors.Invalid(field.Child("datasetName"), source.DatasetName, "must not contain '/'");
         }
     }
 
-    public static void Check(AzureDiskVolumeSource source, FieldPath field, FieldFaults faults)
+    public static void Check(AzureDiskVolumeSource source, FieldPath field, FieldFaults errors)
     {
         if (source.Kind == "Managed" && !source.DiskURI.StartsWith("/subscriptions/", StringComparison.Ordinal))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 field.Child("diskURI"),
                 source.DiskURI,
                 "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}");
@@ -78,7 +78,7 @@ internal static partial class VolumeSourceRules
         else if (source.Kind is not (null or "Managed")
             && !source.DiskURI.StartsWith("https://", StringComparison.Ordinal))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 field.Child("diskURI"),
                 source.DiskURI,
                 "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd");
@@ -86,7 +86,7 @@ internal static partial class VolumeSourceRules
     }
 
     /// <summary>Options with Kubernetes' own domains are reserved.</summary>
-    public static void CheckFlexOptions(Dictionary<string, string>? options, FieldPath field, FieldFaults faults)
+    public static void CheckFlexOptions(Dictionary<string, string>? options, FieldPath field, FieldFaults errors)
     {
         foreach (string key in options?.Keys.ToArray() ?? [])
         {
@@ -94,24 +94,24 @@ internal static partial class VolumeSourceRules
             if (domain.EndsWith(".kubernetes.io", StringComparison.Ordinal)
                 || domain.EndsWith(".k8s.io", StringComparison.Ordinal))
             {
-                faults.Invalid(
+                errors.Invalid(
                     field.Child("options").Key(key), key, "kubernetes.io and k8s.io namespaces are reserved");
             }
         }
     }
 
-    public static void CheckLun(int lun, FieldPath field, FieldFaults faults) =>
-        faults.InvalidOutside(field.Child("lun"), lun, 0, LunMax);
+    public static void CheckLun(int lun, FieldPath field, FieldFaults errors) =>
+        errors.InvalidOutside(field.Child("lun"), lun, 0, LunMax);
 
     /// <summary>An iSCSI name (RFC 3721).</summary>
     /// <param name="name">Of a target or an initiator.</param>
     /// <param name="field">Its own path.</param>
-    /// <param name="faults">Receives the errors.</param>
+    /// <param name="errors">Receives the errors.</param>
     /// <param name="unknown">The message for names in an unknown format.</param>
     public static void CheckQualifiedName(
         string name,
         FieldPath field,
-        FieldFaults faults,
+        FieldFaults errors,
         string unknown = "must be valid format starting with iqn, eui, or naa")
     {
         bool isKnown = name.StartsWith("iqn", StringComparison.Ordinal)
@@ -119,34 +119,34 @@ internal static partial class VolumeSourceRules
             || name.StartsWith("naa", StringComparison.Ordinal);
         if (!isKnown)
         {
-            faults.Invalid(field, name, unknown);
+            errors.Invalid(field, name, unknown);
         }
         else if (!QualifiedName().IsMatch(name))
         {
-            faults.Invalid(field, name, "must be valid format");
+            errors.Invalid(field, name, "must be valid format");
         }
     }
 
     /// <summary>The kubelet combines both to an initiator name, which has a maximum length.</summary>
-    public static string? FaultOfPortal(string volumeName, string portal) =>
+    public static string? ValidatePortal(string volumeName, string portal) =>
         volumeName.Length + 1 + portal.Length <= PortalLengthMax ? null
         : "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is "
             + "specified.";
 
     /// <summary>Names of CSI drivers are domains, without regard to case.</summary>
-    public static void CheckDriver(string driver, FieldPath field, FieldFaults faults)
+    public static void CheckDriver(string driver, FieldPath field, FieldFaults errors)
     {
         if (driver.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
 
         if (driver.Length > DriverNameLengthMax)
         {
-            faults.TooLong(field, DriverNameLengthMax);
+            errors.TooLong(field, DriverNameLengthMax);
         }
 
-        faults.InvalidIf(field, driver, Names.FaultsOfSubdomain(driver.ToLowerInvariant()));
+        errors.InvalidIf(field, driver, Names.FaultsOfSubdomain(driver.ToLowerInvariant()));
     }
 
     [GeneratedRegex(

@@ -21,7 +21,7 @@ internal sealed class TestNodeAgent(TestApiServer api, NodeCertificates? own = n
         Listen = [ListenAddress.Tcp(new IPEndPoint(IPAddress.Loopback, 0), AcceptApiServerOnly(api, own))],
     });
 
-    public RequestDelegate Answer { get; set; } = static _ => Task.CompletedTask;
+    public RequestDelegate Response { get; set; } = static _ => Task.CompletedTask;
 
     /// <summary>Listens, and registers the node.</summary>
     /// <param name="name">The node's.</param>
@@ -41,7 +41,7 @@ internal sealed class TestNodeAgent(TestApiServer api, NodeCertificates? own = n
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => Answer(context);
+    public Task ProcessRequestAsync(HttpContext context) => Response(context);
 
     public void DisposeContext(HttpContext context, Exception? exception)
     {

@@ -31,6 +31,6 @@ internal static class TestObjects
         ServedKind served = Kind(kind);
         var value = (KubernetesObject)ObjectJson.Read(
             served.Description, Encoding.UTF8.GetBytes(document.ToJsonString()));
-        return new StoredObject(served, StoredForm.Encode(value), new Revision(revision));
+        return new StoredObject(served, StorageCodec.Encode(value), new Revision(revision));
     }
 }

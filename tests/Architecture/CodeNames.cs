@@ -36,8 +36,8 @@ internal static partial class CodeNames
     private static IEnumerable<SyntaxToken> MembersOf(MemberDeclarationSyntax type) =>
         type.ChildNodes().SelectMany(static node => node switch
         {
-            BaseFieldDeclarationSyntax field => field.Declaration.Variables.Select(static one => one.Identifier),
-            ParameterListSyntax list => list.Parameters.Select(static one => one.Identifier),
+            BaseFieldDeclarationSyntax field => field.Declaration.Variables.Select(static syntax => syntax.Identifier),
+            ParameterListSyntax list => list.Parameters.Select(static syntax => syntax.Identifier),
             MemberDeclarationSyntax member => member.ChildTokens(),
             _ => [],
         });

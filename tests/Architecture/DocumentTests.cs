@@ -22,7 +22,7 @@ public sealed partial class DocumentTests
 
     [Test]
     public void Links_OfAllPages_LeadToFilesAndHeadings() => Assert.That(
-        Faults(static page => Links(page).Where(link => !Leads(page.Name, link))),
+        Errors(static page => Links(page).Where(link => !Leads(page.Name, link))),
         Is.Empty, "name the file's place from the page, and a heading as GitHub does");
 
     [Test]
@@ -43,37 +43,37 @@ public sealed partial class DocumentTests
 
     [Test]
     public void Names_InPages_AreInTheSources() => Assert.That(
-        Faults(static page => page.Spans.SelectMany(CodeNames.UnknownIn)),
+        Errors(static page => page.Spans.SelectMany(CodeNames.UnknownIn)),
         Is.Empty, "a type or member was renamed: rename it in the page too");
 
     [Test]
     public void Variables_InPages_AreInTheSources() => Assert.That(
-        Faults(static page => UnknownVariables(page.Text)), Is.Empty, "no source file or script has this variable");
+        Errors(static page => UnknownVariables(page.Text)), Is.Empty, "no source file or script has this variable");
 
     [Test]
     public void Labels_InPages_AreInTheProduct() => Assert.That(
-        Faults(OwnLabels.UnknownIn), Is.Empty, "no string below src has this label, annotation, key or instrument");
+        Errors(OwnLabels.UnknownIn), Is.Empty, "no string below src has this label, annotation, key or instrument");
 
     [Test]
     public void Metrics_InPages_AreInTheProduct() => Assert.That(
-        Faults(static page => page.Spans.Where(static span => Metric().IsMatch(span) && !IsMetric(span))),
+        Errors(static page => page.Spans.Where(static span => Metric().IsMatch(span) && !IsMetric(span))),
         Is.Empty, "no source file has this metric; `prefix_…` stands for several");
 
     [Test]
     public void Paths_InPages_Exist() => Assert.That(
-        Faults(static page => PathInCode().Matches(page.Text).Select(static match => match.Value)
+        Errors(static page => PathInCode().Matches(page.Text).Select(static match => match.Value)
             .Where(static path => !Path.Exists(Path.Combine(Repository.Root, path)))),
         Is.Empty, "a file or folder was moved: change the page too");
 
     [Test]
     public void MakeCommands_InPages_AreInTheMakefile() => Assert.That(
-        Faults(static page => page.Spans.Concat(page.Commands)
+        Errors(static page => page.Spans.Concat(page.Commands)
             .Where(static line => line.StartsWith("make ", StringComparison.Ordinal) && !IsInMakefile(line))),
         Is.Empty, "the Makefile has no such target, or the target no such variable");
 
     [Test]
     public void Variables_ExportedForEtcdctl_AreNotFlagsToo() => Assert.That(
-        Faults(static page => page.Blocks("sh").Concat(page.Blocks("console"))
+        Errors(static page => page.Blocks("sh").Concat(page.Blocks("console"))
             .SelectMany(static block => Shadowed().Matches(block)).Select(static match => match.Groups[1].Value)),
         Is.Empty, "etcdctl refuses that: write ETCDCTL_NAME=VALUE in front of the command");
 
@@ -186,8 +186,8 @@ public sealed partial class DocumentTests
     private static IEnumerable<string> UnknownVariables(string text) =>
         Variable().Matches(text).Select(static match => match.Value).Where(static name => !SourceWords.Contain(name));
 
-    private static IEnumerable<string> Faults(Func<ManualPage, IEnumerable<string>> find) =>
-        [.. Pages.SelectMany(page => find(page).Select(fault => $"{page.Name}: {fault}"))];
+    private static IEnumerable<string> Errors(Func<ManualPage, IEnumerable<string>> find) =>
+        [.. Pages.SelectMany(page => find(page).Select(error => $"{page.Name}: {error}"))];
 
     /// <summary>
     /// A metric's name appears in the sources either whole, or split into a shared prefix and the rest.

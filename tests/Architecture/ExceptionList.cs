@@ -36,35 +36,35 @@ internal sealed class ExceptionList
     }
 
     /// <summary>Returns violations that are not listed, and entries that are outdated.</summary>
-    public IReadOnlyList<string> Check(IEnumerable<RuleViolation> offences)
+    public IReadOnlyList<string> Check(IEnumerable<RuleViolation> violations)
     {
-        List<string> complaints = [];
+        List<string> errors = [];
         List<Entry> open = [.. _entries];
-        foreach (RuleViolation offence in offences)
+        foreach (RuleViolation violation in violations)
         {
-            Entry? entry = open.Find(candidate => candidate.Covers(offence));
+            Entry? entry = open.Find(candidate => candidate.Covers(violation));
             if (entry is null)
             {
-                complaints.Add(offence.ToString());
+                errors.Add(violation.ToString());
                 continue;
             }
 
             open.Remove(entry);
-            if (offence.Size < entry.Size)
+            if (violation.Size < entry.Size)
             {
-                complaints.Add($"{Path}: {entry.Text}: now {offence.Size}: lower the listed size, it may only shrink");
+                errors.Add($"{Path}: {entry.Text}: now {violation.Size}: lower the listed size, it may only shrink");
             }
         }
 
-        complaints.AddRange(open.Select(entry => $"{Path}: {entry.Text}: offends no longer: remove the line"));
-        return complaints;
+        errors.AddRange(open.Select(entry => $"{Path}: {entry.Text}: offends no longer: remove the line"));
+        return errors;
     }
 
     private sealed record Entry(string Rule, string Path, string Subject, int Size)
     {
         public string Text => $"{Rule} {Path} {Subject}";
 
-        public bool Covers(RuleViolation offence) =>
-            offence.Rule == Rule && offence.Path == Path && offence.Subject == Subject && offence.Size <= Size;
+        public bool Covers(RuleViolation violation) =>
+            violation.Rule == Rule && violation.Path == Path && violation.Subject == Subject && violation.Size <= Size;
     }
 }

@@ -17,7 +17,8 @@ public sealed class RuleTests
     [TestCase("src/Store/Log/Log.cs", "namespace Keelson.Store.Log;\nclass Log { }", "namespace-word")]
     public void Naming_Sample_IsJudged(string path, string text, string rule)
     {
-        Assert.That(NamingRules.All(Sample(path, text)).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(
+            NamingRules.All(Sample(path, text)).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase("class A { } // TODO later", "promise")]
@@ -30,7 +31,7 @@ public sealed class RuleTests
     public void Comment_Sample_IsJudged(string text, string rule)
     {
         SourceFile file = Sample("src/Store/Log/A.cs", text);
-        Assert.That(CommentRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(CommentRules.All(file).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase("class A { TimeSpan RetryDelay = TimeSpan.FromSeconds(3); }", "delay")]
@@ -40,7 +41,7 @@ public sealed class RuleTests
     public void Delay_Sample_IsJudged(string text, string rule)
     {
         SourceFile file = Sample("src/Store/Log/A.cs", text);
-        Assert.That(DelayRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(DelayRules.All(file).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase("src/Store/Log/A.cs", "unsafe class A { }", "unsafe")]
@@ -59,7 +60,7 @@ public sealed class RuleTests
     [TestCase("src/Store/Bytes.cs", "class Bytes { async void M() { } }", "async-core")]
     public void Core_Sample_IsJudged(string path, string text, string rule)
     {
-        Assert.That(CoreRules.All(Sample(path, text)).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(CoreRules.All(Sample(path, text)).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase(68, "")]
@@ -68,7 +69,7 @@ public sealed class RuleTests
     {
         string body = string.Concat(Enumerable.Repeat("\n_ = 1;", bodyLines));
         SourceFile file = Sample("src/Store/Log/A.cs", $"class A {{ void M() {{{body}\n}} }}");
-        Assert.That(SizeRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(SizeRules.All(file).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase("class A { void M(int a, int b, int c, int d, int e) { } }", "")]
@@ -79,7 +80,7 @@ public sealed class RuleTests
     public void Parameters_Sample_AreJudged(string text, string rule)
     {
         SourceFile file = Sample("src/Store/Log/A.cs", text);
-        Assert.That(SizeRules.All(file).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(SizeRules.All(file).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [Test]
@@ -87,7 +88,7 @@ public sealed class RuleTests
     {
         string text = new string(' ', 121) + string.Concat(Enumerable.Repeat("\n", 601));
         SourceFile file = new("src/Store/A/B/C/A.cs", "Keelson.Store", "A/B/C", text);
-        Assert.That(SizeRules.All(file).Select(offence => offence.Rule),
+        Assert.That(SizeRules.All(file).Select(violation => violation.Rule),
             Is.EqualTo(new[] { "file-lines", "line-columns", "folder-depth" }));
     }
 
@@ -98,38 +99,38 @@ public sealed class RuleTests
     [TestCase("src/Extra/Keelson.Extra.csproj", "../Base/Keelson.Base.csproj", 1)]
     [TestCase("samples/Embed/Keelson.Samples.Embed.csproj", "..\\..\\src\\Store\\Keelson.Store.csproj", 0)]
     [TestCase("samples/Embed/Keelson.Samples.Embed.csproj", "../../src/Rpc/Keelson.Rpc.csproj", 1)]
-    public void Reference_Sample_IsJudged(string path, string include, int offences)
+    public void Reference_Sample_IsJudged(string path, string include, int violations)
     {
         ProjectFile project = new(path, $"<Project><ProjectReference Include=\"{include}\"/></Project>");
-        Assert.That(ReferenceLaw.Check(project).Count(), Is.EqualTo(offences));
+        Assert.That(ReferenceRules.Check(project).Count(), Is.EqualTo(violations));
     }
 
     [TestCase("src/StoreServer/Handlers/A.cs", "using Keelson.StoreServer.Serving; class A { }", "")]
-    [TestCase("src/StoreServer/Serving/A.cs", "using Keelson.StoreServer.Handlers; class A { }", "floor")]
-    [TestCase("src/StoreServer/Http/A.cs", "class A { Keelson.StoreServer.Handlers.B? b; }", "floor")]
-    [TestCase("src/StoreServer/Http/A.cs", "class A { StoreNode? node; }", "floor")]
-    [TestCase("src/StoreServer/New/A.cs", "class A { }", "floor")]
-    [TestCase("src/Store/Host/Disk/A.cs", "using Keelson.Store.Host.Threads; class A { }", "floor")]
+    [TestCase("src/StoreServer/Serving/A.cs", "using Keelson.StoreServer.Handlers; class A { }", "layer")]
+    [TestCase("src/StoreServer/Http/A.cs", "class A { Keelson.StoreServer.Handlers.B? b; }", "layer")]
+    [TestCase("src/StoreServer/Http/A.cs", "class A { StoreNode? node; }", "layer")]
+    [TestCase("src/StoreServer/New/A.cs", "class A { }", "layer")]
+    [TestCase("src/Store/Host/Disk/A.cs", "using Keelson.Store.Host.Threads; class A { }", "layer")]
     [TestCase("src/Store/Host/Threads/A.cs", "using Keelson.Store.Host.Disk; class A { }", "")]
-    [TestCase("src/Store/Host/A.cs", "class A { }", "floor")]
-    [TestCase("src/Store/Tree/A.cs", "class A { Mvcc.B? b; }", "floor")]
+    [TestCase("src/Store/Host/A.cs", "class A { }", "layer")]
+    [TestCase("src/Store/Tree/A.cs", "class A { Mvcc.B? b; }", "layer")]
     [TestCase("src/Store/Tree/A.cs", "class A { Bytes? b; }", "")]
-    [TestCase("src/Store/Tree/A.cs", "class A { int b = KeyValue.C; }", "floor")]
+    [TestCase("src/Store/Tree/A.cs", "class A { int b = KeyValue.C; }", "layer")]
     [TestCase("src/Store/Tree/A.cs", "class A { string KeyValue; int b = KeyValue.Length; }", "")]
     [TestCase("src/Store/Bytes.cs", "class Bytes { KeyRange? b; }", "")]
-    [TestCase("src/Store/Bytes.cs", "class Bytes { KeyValue? b; }", "floor")]
+    [TestCase("src/Store/Bytes.cs", "class Bytes { KeyValue? b; }", "layer")]
     [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Protobuf; class A { }", "")]
-    [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.Owners; class A { }", "floor")]
-    [TestCase("src/Objects/Owners/A.cs", "using Keelson.Objects.Selection; class A { }", "floor")]
-    [TestCase("src/Objects/Codecs/A.cs", "using Keelson.Objects.Tables; class A { }", "floor")]
-    [TestCase("src/Rpc/Server/Connections/A.cs", "using Keelson.Rpc.Server.Http2; class A { }", "floor")]
-    [TestCase("src/Rpc/Framing/A.cs", "using Keelson.Rpc.Server; class A { }", "floor")]
-    [TestCase("src/Raft/Log/A.cs", "using Keelson.Raft.Messages; class A { }", "floor")]
+    [TestCase("src/Objects/Tables/A.cs", "using Keelson.Objects.ManagedFields; class A { }", "layer")]
+    [TestCase("src/Objects/ManagedFields/A.cs", "using Keelson.Objects.Selection; class A { }", "layer")]
+    [TestCase("src/Objects/Codecs/A.cs", "using Keelson.Objects.Tables; class A { }", "layer")]
+    [TestCase("src/Rpc/Server/Connections/A.cs", "using Keelson.Rpc.Server.Http2; class A { }", "layer")]
+    [TestCase("src/Rpc/Framing/A.cs", "using Keelson.Rpc.Server; class A { }", "layer")]
+    [TestCase("src/Raft/Log/A.cs", "using Keelson.Raft.Messages; class A { }", "layer")]
     [TestCase("src/ApiServer/Admission/A.cs", "using Keelson.ApiServer.Registry.Resources; class A { }", "")]
-    [TestCase("src/ApiServer/Admission/A.cs", "using Keelson.ApiServer.Registry.Strategies; class A { }", "floor")]
-    [TestCase("src/ApiServer/Registry/Resources/A.cs", "class A { ObjectWriter? b; }", "floor")]
+    [TestCase("src/ApiServer/Admission/A.cs", "using Keelson.ApiServer.Registry.Strategies; class A { }", "layer")]
+    [TestCase("src/ApiServer/Registry/Resources/A.cs", "class A { ObjectWriter? b; }", "layer")]
     [TestCase("src/ApiServer/Registry/Strategies/A.cs", "class A { ObjectWriter? b; }", "")]
-    public void Floor_Sample_IsJudged(string path, string text, string rule)
+    public void Layer_Sample_IsJudged(string path, string text, string rule)
     {
         SourceFile[] files =
         [
@@ -137,26 +138,26 @@ public sealed class RuleTests
             Sample("src/Store/KeyValue.cs", "class KeyValue { }"), Sample("src/Store/Mvcc/B.cs", "class B { }"),
             Sample("src/ApiServer/Registry/ObjectWriter.cs", "class ObjectWriter { }"),
         ];
-        Assert.That(FloorLaw.Check(files).Select(offence => offence.Rule), Is.EqualTo(Expected(rule)));
+        Assert.That(LayerRules.Check(files).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
     [TestCase("src/Store/Keelson.Store.csproj", 1)]
     [TestCase("src/Rpc/Keelson.Rpc.csproj", 0)]
-    public void Package_InProject_IsJudged(string path, int offences)
+    public void Package_InProject_IsJudged(string path, int violations)
     {
         ProjectFile project = new(path, "<Project><PackageReference Include=\"Some.Package\"/></Project>");
-        Assert.That(ReferenceLaw.Check(project).Count(), Is.EqualTo(offences));
+        Assert.That(ReferenceRules.Check(project).Count(), Is.EqualTo(violations));
     }
 
     [TestCase(80, 80, 0)]
     [TestCase(80, 81, 1)]
     [TestCase(80, 79, 1)]
-    public void ExceptionList_ListedAndFoundSize_MayOnlyShrink(int listed, int found, int complaints)
+    public void ExceptionList_ListedAndFoundSize_MayOnlyShrink(int listed, int found, int errors)
     {
         var list = ExceptionList.Parse($"function-lines src/A.cs A.M {listed} # a table, best read whole\n");
-        RuleViolation offence = new("function-lines", "src/A.cs", 1, "A.M") { Advice = "split", Size = found };
+        RuleViolation violation = new("function-lines", "src/A.cs", 1, "A.M") { Advice = "split", Size = found };
         // A larger violation is not covered, and its entry becomes outdated.
-        Assert.That(list.Check([offence]), Has.Count.EqualTo(found > listed ? complaints + 1 : complaints));
+        Assert.That(list.Check([violation]), Has.Count.EqualTo(found > listed ? errors + 1 : errors));
     }
 
     [Test]

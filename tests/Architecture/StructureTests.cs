@@ -10,16 +10,16 @@ public sealed partial class StructureTests
     [Test]
     public void Projects_All_ReferenceOnlyWhatTheLawAllows()
     {
-        List<string> offences = Repository.Projects.SelectMany(ReferenceLaw.Check)
+        List<string> violations = Repository.Projects.SelectMany(ReferenceRules.Check)
             .Select(item => item.ToString()).ToList();
-        Assert.That(offences, Is.Empty, string.Join('\n', offences));
+        Assert.That(violations, Is.Empty, string.Join('\n', violations));
     }
 
     [Test]
-    public void Folders_All_UseOnlyLowerFloors()
+    public void Folders_All_UseOnlyLowerLayers()
     {
-        List<string> offences = FloorLaw.Check([.. Repository.Sources]).Select(item => item.ToString()).ToList();
-        Assert.That(offences, Is.Empty, string.Join('\n', offences));
+        List<string> violations = LayerRules.Check([.. Repository.Sources]).Select(item => item.ToString()).ToList();
+        Assert.That(violations, Is.Empty, string.Join('\n', violations));
     }
 
     [Test]

@@ -12,13 +12,13 @@ internal sealed class ScriptedServer : IDisposable
     private const int PrefaceBytes = 24;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly Func<int, byte[]> _answer;
+    private readonly Func<int, byte[]> _response;
     private readonly Thread _thread;
 
-    /// <param name="answer">The frames that answer a stream.</param>
-    public ScriptedServer(Func<int, byte[]> answer)
+    /// <param name="response">The frames that answer a stream.</param>
+    public ScriptedServer(Func<int, byte[]> response)
     {
-        _answer = answer;
+        _response = response;
         _listener.Start();
         _thread = new Thread(Serve);
         _thread.Start();
@@ -91,7 +91,7 @@ internal sealed class ScriptedServer : IDisposable
                 Pings += header.Type == FrameType.Ping ? 1 : 0;
                 if (header.EndsStream && header.Stream != 0)
                 {
-                    stream.Write(_answer(header.Stream));
+                    stream.Write(_response(header.Stream));
                 }
             }
         }

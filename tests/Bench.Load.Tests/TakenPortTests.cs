@@ -27,7 +27,8 @@ public sealed class TakenPortTests
             Assert.That(Start(), Is.SameAs(created[expectedStarts.Value - 1]));
         }
 
-        Assert.That(created.Count(static one => !one.CanRead), Is.EqualTo(failures), "each failed one is disposed");
+        Assert.That(
+            created.Count(static stream => !stream.CanRead), Is.EqualTo(failures), "each failed one is disposed");
 
         MemoryStream Create()
         {

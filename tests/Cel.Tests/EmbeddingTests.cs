@@ -57,10 +57,10 @@ public sealed class EmbeddingTests
     [Test]
     public void Authorizer_WithoutAnswers_AsksUntilItHasThem()
     {
-        Dictionary<AccessQuestion, CelDecision> answers = [];
-        CelAuthorizer authorizer = CelAuthorizer.Of(answers.GetValueOrDefault);
+        Dictionary<AuthorizationQuery, CelDecision> responses = [];
+        CelAuthorizer authorizer = CelAuthorizer.Of(responses.GetValueOrDefault);
         CelBindings bindings = new CelBindings().Set("authorizer", authorizer)
-            .Set("authorizer.requestResource", authorizer.ForResource(new AccessQuestion { Resource = "pods" }));
+            .Set("authorizer.requestResource", authorizer.ForResource(new AuthorizationQuery { Resource = "pods" }));
         var budget = new CelBudget(CelBudget.ForRules);
         var programs = new Dictionary<string, CelProgram>
         {
@@ -73,14 +73,14 @@ public sealed class EmbeddingTests
             WithAuthorizer.With("variables", CelType.Dyn));
 
         CelResult result;
-        while ((result = program.Evaluate(bindings, budget)).Question is { } question)
+        while ((result = program.Evaluate(bindings, budget)).Query is { } query)
         {
-            answers.Add(question, new CelDecision(isAllowed: true, "why"));
+            responses.Add(query, new CelDecision(isAllowed: true, "why"));
         }
 
         Assert.That(result.IsTrue);
         Assert.That(CelBudget.ForRules - budget.CostLeft, Is.InRange(700_000, 700_020));
-        Assert.That(answers.Keys, Is.EqualTo(new AccessQuestion[]
+        Assert.That(responses.Keys, Is.EqualTo(new AuthorizationQuery[]
         {
             new() { ServiceAccount = ("n", "a"), Path = "/x", Verb = "get" },
             new() { Resource = "pods", Name = "p", Verb = "delete" },

@@ -21,7 +21,7 @@ public sealed class LimitTests
             ("mistakes", Repeat("#", 90_000), "89901 more errors were truncated"),
             ("pattern", $"s.find('{Repeat("(", 2_000)}')", "expression nests too deeply"),
             ("repeats", $"s.find('{Repeat("a{1000}", 300)}')", "expression too large"),
-        }.Select(static one => new TestCaseData(one.Source, one.Error).SetArgDisplayNames(one.Name));
+        }.Select(static entry => new TestCaseData(entry.Source, entry.Error).SetArgDisplayNames(entry.Name));
 
     private static IEnumerable<TestCaseData> TooExpensive() =>
         new (string Name, string Source)[]
@@ -37,7 +37,7 @@ public sealed class LimitTests
             ("replace", "[s]" + Repeat(".map(x, x.replace('', x))", 4)),
             ("join", $"lists.range(10000).map(x, '').join('{Repeat("a", 90_000)}')"),
             ("search", "[s]" + Repeat(".map(x, x + x)", 10) + $".all(x, !matches(x, '{Repeat(".{1000}", 100)}!'))"),
-        }.Select(static one => new TestCaseData(one.Source).SetArgDisplayNames(one.Name));
+        }.Select(static entry => new TestCaseData(entry.Source).SetArgDisplayNames(entry.Name));
 
     [TestCaseSource(nameof(TooLarge))]
     public void Source_BeyondALimit_IsRefused(string source, string error) =>
@@ -101,14 +101,14 @@ public sealed class LimitTests
     {
         const long Characters = 10_000_000;
         using var second = new ManualResetEventSlim();
-        var first = new Meter(long.MaxValue, CelProgram.WorkMax);
+        var first = new CostTracker(long.MaxValue, CelProgram.WorkMax);
         first.AllocateText(Characters);
         Task other = Task.Run(() =>
         {
-            var meter = new Meter(long.MaxValue, CelProgram.WorkMax);
-            meter.AllocateText(Characters);
+            var tracker = new CostTracker(long.MaxValue, CelProgram.WorkMax);
+            tracker.AllocateText(Characters);
             second.Set();
-            meter.End();
+            tracker.End();
         });
         bool hasRunBeside = second.Wait(TimeSpan.FromMilliseconds(100));
         first.End();

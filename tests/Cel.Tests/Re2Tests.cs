@@ -29,8 +29,8 @@ public sealed class Re2Tests
     [TestCase(@"(a)\1", @"invalid escape sequence: `\1`")]
     public void Parse_WhatGoRefuses_SaysWhy(string pattern, string expected)
     {
-        Assert.That(Re2.TryParse(pattern, out _, out string fault), Is.False);
-        Assert.That(fault, Is.EqualTo($"error parsing regexp: {expected}"));
+        Assert.That(Re2.TryParse(pattern, out _, out string error), Is.False);
+        Assert.That(error, Is.EqualTo($"error parsing regexp: {expected}"));
     }
 
     [Test]
@@ -70,7 +70,7 @@ public sealed class Re2Tests
 
     private static string? Find(string pattern, string text)
     {
-        Assert.That(Re2.TryParse(pattern, out Re2? expression, out string fault), fault);
+        Assert.That(Re2.TryParse(pattern, out Re2? expression, out string error), error);
         long steps = long.MaxValue;
         return expression!.Find(text, 0, ref steps) is { } found ? text[found] : null;
     }

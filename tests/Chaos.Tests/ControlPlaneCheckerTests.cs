@@ -160,7 +160,7 @@ internal sealed class ControlPlaneCheckerTests
     ];
 
     private static string[] Check(RunHistory history) =>
-        [.. ControlPlaneChecker.Check(history).Select(static one => $"{one.Guarantee}: {one.Summary}")];
+        [.. ControlPlaneChecker.Check(history).Select(static anomaly => $"{anomaly.Guarantee}: {anomaly.Summary}")];
 
     private static RunHistory With(params ObjectCall[] calls) => Life with { Calls = [.. Life.Calls, .. calls] };
 

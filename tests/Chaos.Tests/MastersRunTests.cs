@@ -46,11 +46,11 @@ internal sealed class MastersRunTests
             MastersRun.Plan(Short with { Duration = TimeSpan.FromHours(1) }, nodes: 2);
         Assert.Multiple(() =>
         {
-            Assert.That(ofMasters.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([0, 1, 2]));
-            Assert.That(ofNodes.SelectMany(static one => one.Members).Distinct(), Is.EquivalentTo([3, 4]));
-            Assert.That(ofNodes.Max(static one => one.Length), Is.GreaterThan(TimeSpan.FromMinutes(1)));
-            Assert.That(ofNodes.Select(static one => one.Kind), Has.Some.EqualTo(FaultKind.PowerLoss));
-            Assert.That(ofMasters.Select(static one => one.Kind), Has.None.EqualTo(FaultKind.PowerLoss));
+            Assert.That(ofMasters.SelectMany(static master => master.Members).Distinct(), Is.EquivalentTo([0, 1, 2]));
+            Assert.That(ofNodes.SelectMany(static node => node.Members).Distinct(), Is.EquivalentTo([3, 4]));
+            Assert.That(ofNodes.Max(static node => node.Length), Is.GreaterThan(TimeSpan.FromMinutes(1)));
+            Assert.That(ofNodes.Select(static node => node.Kind), Has.Some.EqualTo(FaultKind.PowerLoss));
+            Assert.That(ofMasters.Select(static master => master.Kind), Has.None.EqualTo(FaultKind.PowerLoss));
         });
     }
 }

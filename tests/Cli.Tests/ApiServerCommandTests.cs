@@ -106,10 +106,10 @@ internal sealed class ApiServerCommandTests
         Assert.That(
             await doubter.WaitForLineAsync("waiting for the store"), Does.Contain("signed by unknown authority"));
 
-        KeelsonProcess StartTrusting(string authority, string directory) => KeelsonProcess.Start(
+        KeelsonProcess StartTrusting(string ca, string directory) => KeelsonProcess.Start(
             [
                 .. flags, "--data-dir", Path.Combine(_directory, directory),
-                "--etcd-cafile", Path.Combine(first, "pki", authority),
+                "--etcd-cafile", Path.Combine(first, "pki", ca),
             ]);
     }
 

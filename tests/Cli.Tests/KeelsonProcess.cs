@@ -77,7 +77,7 @@ internal sealed class KeelsonProcess : IDisposable
         lock (_lock)
         {
             string? line = _text.ToString().Split('\n').FirstOrDefault(
-                one => one.Contains(part, StringComparison.Ordinal));
+                item => item.Contains(part, StringComparison.Ordinal));
             if (line is not null)
             {
                 return line;

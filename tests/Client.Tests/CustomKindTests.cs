@@ -124,7 +124,7 @@ public sealed partial class CustomKindTests
         Assert.That(cached.Metadata.ManagedFields, Is.Null);
         cached.Metadata.Labels = new() { ["a"] = "b" };
         Ferry stored = await _client.WithFieldManager("two").UpdateAsync(cached);
-        Assert.That(stored.Metadata.ManagedFields!.Select(static one => one.Manager), Is.EqualTo(["one", "two"]));
+        Assert.That(stored.Metadata.ManagedFields!.Select(static entry => entry.Manager), Is.EqualTo(["one", "two"]));
     }
 
     [CustomKind<FerryJson>("sea.test/v1", IsClusterScoped = true)]

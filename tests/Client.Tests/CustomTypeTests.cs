@@ -90,9 +90,9 @@ public sealed partial class CustomTypeTests
         }
 
         var random = new Random(Seed);
-        string[] all = [.. Examples.EnumerateObject().SelectMany(static one => ExamplesOf(one.Name))];
+        string[] all = [.. Examples.EnumerateObject().SelectMany(static item => ExamplesOf(item.Name))];
         string[] seeds = field is "span" ? [.. own, "\"99999h1.5m\""] : own;
-        IEnumerable<string> mutated = random.GetItems(seeds, Mutations).Select(one => Mutate(one, random));
+        IEnumerable<string> mutated = random.GetItems(seeds, Mutations).Select(item => Mutate(item, random));
         foreach (string json in all.Concat(mutated).Distinct())
         {
             try
@@ -161,7 +161,7 @@ public sealed partial class CustomTypeTests
     }
 
     private static string[] ExamplesOf(string field) =>
-        [.. Examples.GetProperty(field).EnumerateArray().Select(static one => one.GetRawText())];
+        [.. Examples.GetProperty(field).EnumerateArray().Select(static item => item.GetRawText())];
 
     private static string Mutate(string json, Random random)
     {

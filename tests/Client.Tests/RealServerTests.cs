@@ -62,7 +62,7 @@ public sealed class RealServerTests(bool isInProcess)
             await Task.Delay(10, _limit.Token);
         }
 
-        Assert.That(handler.Faults, Is.Empty);
+        Assert.That(handler.Errors, Is.Empty);
     }
 
     [Test]

@@ -25,14 +25,15 @@ public sealed partial class UndecodableObjectTests
         Assert.That(list.Undecodable.Single().Error, Does.StartWith(error));
         Assert.That(
             await client.WatchAsync<Buoy>(cancellation: stop).Take(2)
-                .Select(static one => $"{one.Type} {one.Undecodable?.Key.Name}").ToArrayAsync(stop),
+                .Select(static item => $"{item.Type} {item.Undecodable?.Key.Name}").ToArrayAsync(stop),
             Is.EquivalentTo(["Bookmark a", "Added "]));
 
         using var log = new RecordingLoggers();
         await using var caches = new SharedInformers(client, TimeProvider.System, log.CreateLogger(""));
         SharedInformer<Buoy> buoys = caches.For<Buoy>();
-        string State() => string.Join(' ', buoys.Lister.List().Select(static one => one.Metadata.Name + one.Spec.Depth)
-            .Order().Concat(buoys.Undecodable.Select(static one => $"!{one.Key.Name}")));
+        string State() => string.Join(' ', buoys.Lister.List()
+            .Select(static buoy => buoy.Metadata.Name + buoy.Spec.Depth)
+            .Order().Concat(buoys.Undecodable.Select(static item => $"!{item.Key.Name}")));
         caches.Start();
         await caches.WaitForSyncAsync(stop);
         Assert.That(State(), Is.EqualTo("b1 !a"));

@@ -85,10 +85,10 @@ public sealed class ClusterLoadTests
         {
             try
             {
-                WireAnswer answer = await members[member % members.Length].CallAsync("KV/Put", Put(number, value));
-                if (answer.Status != "0")
+                WireResponse response = await members[member % members.Length].CallAsync("KV/Put", Put(number, value));
+                if (response.Status != "0")
                 {
-                    _errors.Enqueue($"w{number} = {value} by member {member % members.Length}: {answer.Text}");
+                    _errors.Enqueue($"w{number} = {value} by member {member % members.Length}: {response.Text}");
                 }
 
                 _acknowledged[number] = value++;

@@ -228,7 +228,7 @@ public sealed class EdgeRequestTests
         using var connection = new EtcdConnection(server.Endpoint);
         await connection.CallAsync(
             Alarm, new MessageBytes().Int64(1, 1).Int64(2, 77).Int64(3, alarm).ToArray());
-        WireAnswer status = await connection.CallAsync("Maintenance/Status", []);
+        WireResponse status = await connection.CallAsync("Maintenance/Status", []);
         int start = status.Comparable.IndexOf("(8, ", StringComparison.Ordinal);
         Assert.That(start, Is.Positive);
         return status.Comparable[start..status.Comparable.IndexOf(')', start)];
@@ -258,10 +258,10 @@ public sealed class EdgeRequestTests
     }
 
     /// <summary>hash_revision was added in 3.6, as the last field.</summary>
-    private static string Describe(WireAnswer answer, bool hasHashRevision = false)
+    private static string Describe(WireResponse response, bool hasHashRevision = false)
     {
-        int field = hasHashRevision ? answer.Comparable.IndexOf(" (4, ", StringComparison.Ordinal) : -1;
-        return field < 0 ? answer.Comparable : answer.Comparable[..field];
+        int field = hasHashRevision ? response.Comparable.IndexOf(" (4, ", StringComparison.Ordinal) : -1;
+        return field < 0 ? response.Comparable : response.Comparable[..field];
     }
 
     private static MessageBytes Key(string key) => new MessageBytes().Bytes(1, key);

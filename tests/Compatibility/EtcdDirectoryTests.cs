@@ -167,8 +167,8 @@ public sealed class EtcdDirectoryTests
     private static string Content(ClusterProcesses cluster, params string[] flags)
     {
         string json = cluster.Etcdctl(["get", "", "--prefix", "-w=json", .. flags]).RequireSuccess();
-        JsonNode answer = JsonNode.Parse(json)!;
-        answer["header"]!.AsObject().Remove("raft_term");
-        return answer.ToJsonString();
+        JsonNode response = JsonNode.Parse(json)!;
+        response["header"]!.AsObject().Remove("raft_term");
+        return response.ToJsonString();
     }
 }

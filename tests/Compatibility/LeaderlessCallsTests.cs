@@ -50,37 +50,37 @@ public sealed class LeaderlessCallsTests
         }));
         // The watch was created before, and its events are not read; it must end anyway.
         byte[] create = Message(buffer => buffer.Bytes(1, Message(watch => watch.Bytes(1, "k"u8))));
-        Task<WireAnswer> watching = connection.CallAsync("Watch/Watch", create, wantsLeader: true);
+        Task<WireResponse> watching = connection.CallAsync("Watch/Watch", create, wantsLeader: true);
         await Task.Delay(TimeSpan.FromSeconds(1));
         cluster.Kill(1);
         cluster.Kill(2);
         await Task.Delay(LossMax);
-        var answers = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        var responses = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             ["open watch, wants a leader"] = Describe(await watching),
         };
-        var running = new List<(string Name, Task<WireAnswer> Answer)>();
+        var running = new List<(string Name, Task<WireResponse> Response)>();
         foreach ((string method, byte[] message) in Calls)
         {
             running.Add((method, connection.CallAsync(method, message)));
             running.Add(($"{method}, wants a leader", connection.CallAsync(method, message, wantsLeader: true)));
         }
 
-        foreach ((string name, Task<WireAnswer> answer) in running)
+        foreach ((string name, Task<WireResponse> response) in running)
         {
-            answers.Add(name, Describe(await answer));
+            responses.Add(name, Describe(await response));
         }
 
-        return answers;
+        return responses;
     }
 
     private static async Task ExpectAsync(EtcdConnection connection, string method, byte[] message)
     {
-        WireAnswer answer = await connection.CallAsync(method, message);
-        Assert.That(answer.Status, Is.EqualTo("0"), answer.Text);
+        WireResponse response = await connection.CallAsync(method, message);
+        Assert.That(response.Status, Is.EqualTo("0"), response.Text);
     }
 
-    private static string Describe(WireAnswer answer) => $"{answer.Status} {answer.Text}";
+    private static string Describe(WireResponse response) => $"{response.Status} {response.Text}";
 
     private static byte[] Message(Action<ProtoBuffer> write)
     {

@@ -144,7 +144,7 @@ public sealed class LockAndElectionTests
     private static async Task<List<string>> RunAsync(
         string endpoint, Func<Func<string, string, Task<string>>, Task> script)
     {
-        var answers = new ConcurrentDictionary<int, string>();
+        var responses = new ConcurrentDictionary<int, string>();
         int calls = 0;
         await script(async (path, body) =>
         {
@@ -155,11 +155,11 @@ public sealed class LockAndElectionTests
 
             // Calls that wait end beside others.
             int number = calls++;
-            string answer = await GatewayClient.PostAsync(endpoint, $"/v3/{path}", body);
-            answers[number] = $"{path} {body}: {answer}";
-            return answer;
+            string response = await GatewayClient.PostAsync(endpoint, $"/v3/{path}", body);
+            responses[number] = $"{path} {body}: {response}";
+            return response;
         });
-        return [.. answers.OrderBy(static answer => answer.Key).Select(static answer => answer.Value)];
+        return [.. responses.OrderBy(static response => response.Key).Select(static response => response.Value)];
     }
 
     private static string Candidacy(string name, int lease, string value) =>

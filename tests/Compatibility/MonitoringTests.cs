@@ -48,7 +48,7 @@ public sealed partial class MonitoringTests
     {
         string rules = Path.Combine(_directory, "alerts.yml");
         string text = await File.ReadAllTextAsync(Path.Combine(Folder, "alerts.yml"));
-        await File.WriteAllTextAsync(rules, Patience().Replace(text, "for: 0s"));
+        await File.WriteAllTextAsync(rules, WaitTimeout().Replace(text, "for: 0s"));
         string configuration = Path.Combine(_directory, "prometheus.yml");
         await File.WriteAllTextAsync(configuration, $"""
             global: {"{"}scrape_interval: 1s, evaluation_interval: 1s{"}"}
@@ -121,5 +121,5 @@ public sealed partial class MonitoringTests
     private static partial Regex MetricName();
 
     [GeneratedRegex(@"for: \d+[smh]")]
-    private static partial Regex Patience();
+    private static partial Regex WaitTimeout();
 }

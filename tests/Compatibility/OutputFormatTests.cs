@@ -32,6 +32,6 @@ public sealed class OutputFormatTests
         string line = $"{PeerPrograms.Etcdctl} -w protobuf {command} | od -An -v -tx1";
         CommandResult result = RunningCommand.Run("sh", ["-c", line], environment: server.ClientEnvironment);
         byte[] message = Convert.FromHexString(string.Concat(result.Output.Where(char.IsAsciiHexDigit)));
-        return $"{WireAnswer.Comparably(message)} {result.Errors}";
+        return $"{WireResponse.Comparably(message)} {result.Errors}";
     }
 }

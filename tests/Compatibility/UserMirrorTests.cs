@@ -7,7 +7,7 @@ namespace Keelson.Compatibility;
 /// </summary>
 public sealed class UserMirrorTests
 {
-    private const int PatienceMilliseconds = 20_000;
+    private const int TimeoutMilliseconds = 20_000;
 
     private static readonly string[] AsRoot = ["--user", "root:secret"];
 
@@ -35,7 +35,7 @@ public sealed class UserMirrorTests
         string[] rights = RightsAt(from, AsRoot);
         Assert.That(rights, Has.Length.EqualTo(4));
         Assert.That(
-            () => RightsAt(to, []), Is.EqualTo(rights).After(PatienceMilliseconds, 100), () => mirror.Errors);
+            () => RightsAt(to, []), Is.EqualTo(rights).After(TimeoutMilliseconds, 100), () => mirror.Errors);
 
         Play(
             from, AsRoot,

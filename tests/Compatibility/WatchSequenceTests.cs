@@ -36,13 +36,13 @@ public sealed class WatchSequenceTests
     }
 
     [TestCaseSource(nameof(Sequences))]
-    public async Task Requests_OnOneStream_AreAnsweredAsByRealEtcd(byte[][] requests, int answers)
+    public async Task Requests_OnOneStream_AreAnsweredAsByRealEtcd(byte[][] requests, int responses)
     {
         using var toEtcd = new EtcdConnection(_etcd.Endpoint);
         using var toStore = new EtcdConnection(_store.Endpoint);
-        List<byte[]> expected = await toEtcd.ReadStreamAsync("Watch/Watch", requests, answers);
-        List<byte[]> actual = await toStore.ReadStreamAsync("Watch/Watch", requests, answers);
-        Assert.That(actual.Select(WireAnswer.Comparably), Is.EquivalentTo(expected.Select(WireAnswer.Comparably)));
+        List<byte[]> expected = await toEtcd.ReadStreamAsync("Watch/Watch", requests, responses);
+        List<byte[]> actual = await toStore.ReadStreamAsync("Watch/Watch", requests, responses);
+        Assert.That(actual.Select(WireResponse.Comparably), Is.EquivalentTo(expected.Select(WireResponse.Comparably)));
     }
 
     private static IEnumerable<TestCaseData> Sequences()
@@ -72,8 +72,8 @@ public sealed class WatchSequenceTests
             Progress());
     }
 
-    private static TestCaseData Case(string name, int answers, params MessageBytes[] requests) =>
-        new TestCaseData(requests.Select(request => request.ToArray()).ToArray(), answers).SetArgDisplayNames(name);
+    private static TestCaseData Case(string name, int responses, params MessageBytes[] requests) =>
+        new TestCaseData(requests.Select(request => request.ToArray()).ToArray(), responses).SetArgDisplayNames(name);
 
     private static MessageBytes Create(long id = 0, long revision = 0) =>
         Create(Watch(id).Bytes(1, "k").Int64(3, revision));

@@ -40,11 +40,11 @@ public sealed class WireDetailTests
     [TestCaseSource(nameof(UnaryCalls))]
     public async Task Call_OfRawBytes_EndsAsWithRealEtcd(string method, byte[] message)
     {
-        WireAnswer expected = await _toEtcd.CallAsync(method, message);
-        WireAnswer actual = await _toStore.CallAsync(method, message);
+        WireResponse expected = await _toEtcd.CallAsync(method, message);
+        WireResponse actual = await _toStore.CallAsync(method, message);
         byte[] everything = Range("\0", "\0").ToArray();
-        WireAnswer expectedState = await _toEtcd.CallAsync("KV/Range", everything);
-        WireAnswer actualState = await _toStore.CallAsync("KV/Range", everything);
+        WireResponse expectedState = await _toEtcd.CallAsync("KV/Range", everything);
+        WireResponse actualState = await _toStore.CallAsync("KV/Range", everything);
         Assert.Multiple(() =>
         {
             Assert.That(actual.Comparable, Is.EqualTo(expected.Comparable));
@@ -54,12 +54,12 @@ public sealed class WireDetailTests
 
     // Without compactions, so a watch from the past sees the first put.
     [TestCaseSource(nameof(Watches))]
-    public async Task Watch_OfRawBytes_BeginsAsWithRealEtcd(byte[] message, int answers)
+    public async Task Watch_OfRawBytes_BeginsAsWithRealEtcd(byte[] message, int responses)
     {
-        List<byte[]> expected = await _toEtcd.ReadStreamAsync("Watch/Watch", message, answers);
-        List<byte[]> actual = await _toStore.ReadStreamAsync("Watch/Watch", message, answers);
+        List<byte[]> expected = await _toEtcd.ReadStreamAsync("Watch/Watch", message, responses);
+        List<byte[]> actual = await _toStore.ReadStreamAsync("Watch/Watch", message, responses);
         Assert.That(
-            actual.Select(WireAnswer.Comparably), Is.EqualTo(expected.Select(WireAnswer.Comparably)));
+            actual.Select(WireResponse.Comparably), Is.EqualTo(expected.Select(WireResponse.Comparably)));
     }
 
     private static IEnumerable<TestCaseData> UnaryCalls()
@@ -177,6 +177,6 @@ public sealed class WireDetailTests
     private static TestCaseData Case(string name, string method, MessageBytes message) =>
         new TestCaseData(method, message.ToArray()).SetArgDisplayNames(name);
 
-    private static TestCaseData Watch(string name, MessageBytes message, int answers) =>
-        new TestCaseData(message.ToArray(), answers).SetArgDisplayNames(name);
+    private static TestCaseData Watch(string name, MessageBytes message, int responses) =>
+        new TestCaseData(message.ToArray(), responses).SetArgDisplayNames(name);
 }

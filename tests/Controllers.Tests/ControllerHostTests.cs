@@ -120,7 +120,8 @@ public sealed class ControllerHostTests
         {
             await _cluster.EndPodsAsync("job-failed", "Failed");
             job = await _cluster.Client.GetAsync<Job>("job-failed", "sum");
-            return job.Status.Conditions?.Exists(static one => one is { Type: "Failed", Reason: "FailedIndexes" })
+            return job.Status.Conditions?.Exists(
+                static condition => condition is { Type: "Failed", Reason: "FailedIndexes" })
                 == true;
         });
         Assert.That((job.Status.Failed, job.Status.FailedIndexes), Is.EqualTo((3, "0-2")));
@@ -226,7 +227,7 @@ public sealed class ControllerHostTests
             "circle", "a", new DeleteOptions { PropagationPolicy = "Foreground" });
         await TestCluster.UntilAsync("all are gone", async () =>
             (await _cluster.Client.ListAsync<ConfigMap>("circle")).Items
-                .All(static one => one.Metadata.Name == "kube-root-ca.crt"));
+                .All(static map => map.Metadata.Name == "kube-root-ca.crt"));
     }
 
     [Test]

@@ -72,7 +72,7 @@ public sealed class LeftoverTests
 
         Task UntilOnlySliceIsOfAsync(Service service) => TestCluster.UntilAsync("one slice", async () =>
             (await Client.ListAsync<EndpointSlice>("again")).Items is [var only]
-            && Owners.IsControlledBy(only, service));
+            && OwnerReferences.IsControlledBy(only, service));
     }
 
     [Test]
@@ -95,7 +95,7 @@ public sealed class LeftoverTests
         ConfigMap owner = await _cluster.CreateAsync(sample, "here");
         sample.Metadata.Name = "other";
         ConfigMap dependent = await _cluster.CreateAsync(sample, "there");
-        dependent.Metadata.OwnerReferences = [Owners.ReferenceTo(owner)];
+        dependent.Metadata.OwnerReferences = [OwnerReferences.ReferenceTo(owner)];
         await Client.UpdateAsync(dependent);
         await UntilEventAsync("there", "OwnerRefInvalidNamespace");
     }

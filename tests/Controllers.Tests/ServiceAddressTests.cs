@@ -22,7 +22,8 @@ public sealed class ServiceAddressTests
         await UntilServedAsync("a");
         await _cluster.CreateAsync(Web("b", "LoadBalancer"), "pool");
         await TestCluster.UntilAsync("an event of the full pool", async () =>
-            (await _cluster.Client.ListAsync<Event>("pool")).Items.Any(static one => one.Reason == "AllocationFailed"));
+            (await _cluster.Client.ListAsync<Event>("pool")).Items.Any(
+                static item => item.Reason == "AllocationFailed"));
 
         Service first = await _cluster.Client.GetAsync<Service>("pool", "a");
         first.Spec.Type = "NodePort";
@@ -54,8 +55,8 @@ public sealed class ServiceAddressTests
 
     private Task UntilServedAsync(string name) => TestCluster.UntilAsync($"the address at {name} alone", async () =>
         (await _cluster.Client.ListAsync<Service>("pool")).Items
-            .Where(static one => one.Status.LoadBalancer.Ingress is [{ Ip: TestCluster.BalancerAddress }])
-            .Select(static one => one.Metadata.Name).SequenceEqual([name]));
+            .Where(static service => service.Status.LoadBalancer.Ingress is [{ Ip: TestCluster.BalancerAddress }])
+            .Select(static service => service.Metadata.Name).SequenceEqual([name]));
 
     private Task UntilReadyIsAsync(string status) => TestCluster.UntilAsync($"Ready is {status}", async () =>
         (await _cluster.Client.GetAsync<ServiceCIDR>("", "more")).Status.Conditions?[0].Status == status);

@@ -55,9 +55,9 @@ public sealed class BlockedPoolTests : StoreFixture
             store.GetCollection<int>("c/").ChangeAsync($"{caller % 100}", static count => count + 1).AsTask(),
         ["EnumerateAsync"] = static async (store, _) =>
         {
-            await foreach (KeyValue one in store.EnumerateAsync(new RangeQuery { Keys = KeyRange.All }))
+            await foreach (KeyValue candidate in store.EnumerateAsync(new RangeQuery { Keys = KeyRange.All }))
             {
-                Assert.That(one.Key.Length, Is.Positive);
+                Assert.That(candidate.Key.Length, Is.Positive);
             }
         },
         ["WatchAsync"] = static async (store, caller) =>

@@ -56,10 +56,10 @@ public sealed class LockTests : StoreFixture
     public async Task Acquire_Cancelled_LeavesTheQueue()
     {
         await using StoreLock held = await Store.AcquireLockAsync("job");
-        using var patience = new CancellationTokenSource();
-        Task<StoreLock> waiting = Store.AcquireLockAsync("job", cancellationToken: patience.Token).AsTask();
+        using var timeout = new CancellationTokenSource();
+        Task<StoreLock> waiting = Store.AcquireLockAsync("job", cancellationToken: timeout.Token).AsTask();
         await WaitUntilAsync(() => Candidates("job") == 2);
-        await patience.CancelAsync();
+        await timeout.CancelAsync();
         Assert.That(async () => await WithTimeoutAsync(waiting), Throws.InstanceOf<OperationCanceledException>());
         Assert.That((Candidates("job"), held.Lost.IsCancellationRequested), Is.EqualTo((1, false)));
     }
@@ -167,10 +167,10 @@ public sealed class LockTests : StoreFixture
 
     private static async Task WaitUntilAsync(Func<bool> isSo)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!isSo())
         {
-            await Task.Delay(5, patience.Token);
+            await Task.Delay(5, timeout.Token);
         }
     }
 

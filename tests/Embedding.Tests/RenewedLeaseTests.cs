@@ -82,11 +82,11 @@ public sealed class RenewedLeaseTests
     [Test]
     public void Dispose_WhileARenewalFails_DoesNotFail() => VirtualThread.Run(async time =>
     {
-        var answer = new TaskCompletionSource<bool>();
-        RenewedLease lease = await GrantAsync(time, _ => new(answer.Task));
+        var response = new TaskCompletionSource<bool>();
+        RenewedLease lease = await GrantAsync(time, _ => new(response.Task));
         await Task.Delay(Life / 2, time);
         ValueTask disposing = lease.DisposeAsync();
-        answer.SetException(new StoreException(StoreError.Stopped));
+        response.SetException(new StoreException(StoreError.Stopped));
         await disposing;
     });
 
@@ -94,8 +94,8 @@ public sealed class RenewedLeaseTests
     [Test]
     public async Task Dispose_ByWhoeverHearsOfTheLoss_MayBlock()
     {
-        var answer = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        RenewedLease lease = await LeasesOnly.Create(_ => new(answer.Task))
+        var response = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        RenewedLease lease = await LeasesOnly.Create(_ => new(response.Task))
             .GrantRenewedLeaseAsync(TimeSpan.FromSeconds(1));
         var disposed = new TaskCompletionSource();
         lease.Lost.Register(() =>
@@ -103,7 +103,7 @@ public sealed class RenewedLeaseTests
             lease.DisposeAsync().AsTask().Wait();
             disposed.SetResult();
         });
-        answer.SetResult(false);
+        response.SetResult(false);
         await disposed.Task.WaitAsync(TimeSpan.FromSeconds(30));
     }
 

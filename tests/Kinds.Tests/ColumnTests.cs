@@ -63,8 +63,8 @@ public sealed class ColumnTests
     [TestCase("select part.names", "Thing has no text, number or bool \"part.names\"")]
     public void Line_OfWhatIsNotThere_IsAFaultWithItsNumber(string line, string message)
     {
-        DescriptionException? fault = Assert.Throws<DescriptionException>(() => Describe(line));
-        Assert.That((fault!.Line, fault.Message.StartsWith(message, StringComparison.Ordinal)), Is.EqualTo((3, true)));
+        DescriptionException? error = Assert.Throws<DescriptionException>(() => Describe(line));
+        Assert.That((error!.Line, error.Message.StartsWith(message, StringComparison.Ordinal)), Is.EqualTo((3, true)));
     }
 
     [Test]

@@ -62,8 +62,8 @@ public sealed class EmitterTests
     [TestCase("1 part Nothing", "no type \"Nothing\"")]
     public void Field_ThatCannotBeSo_IsAFaultWithItsLine(string member, string message)
     {
-        DescriptionException? fault = Assert.Throws<DescriptionException>(
+        DescriptionException? error = Assert.Throws<DescriptionException>(
             () => Generated.Code("type Thing", $"  {member}", "type Part", "  1 size int32"));
-        Assert.That((fault!.Line, fault.Message.StartsWith(message, StringComparison.Ordinal)), Is.EqualTo((3, true)));
+        Assert.That((error!.Line, error.Message.StartsWith(message, StringComparison.Ordinal)), Is.EqualTo((3, true)));
     }
 }

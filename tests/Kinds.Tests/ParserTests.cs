@@ -25,12 +25,12 @@ public sealed class ParserTests
     [TestCase("group core/v1|type A|  1 count int32 min(none)", 3, "\"none\" is no whole number")]
     public void Parse_Fault_NamesLineAndExpectation(string text, int line, string message)
     {
-        DescriptionException? fault =
+        DescriptionException? error =
             Assert.Throws<DescriptionException>(() => DescriptionParser.Parse("a.kinds", text.Split('|')));
         Assert.Multiple(() =>
         {
-            Assert.That((fault!.Path, fault.Line), Is.EqualTo(("a.kinds", line)));
-            Assert.That(fault!.Message, Does.StartWith(message));
+            Assert.That((error!.Path, error.Line), Is.EqualTo(("a.kinds", line)));
+            Assert.That(error!.Message, Does.StartWith(message));
         });
     }
 

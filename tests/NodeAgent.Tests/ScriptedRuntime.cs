@@ -6,15 +6,15 @@ namespace Keelson.NodeAgent.Tests;
 /// <summary>A runtime whose calls are answered by a function of the method's name and its arguments.</summary>
 public class ScriptedRuntime : DispatchProxy
 {
-    private Func<string, object?[], Task>? _answer;
+    private Func<string, object?[], Task>? _response;
 
-    public static IContainerRuntime Of(Func<string, object?[], Task> answer)
+    public static IContainerRuntime Of(Func<string, object?[], Task> response)
     {
         IContainerRuntime proxy = Create<IContainerRuntime, ScriptedRuntime>();
-        ((ScriptedRuntime)proxy)._answer = answer;
+        ((ScriptedRuntime)proxy)._response = response;
         return proxy;
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-        _answer!(targetMethod!.Name, args!);
+        _response!(targetMethod!.Name, args!);
 }

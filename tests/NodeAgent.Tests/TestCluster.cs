@@ -31,7 +31,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public CertificateFiles Certificates => _server.Certificates;
 
     /// <summary>The file with the authority that signs the API server's certificate for nodes.</summary>
-    public string NodeAuthority => Path.Combine(Path.GetDirectoryName(_server.KubeconfigPath)!, "pki", "node-ca.crt");
+    public string NodeCA => Path.Combine(Path.GetDirectoryName(_server.KubeconfigPath)!, "pki", "node-ca.crt");
 
     public SharedInformers Informers { get; }
 
@@ -169,7 +169,7 @@ internal sealed class TestCluster : IAsyncDisposable
         for (int tries = 0; tries < 200; tries++)
         {
             ObjectList<Event> events = await Client.ListAsync<Event>("default", options);
-            if (events.Items.FirstOrDefault(one => one.Message.StartsWith(message)) is { } found)
+            if (events.Items.FirstOrDefault(item => item.Message.StartsWith(message)) is { } found)
             {
                 return found;
             }
@@ -182,6 +182,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     private static string TextOf(PodStatus status) =>
         $"{status.Phase} {status.Reason} " + string.Join(", ", (status.InitContainerStatuses ?? [])
-            .Concat(status.ContainerStatuses ?? []).Select(static one =>
-                $"{one.Name}: {one.State.Waiting?.Reason}{one.State.Terminated?.Reason} {one.State.Waiting?.Message}"));
+            .Concat(status.ContainerStatuses ?? []).Select(static status =>
+                $"{status.Name}: {status.State.Waiting?.Reason}{status.State.Terminated?.Reason} "
+                + $"{status.State.Waiting?.Message}"));
 }

@@ -39,10 +39,10 @@ public sealed class CheckTests
         KindDescription kind = Scheme.Kinds.Single(each => each.ToString() == kindName);
         ApiDocument value = ObjectJson.Read(kind, Encoding.UTF8.GetBytes(json));
         ObjectDefaults.Apply(value);
-        var faults = new FieldFaults();
-        value.CheckFields(path: null, faults);
+        var errors = new FieldFaults();
+        value.CheckFields(path: null, errors);
         Assert.That(
-            faults.All.Select(fault => $"{fault.Reason} {fault.Field}: {fault.Message}"), Is.EqualTo([expected]));
+            errors.All.Select(error => $"{error.Reason} {error.Field}: {error.Message}"), Is.EqualTo([expected]));
     }
 
     // Upstream does not validate the pod template of a StatefulSet in full, because the controller adds volumes to it.
@@ -53,9 +53,9 @@ public sealed class CheckTests
             AppsV1.StatefulSet.Definition,
             """{"spec":{"selector":{},"volumeClaimTemplates":[{"spec":{"accessModes":["Mine"]}}]}}"""u8);
         ObjectDefaults.Apply(value);
-        var faults = new FieldFaults();
-        value.CheckFields(path: null, faults);
-        Assert.That(faults.All, Is.Empty);
+        var errors = new FieldFaults();
+        value.CheckFields(path: null, errors);
+        Assert.That(errors.All, Is.Empty);
     }
 
     // Defaults must be valid.
@@ -64,10 +64,10 @@ public sealed class CheckTests
     {
         ApiDocument value = ObjectJson.Read(kind, "{}"u8);
         ObjectDefaults.Apply(value);
-        var faults = new FieldFaults();
-        value.CheckFields(path: null, faults);
+        var errors = new FieldFaults();
+        value.CheckFields(path: null, errors);
         Assert.That(
-            faults.All.Select(fault => fault.Message),
+            errors.All.Select(error => error.Message),
             Has.None.Matches("^Unsupported value: \"[^\"]"));
     }
 }

@@ -21,8 +21,8 @@ public sealed class EarlierNamesTests
     public void Check_WithARuleThatSaysOneFault_TellsIt()
     {
         var value = new ConfigMap { Metadata = { Name = "A" } };
-        IReadOnlyList<FieldFault> faults = KindRules.Check(value, null, Names.FaultOfDnsLabel);
-        Assert.That(faults.Select(static fault => fault.ToString()), Has.One.Contains("RFC 1123"));
+        IReadOnlyList<FieldFault> errors = KindRules.Check(value, null, Names.FaultOfDnsLabel);
+        Assert.That(errors.Select(static error => error.ToString()), Has.One.Contains("RFC 1123"));
         value.Metadata.Name = "a";
         Assert.That(KindRules.Check(value, null, Names.FaultOfDnsLabel), Is.Empty);
     }

@@ -25,11 +25,11 @@ internal static class Shell
         start.Environment["NuGetAudit"] = "false";
         using Process process = Process.Start(start)!;
         Task<string> printed = process.StandardOutput.ReadToEndAsync();
-        Task<string> complaints = process.StandardError.ReadToEndAsync();
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        Task<string> errors = process.StandardError.ReadToEndAsync();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         try
         {
-            await process.WaitForExitAsync(patience.Token);
+            await process.WaitForExitAsync(timeout.Token);
         }
         finally
         {
@@ -37,7 +37,7 @@ internal static class Shell
         }
 
         string call = $"{program} {string.Join(' ', arguments)}";
-        Assert.That(process.ExitCode, Is.Zero, $"{call}\n{await printed}{await complaints}");
+        Assert.That(process.ExitCode, Is.Zero, $"{call}\n{await printed}{await errors}");
         return await printed;
     }
 

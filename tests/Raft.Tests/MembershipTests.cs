@@ -108,8 +108,8 @@ public sealed class MembershipTests
         {
             cluster.Tick(cluster[4]);
             cluster.Inject(question);
-            int answers = cluster.Take(MessageKind.PreVoteResponse).Count;
-            Assert.That(tick < 20 || answers == 1, $"tick {tick}");
+            int responses = cluster.Take(MessageKind.PreVoteResponse).Count;
+            Assert.That(tick < 20 || responses == 1, $"tick {tick}");
         }
     }
 

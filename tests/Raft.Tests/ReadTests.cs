@@ -25,11 +25,11 @@ public sealed class ReadTests
         TestMember leader = cluster.Elect();
         cluster.Read(leader);
         DeliverAll(cluster, MessageKind.Heartbeat);
-        IReadOnlyList<Message> answers = cluster.Take(MessageKind.HeartbeatResponse);
+        IReadOnlyList<Message> responses = cluster.Take(MessageKind.HeartbeatResponse);
         cluster.Read(leader);
-        foreach (Message answer in answers)
+        foreach (Message response in responses)
         {
-            cluster.Inject(answer);
+            cluster.Inject(response);
         }
 
         Assert.That(cluster.ReadsGranted, Is.EqualTo(1));

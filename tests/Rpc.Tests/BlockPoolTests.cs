@@ -45,11 +45,11 @@ public sealed class BlockPoolTests
     [Test]
     public void Rent_MoreThanAreKept_CountsUntilTheyAreReturned()
     {
-        AdmissionGate answers = AnswerMemory.Within(0);
-        using var pool = new BlockPool(64 * 4096, answers);
+        AdmissionGate responses = AnswerMemory.Within(0);
+        using var pool = new BlockPool(64 * 4096, responses);
         IMemoryOwner<byte>[] blocks = [.. Enumerable.Range(0, 10).Select(_ => pool.Rent())];
-        Assert.That(answers.Capacity - answers.Free, Is.EqualTo(9 * 4096), "one block is kept");
+        Assert.That(responses.Capacity - responses.Free, Is.EqualTo(9 * 4096), "one block is kept");
         Array.ForEach(blocks, static block => block.Dispose());
-        Assert.That(answers.Free, Is.EqualTo(answers.Capacity));
+        Assert.That(responses.Free, Is.EqualTo(responses.Capacity));
     }
 }

@@ -51,7 +51,7 @@ public sealed class CertificateFileTests
     private CertificateFile<string> Open(string content)
     {
         File.WriteAllText(_path, content);
-        return new CertificateFile<string>([_path], Parse, (_, fault) => _reports.Add(fault ?? "changed"));
+        return new CertificateFile<string>([_path], Parse, (_, error) => _reports.Add(error ?? "changed"));
     }
 
     private static string Parse(IReadOnlyList<byte[]> files)

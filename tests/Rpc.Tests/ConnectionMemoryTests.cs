@@ -16,19 +16,19 @@ public sealed class ConnectionMemoryTests
     [TestCase(1000, 0, false, Description = "not worth a connection")]
     public async Task EndIfStuck_ClientDoesNotRead_ClosesItsConnection(int waiting, int timeout, bool isClosed)
     {
-        AdmissionGate answers = AnswerMemory.Within(0);
-        using var pool = new BlockPool(0, answers);
+        AdmissionGate responses = AnswerMemory.Within(0);
+        using var pool = new BlockPool(0, responses);
         await using var connection = new DefaultConnectionContext();
         using var memory = new ConnectionMemory(pool, observer: null) { Connection = connection };
         memory.Hold(waiting);
-        Assert.That(answers.Capacity - answers.Free, Is.EqualTo(waiting));
+        Assert.That(responses.Capacity - responses.Free, Is.EqualTo(waiting));
         memory.EndIfStuck(timeout);
-        int patienceForClosing = isClosed ? 10_000 : 0;
+        int timeoutForClosing = isClosed ? 10_000 : 0;
         Assert.That(
             () => connection.ConnectionClosed.IsCancellationRequested,
-            Is.EqualTo(isClosed).After(patienceForClosing, 1));
+            Is.EqualTo(isClosed).After(timeoutForClosing, 1));
         memory.Free(waiting);
-        Assert.That(answers.Free, Is.EqualTo(answers.Capacity));
+        Assert.That(responses.Free, Is.EqualTo(responses.Capacity));
     }
 
     [Test]

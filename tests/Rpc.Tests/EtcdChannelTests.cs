@@ -213,8 +213,8 @@ public sealed class EtcdChannelTests
             "Metadata", new EtcdCallOptions { Metadata = [new("token", "abc.7")] });
         await stream.SendAsync("token"u8);
         await stream.CompleteSendingAsync();
-        ReadOnlyMemory<byte>? answer = await stream.ReadAsync();
-        Assert.That(answer!.Value.ToArray(), Is.EqualTo("abc.7"u8.ToArray()));
+        ReadOnlyMemory<byte>? response = await stream.ReadAsync();
+        Assert.That(response!.Value.ToArray(), Is.EqualTo("abc.7"u8.ToArray()));
     }
 
     // Goal: a stream to a server that is not there ends; its sender must not wait for a connection that never comes.

@@ -243,13 +243,13 @@ public sealed class EtcdClientTests
     }
 
     private MessageUnaryHandler<TRequest, TResponse> Script<TRequest, TResponse>(
-        MessageParser<TRequest> parser, RpcResult<TResponse> answer)
+        MessageParser<TRequest> parser, RpcResult<TResponse> response)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         new(parser, (_, request) =>
         {
             _request = request;
-            return new ValueTask<RpcResult<TResponse>>(answer);
+            return new ValueTask<RpcResult<TResponse>>(response);
         });
 
     private static async ValueTask<RpcStatus> KeepAliveAsync(

@@ -22,7 +22,7 @@ internal sealed class Probe : IDisposable
         return frame;
     }
 
-    public async Task<ProbeAnswer> PostAsync(
+    public async Task<ProbeResponse> PostAsync(
         string method, byte[] body, string contentType = "application/grpc", params (string, string)[] headers)
     {
         using var content = new ByteArrayContent(body);
@@ -37,7 +37,7 @@ internal sealed class Probe : IDisposable
         return await SendAsync(request);
     }
 
-    public async Task<ProbeAnswer> GetAsync(string path, Version version)
+    public async Task<ProbeResponse> GetAsync(string path, Version version)
     {
         using HttpRequestMessage request = Request(HttpMethod.Get, path, version);
         return await SendAsync(request);
@@ -52,13 +52,13 @@ internal sealed class Probe : IDisposable
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
 
-    private async Task<ProbeAnswer> SendAsync(HttpRequestMessage request)
+    private async Task<ProbeResponse> SendAsync(HttpRequestMessage request)
     {
         using HttpResponseMessage response = await _client.SendAsync(request);
-        byte[] answer = await response.Content.ReadAsByteArrayAsync();
-        return new ProbeAnswer(
+        byte[] reply = await response.Content.ReadAsByteArrayAsync();
+        return new ProbeResponse(
             response.StatusCode,
-            answer,
+            reply,
             Collect(response.Headers),
             Collect(response.TrailingHeaders));
     }

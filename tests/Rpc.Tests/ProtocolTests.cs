@@ -20,8 +20,8 @@ public sealed class ProtocolTests
     {
         await using TestServer server = await TestServer.StartAsync(WithFallback());
         using var probe = new Probe(server);
-        ProbeAnswer answer = await probe.GetAsync("/health", Version.Parse(version));
-        Assert.That(Encoding.UTF8.GetString(answer.Body), Is.EqualTo($"/health HTTP/{version[0]}"));
+        ProbeResponse response = await probe.GetAsync("/health", Version.Parse(version));
+        Assert.That(Encoding.UTF8.GetString(response.Body), Is.EqualTo($"/health HTTP/{version[0]}"));
     }
 
     [Test]
@@ -29,8 +29,8 @@ public sealed class ProtocolTests
     {
         await using TestServer server = await TestServer.StartAsync(WithFallback());
         using var probe = new Probe(server);
-        ProbeAnswer answer = await probe.PostAsync("/test.Echo/Echo", Probe.Frame([1, 2]));
-        Assert.That(answer.Body, Is.EqualTo(Probe.Frame([1, 2])));
+        ProbeResponse response = await probe.PostAsync("/test.Echo/Echo", Probe.Frame([1, 2]));
+        Assert.That(response.Body, Is.EqualTo(Probe.Frame([1, 2])));
     }
 
     [Test]
@@ -38,8 +38,8 @@ public sealed class ProtocolTests
     {
         await using TestServer server = await TestServer.StartAsync(WithFallback());
         using var probe = new Probe(server);
-        ProbeAnswer answer = await probe.PostAsync("/test.Echo/Echo", [], "application/json");
-        Assert.That(answer.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
+        ProbeResponse response = await probe.PostAsync("/test.Echo/Echo", [], "application/json");
+        Assert.That(response.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
     }
 
     [Test]
@@ -47,8 +47,8 @@ public sealed class ProtocolTests
     {
         await using TestServer server = await TestServer.StartAsync();
         using var probe = new Probe(server);
-        ProbeAnswer answer = await probe.GetAsync("/health", HttpVersion.Version11);
-        Assert.That(answer.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
+        ProbeResponse response = await probe.GetAsync("/health", HttpVersion.Version11);
+        Assert.That(response.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
     }
 
     /// <summary>Sends the preface byte by byte. The server must not decide while it could still be HTTP/2.</summary>
@@ -105,8 +105,8 @@ public sealed class ProtocolTests
         await stream.WriteAsync("PR"u8.ToArray());
         await stream.WriteAsync("OPFIND /x HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"u8.ToArray());
         using var reader = new StreamReader(stream);
-        string answer = await reader.ReadToEndAsync();
-        Assert.That(answer, Does.StartWith("HTTP/1.1 200").And.EndsWith("/x HTTP/1\r\n0\r\n\r\n"));
+        string response = await reader.ReadToEndAsync();
+        Assert.That(response, Does.StartWith("HTTP/1.1 200").And.EndsWith("/x HTTP/1\r\n0\r\n\r\n"));
     }
 
     [Test]

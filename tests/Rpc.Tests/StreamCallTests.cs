@@ -164,8 +164,8 @@ public sealed class StreamCallTests
             stream.SendAsync(TestClient.Bytes(number).AsSpan()).AsTask()));
         for (int number = 0; number < streams.Length; number++)
         {
-            ReadOnlyMemory<byte>? answer = await streams[number].ReadAsync();
-            Assert.That(answer!.Value.ToArray(), Is.EqualTo(TestClient.Bytes(number)));
+            ReadOnlyMemory<byte>? response = await streams[number].ReadAsync();
+            Assert.That(response!.Value.ToArray(), Is.EqualTo(TestClient.Bytes(number)));
         }
 
         foreach (ByteStream stream in streams)

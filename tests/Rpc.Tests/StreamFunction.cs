@@ -3,10 +3,10 @@ using Keelson.Rpc.Server;
 namespace Keelson.Rpc.Tests;
 
 internal sealed class StreamFunction(
-    Func<RpcCall, IMessageReader, IMessageWriter, ValueTask<RpcStatus>> answer) : IStreamHandler
+    Func<RpcCall, IMessageReader, IMessageWriter, ValueTask<RpcStatus>> response) : IStreamHandler
 {
     public bool IsBrief { get; init; }
 
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses) =>
-        answer(call, requests, responses);
+        response(call, requests, responses);
 }

@@ -47,34 +47,34 @@ public sealed class UnaryCallTests
     {
         var message = new byte[length];
         new Random(length).NextBytes(message);
-        ProbeAnswer answer = await _probe.PostAsync($"/test.Echo/{method}", Probe.Frame(message));
+        ProbeResponse response = await _probe.PostAsync($"/test.Echo/{method}", Probe.Frame(message));
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(answer.HttpStatus, Is.EqualTo(HttpStatusCode.OK));
-            Assert.That(answer.Body.AsSpan().SequenceEqual(Probe.Frame(message)), Is.True);
-            Assert.That(answer.Status, Is.EqualTo("0"));
-            Assert.That(answer.IsTrailersOnly, Is.False);
+            Assert.That(response.HttpStatus, Is.EqualTo(HttpStatusCode.OK));
+            Assert.That(response.Body.AsSpan().SequenceEqual(Probe.Frame(message)), Is.True);
+            Assert.That(response.Status, Is.EqualTo("0"));
+            Assert.That(response.IsTrailersOnly, Is.False);
         }
     }
 
     [Test]
     public async Task Unary_HandlerFails_AnswersTrailersOnlyWithEncodedText()
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Fail", Probe.Frame("50% für\n"u8));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Fail", Probe.Frame("50% für\n"u8));
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(answer.IsTrailersOnly, Is.True);
-            Assert.That(answer.Body, Is.Empty);
-            Assert.That(answer.Status, Is.EqualTo("9"));
-            Assert.That(answer.Message, Is.EqualTo("50%25 f%C3%BCr%0A"));
+            Assert.That(response.IsTrailersOnly, Is.True);
+            Assert.That(response.Body, Is.Empty);
+            Assert.That(response.Status, Is.EqualTo("9"));
+            Assert.That(response.Message, Is.EqualTo("50%25 f%C3%BCr%0A"));
         }
     }
 
     [Test]
     public async Task Unary_HandlerWritesLittleThenFails_SendsNoMessage()
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/WriteThenFail", Probe.Frame([10]));
-        Assert.That((answer.IsTrailersOnly, answer.Body.Length, answer.Status), Is.EqualTo((true, 0, "5")));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/WriteThenFail", Probe.Frame([10]));
+        Assert.That((response.IsTrailersOnly, response.Body.Length, response.Status), Is.EqualTo((true, 0, "5")));
     }
 
     [Test]
@@ -90,16 +90,16 @@ public sealed class UnaryCallTests
     [TestCase("/nothing", "malformed method name: \"/nothing\"")]
     public async Task Unary_UnknownMethod_IsUnimplementedInGoWords(string path, string text)
     {
-        ProbeAnswer answer = await _probe.PostAsync(path, Probe.Frame([]));
-        Assert.That((answer.Status, answer.Message), Is.EqualTo(("12", text)));
+        ProbeResponse response = await _probe.PostAsync(path, Probe.Frame([]));
+        Assert.That((response.Status, response.Message), Is.EqualTo(("12", text)));
     }
 
     [Test]
     public async Task Unary_MessageOverLimit_IsResourceExhaustedInGoWords()
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame(new byte[MessageBytesMax + 1]));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame(new byte[MessageBytesMax + 1]));
         Assert.That(
-            (answer.Status, answer.Message),
+            (response.Status, response.Message),
             Is.EqualTo(("8", "grpc: received message larger than max (100001 vs. 100000)")));
     }
 
@@ -118,19 +118,19 @@ public sealed class UnaryCallTests
         TestName = "Unary_CompressedWithoutEncoding_IsInternal")]
     public async Task Unary_DamagedFraming_IsRefused(byte[] body, string status, string text)
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Echo", body);
-        Assert.That((answer.Status, answer.Message), Is.EqualTo((status, text)));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Echo", body);
+        Assert.That((response.Status, response.Message), Is.EqualTo((status, text)));
     }
 
     [Test]
     public async Task Unary_UnknownCompression_IsUnimplementedAndNamesWhatWorks()
     {
-        ProbeAnswer answer = await _probe.PostAsync(
+        ProbeResponse response = await _probe.PostAsync(
             "/test.Echo/Echo", Probe.Frame([1], flag: 1), headers: ("grpc-encoding", "snappy"));
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(answer.Status, Is.EqualTo("12"));
-            Assert.That(answer.Headers["grpc-accept-encoding"], Is.EqualTo("identity,gzip"));
+            Assert.That(response.Status, Is.EqualTo("12"));
+            Assert.That(response.Headers["grpc-accept-encoding"], Is.EqualTo("identity,gzip"));
         }
     }
 
@@ -138,64 +138,64 @@ public sealed class UnaryCallTests
     public async Task Unary_GzipRequest_IsExpanded([Values(0, 100, 100_000)] int length)
     {
         var message = new byte[length];
-        ProbeAnswer answer = await PostGzipAsync(message);
-        Assert.That(answer.Body.AsSpan().SequenceEqual(Probe.Frame(message)), Is.True);
+        ProbeResponse response = await PostGzipAsync(message);
+        Assert.That(response.Body.AsSpan().SequenceEqual(Probe.Frame(message)), Is.True);
     }
 
     [Test]
     public async Task Unary_GzipBomb_IsResourceExhausted()
     {
-        ProbeAnswer answer = await PostGzipAsync(new byte[20_000_000]);
+        ProbeResponse response = await PostGzipAsync(new byte[20_000_000]);
         Assert.That(
-            (answer.Status, answer.Message),
+            (response.Status, response.Message),
             Is.EqualTo(("8", "grpc: received message after decompression larger than max 100000")));
     }
 
     [Test]
     public async Task Unary_GzipDamaged_IsInternal()
     {
-        ProbeAnswer answer = await _probe.PostAsync(
+        ProbeResponse response = await _probe.PostAsync(
             "/test.Echo/Echo", Probe.Frame("no gzip"u8, flag: 1), headers: ("grpc-encoding", "gzip"));
-        Assert.That(answer.Status, Is.EqualTo("13"));
+        Assert.That(response.Status, Is.EqualTo("13"));
     }
 
     [TestCase("application/json")]
     [TestCase("application/grpc-web")]
     public async Task Unary_OtherContentType_Is415(string contentType)
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame([]), contentType);
-        Assert.That(answer.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame([]), contentType);
+        Assert.That(response.HttpStatus, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
     }
 
     [TestCase("application/grpc+proto")]
     [TestCase("application/grpc; charset=utf-8")]
     public async Task Unary_GrpcContentTypeVariant_IsAccepted(string contentType)
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame([1]), contentType);
-        Assert.That(answer.Status, Is.EqualTo("0"));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Echo", Probe.Frame([1]), contentType);
+        Assert.That(response.Status, Is.EqualTo("0"));
     }
 
     [Test]
     public async Task Unary_DeadlinePasses_IsDeadlineExceeded([Values("30m", "1n", "0S")] string timeout)
     {
-        ProbeAnswer answer = await _probe.PostAsync(
+        ProbeResponse response = await _probe.PostAsync(
             "/test.Echo/Wait", Probe.Frame([]), headers: ("grpc-timeout", timeout));
-        Assert.That((answer.Status, answer.Message), Is.EqualTo(("4", "context deadline exceeded")));
+        Assert.That((response.Status, response.Message), Is.EqualTo(("4", "context deadline exceeded")));
     }
 
     [Test]
     public async Task Unary_MalformedTimeout_IsInternal()
     {
-        ProbeAnswer answer = await _probe.PostAsync(
+        ProbeResponse response = await _probe.PostAsync(
             "/test.Echo/Echo", Probe.Frame([]), headers: ("grpc-timeout", "5 apples"));
-        Assert.That(answer.Status, Is.EqualTo("13"));
+        Assert.That(response.Status, Is.EqualTo("13"));
     }
 
     [Test]
     public async Task Unary_HandlerThrows_IsInternalWithoutDetails()
     {
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Throw", Probe.Frame([]));
-        Assert.That((answer.Status, answer.Message), Is.EqualTo(("13", "internal error")));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Throw", Probe.Frame([]));
+        Assert.That((response.Status, response.Message), Is.EqualTo(("13", "internal error")));
     }
 
     [TestCase("token", "abc.17")]
@@ -203,9 +203,9 @@ public sealed class UnaryCallTests
     [TestCase("hasleader", "true")]
     public async Task Unary_Metadata_ReachesHandler(string key, string value)
     {
-        ProbeAnswer answer = await _probe.PostAsync(
+        ProbeResponse response = await _probe.PostAsync(
             "/test.Echo/Metadata", Probe.Frame(System.Text.Encoding.ASCII.GetBytes(key)), headers: (key, value));
-        Assert.That(System.Text.Encoding.ASCII.GetString(answer.Body.AsSpan(5)), Is.EqualTo(value));
+        Assert.That(System.Text.Encoding.ASCII.GetString(response.Body.AsSpan(5)), Is.EqualTo(value));
     }
 
     [Test]
@@ -213,42 +213,42 @@ public sealed class UnaryCallTests
     {
         // Exchanges are reused, so the metadata of one call must not appear in the next.
         await _probe.PostAsync("/test.Echo/Metadata", Probe.Frame("token"u8), headers: ("token", "secret"));
-        ProbeAnswer answer = await _probe.PostAsync("/test.Echo/Metadata", Probe.Frame("token"u8));
-        Assert.That(System.Text.Encoding.ASCII.GetString(answer.Body.AsSpan(5)), Is.EqualTo("absent"));
+        ProbeResponse response = await _probe.PostAsync("/test.Echo/Metadata", Probe.Frame("token"u8));
+        Assert.That(System.Text.Encoding.ASCII.GetString(response.Body.AsSpan(5)), Is.EqualTo("absent"));
     }
 
     [Test]
     public async Task MessageUnary_ValidRequest_IsAnswered()
     {
         byte[] request = [0x08, 10, 0x10, 7];
-        ProbeAnswer answer = await _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame(request));
-        LeaseGrantResponse response = LeaseGrantResponse.Parser.ParseFrom(answer.Body.AsSpan(5));
+        ProbeResponse reply = await _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame(request));
+        LeaseGrantResponse response = LeaseGrantResponse.Parser.ParseFrom(reply.Body.AsSpan(5));
         Assert.That((response.ID, response.TTL), Is.EqualTo((7L, 10L)));
     }
 
     [Test]
     public async Task MessageUnary_HandlerRefuses_SendsItsStatus()
     {
-        ProbeAnswer answer = await _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame([]));
-        Assert.That((answer.Status, answer.Message), Is.EqualTo(("11", "etcdserver: too large lease TTL")));
+        ProbeResponse response = await _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame([]));
+        Assert.That((response.Status, response.Message), Is.EqualTo(("11", "etcdserver: too large lease TTL")));
     }
 
     /// <summary>Any bytes get a response or the status Internal, and the connection continues.</summary>
     [FsCheck.NUnit.Property(MaxTest = 200)]
     public bool MessageUnary_AnyBytes_IsAnsweredOrInternal(byte[] request)
     {
-        ProbeAnswer answer = _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame(request))
+        ProbeResponse response = _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame(request))
             .GetAwaiter().GetResult();
-        return answer.Status is "0" or "11"
-            || (answer.Status == "13" && answer.Message == RpcStatus.MalformedRequest.Message);
+        return response.Status is "0" or "11"
+            || (response.Status == "13" && response.Message == RpcStatus.MalformedRequest.Message);
     }
 
     /// <summary>Any bytes as the whole body, including the framing.</summary>
     [FsCheck.NUnit.Property(MaxTest = 200)]
     public bool Unary_AnyBody_HasAStatus(byte[] body)
     {
-        ProbeAnswer answer = _probe.PostAsync("/test.Echo/Echo", body).GetAwaiter().GetResult();
-        return answer.HttpStatus == HttpStatusCode.OK && answer.Status is "0" or "8" or "13";
+        ProbeResponse response = _probe.PostAsync("/test.Echo/Echo", body).GetAwaiter().GetResult();
+        return response.HttpStatus == HttpStatusCode.OK && response.Status is "0" or "8" or "13";
     }
 
     private static MessageUnaryHandler<LeaseGrantRequest, LeaseGrantResponse> LeaseGrantHandler() =>
@@ -264,7 +264,7 @@ public sealed class UnaryCallTests
         return new ValueTask<RpcStatus>(new RpcStatus(StatusCode.NotFound));
     }
 
-    private Task<ProbeAnswer> PostGzipAsync(byte[] message)
+    private Task<ProbeResponse> PostGzipAsync(byte[] message)
     {
         using var compressed = new MemoryStream();
         using (var gzip = new GZipStream(compressed, CompressionLevel.Optimal))

@@ -3,10 +3,10 @@ using Keelson.Rpc.Server;
 namespace Keelson.Rpc.Tests;
 
 internal sealed class UnaryFunction(
-    Func<RpcCall, ReadOnlyMemory<byte>, IBufferWriter<byte>, ValueTask<RpcStatus>> answer) : IUnaryHandler
+    Func<RpcCall, ReadOnlyMemory<byte>, IBufferWriter<byte>, ValueTask<RpcStatus>> reply) : IUnaryHandler
 {
     public bool IsBrief { get; init; }
 
     public ValueTask<RpcStatus> HandleAsync(RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
-        answer(call, request, response);
+        reply(call, request, response);
 }

@@ -81,12 +81,12 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         && MatchesSelector(pod, node)
         && PodsOn(node).Count() < node.Status.Allocatable!["pods"].Value
         && new[] { "cpu", "memory" }.All(resource => Request(pod, resource) == 0
-            || PodsOn(node).Append(pod).Sum(one => Request(one, resource)) <= Allocatable(node, resource))
+            || PodsOn(node).Append(pod).Sum(pod => Request(pod, resource)) <= Allocatable(node, resource))
         && (pod.Spec.TopologySpreadConstraints ?? []).All(rule => Spreads(pod, node, rule))
         && FitsAntiAffinity(pod, node);
 
     private IEnumerable<Pod> PodsOn(Node node) =>
-        running.Where(one => one.Node == node.Metadata.Name).Select(one => one.Pod);
+        running.Where(entry => entry.Node == node.Metadata.Name).Select(entry => entry.Pod);
 
     private IEnumerable<Pod> PodsNear(Node node, string key) => nodes
         .Where(other => Domain(node, key) is { } domain && Domain(other, key) == domain).SelectMany(PodsOn);
@@ -118,12 +118,12 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
 
     private bool FitsAntiAffinity(Pod pod, Node node) =>
         Refused(pod).All(term => !PodsNear(node, term.TopologyKey).Any(other => Has(term.LabelSelector, other)))
-        && running.All(one => Refused(one.Pod).All(term =>
-            !Has(term.LabelSelector, pod) || !PodsNear(node, term.TopologyKey).Contains(one.Pod)));
+        && running.All(entry => Refused(entry.Pod).All(term =>
+            !Has(term.LabelSelector, pod) || !PodsNear(node, term.TopologyKey).Contains(entry.Pod)));
 
     private long FreeShare(Pod pod, Node node) => new[] { ("cpu", 100L), ("memory", 200L << 20) }.Sum(resource =>
     {
-        long requested = PodsOn(node).Append(pod).Sum(one => Request(one, resource.Item1, resource.Item2));
+        long requested = PodsOn(node).Append(pod).Sum(pod => Request(pod, resource.Item1, resource.Item2));
         long all = Allocatable(node, resource.Item1);
         return requested > all ? 0 : (all - requested) * 100 / all;
     }) / 2;
@@ -133,7 +133,7 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         double[] shares =
         [
             .. new[] { "cpu", "memory" }.Select(resource => Math.Min(
-                1, (double)PodsOn(node).Append(pod).Sum(one => Request(one, resource)) / Allocatable(node, resource))),
+                1, (double)PodsOn(node).Append(pod).Sum(pod => Request(pod, resource)) / Allocatable(node, resource))),
         ];
         return (long)((1 - Math.Abs((shares[0] - shares[1]) / 2)) * 100);
     }
@@ -181,8 +181,8 @@ internal sealed class PlainScheduler(IReadOnlyList<Node> nodes, IReadOnlyList<(P
         long[] sums = [.. fitting.Select(node =>
             Preferences(pod).Sum(wish => wish.Weight * PodsNear(node, wish.Term.TopologyKey).Count(
                 other => Has(wish.Term.LabelSelector, other)))
-            + running.Sum(one => Preferences(one.Pod).Where(wish => Has(wish.Term.LabelSelector, pod)
-                && PodsNear(node, wish.Term.TopologyKey).Contains(one.Pod)).Sum(wish => wish.Weight)))];
+            + running.Sum(entry => Preferences(entry.Pod).Where(wish => Has(wish.Term.LabelSelector, pod)
+                && PodsNear(node, wish.Term.TopologyKey).Contains(entry.Pod)).Sum(wish => wish.Weight)))];
         long highest = sums.Max();
         long lowest = sums.Min();
         return highest == lowest

@@ -61,7 +61,7 @@ public sealed class PodSchedulerTests
             Assert.That(ConditionOf(bound)!.Status, Is.EqualTo("True"));
         });
         ObjectList<Event> events = await WaitForEventAsync(pod, "Scheduled");
-        Assert.That(events.Items.Select(static one => one.Reason), Does.Contain("FailedScheduling"));
+        Assert.That(events.Items.Select(static item => item.Reason), Does.Contain("FailedScheduling"));
     }
 
     [Test]
@@ -167,7 +167,7 @@ public sealed class PodSchedulerTests
         while (true)
         {
             ObjectList<Event> events = await _client.ListAsync<Event>("default", about, limit.Token);
-            if (events.Items.Any(one => one.Reason == reason))
+            if (events.Items.Any(item => item.Reason == reason))
             {
                 return events;
             }

@@ -30,7 +30,8 @@ public sealed class VolumeSchedulingTests
             Driver = Find<CSIDriver>,
             Capacities = _ => _stored.OfType<CSIStorageCapacity>(),
             DriversOn = Find<CSINode>,
-            Attachments = node => _stored.OfType<VolumeAttachment>().Where(one => one.Spec.NodeName == node),
+            Attachments =
+                node => _stored.OfType<VolumeAttachment>().Where(attachment => attachment.Spec.NodeName == node),
         });
         // Left to itself, a pod goes to the larger one.
         _scheduler.PutNode(Samples.Node("large", cpu: "8", labels: "zone=west"));
@@ -68,7 +69,7 @@ public sealed class VolumeSchedulingTests
         Assert.That(ReasonOf(PodOf(AddClaim("a", "local"), AddClaim("b", "local"))), Does.Contain(NoVolume));
         AddVolume("three", "small");
         Assert.That(
-            ((Decision.Reserve)Next()!).Reservation.Writes.Select(static one => one.Metadata.Name),
+            ((Decision.Reserve)Next()!).Reservation.Writes.Select(static item => item.Metadata.Name),
             Is.EquivalentTo(new[] { "one", "three" }));
     }
 
@@ -161,7 +162,7 @@ public sealed class VolumeSchedulingTests
         Reserve(AddClaim("a", "disks"));
         Reserve("a");
         Assert.That(ReasonOf(PodOf(AddClaim("b", "disks"))), Does.Contain("1 node(s) exceed max volume count."));
-        _stored.RemoveAll(static one => one is VolumeAttachment);
+        _stored.RemoveAll(static item => item is VolumeAttachment);
         _scheduler.StorageChanged();
         Assert.That(Next(), Is.InstanceOf<Decision.Reserve>());
     }
@@ -271,12 +272,12 @@ public sealed class VolumeSchedulingTests
     }
 
     private T? Find<T>(string name)
-        where T : KubernetesObject => _stored.OfType<T>().FirstOrDefault(one => one.Metadata.Name == name);
+        where T : KubernetesObject => _stored.OfType<T>().FirstOrDefault(item => item.Metadata.Name == name);
 
     private void Put(KubernetesObject value)
     {
         value.Metadata.ResourceVersion = $"{++_version}";
-        _stored.RemoveAll(one => one.Kind == value.Kind && one.Metadata.Name == value.Metadata.Name);
+        _stored.RemoveAll(item => item.Kind == value.Kind && item.Metadata.Name == value.Metadata.Name);
         _stored.Add(value);
         Action tell = value switch
         {

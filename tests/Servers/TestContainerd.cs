@@ -36,7 +36,7 @@ public sealed class TestContainerd : IAsyncDisposable
     public string Socket => Path.Combine(Folder, "c.sock");
 
     /// <summary>Why this machine cannot run containers; null if it can.</summary>
-    public static string? Fault =>
+    public static string? Error =>
         !OperatingSystem.IsLinux() ? "containers need Linux"
         : Environment.UserName != "root" ? "containers need root"
         : Needed.FirstOrDefault(static path => !File.Exists(path)) is { } missing ? $"{missing} is not installed"
@@ -126,7 +126,7 @@ public sealed class TestContainerd : IAsyncDisposable
             // The first process of a container or sandbox, and its parent, the shim.
             string first = await File.ReadAllTextAsync(Path.Combine(folder, "init.pid"));
             string? parent = !File.Exists($"/proc/{first}/status") ? null
-                : File.ReadLines($"/proc/{first}/status").First(static one => one.StartsWith("PPid:"))[5..].Trim();
+                : File.ReadLines($"/proc/{first}/status").First(static item => item.StartsWith("PPid:"))[5..].Trim();
             bool isOwnShim = File.Exists($"/proc/{parent}/cmdline")
                 && (await File.ReadAllTextAsync($"/proc/{parent}/cmdline")).Contains(Socket);
             doomed.UnionWith(isOwnShim ? [parent!, first] : []);

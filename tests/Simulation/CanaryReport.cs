@@ -39,7 +39,7 @@ internal static class CanaryReport
     private static bool Report(string name, Func<ulong, SeedReport> run)
     {
         int[] needed = new int[Attempts];
-        string complaint = "";
+        string error = "";
         for (int attempt = 0; attempt < Attempts; attempt++)
         {
             string? found = null;
@@ -48,12 +48,12 @@ internal static class CanaryReport
                 found = run((ulong)((attempt * SeedsMax) + ++needed[attempt])).Violation;
             }
 
-            complaint = found?.Split('\n')[0] ?? complaint;
+            error = found?.Split('\n')[0] ?? error;
         }
 
         Array.Sort(needed);
         int median = needed[Attempts / 2];
-        Console.WriteLine($"{name}: {median} seeds ({needed[0]} to {needed[^1]}): {complaint}");
+        Console.WriteLine($"{name}: {median} seeds ({needed[0]} to {needed[^1]}): {error}");
         return median < SeedsMax;
     }
 }

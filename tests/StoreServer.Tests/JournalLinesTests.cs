@@ -16,7 +16,7 @@ internal sealed class JournalLinesTests
         var journal = new JournalLines();
         Assert.That(
             string.Concat(
-                writes.Split('|').Select(one => Encoding.UTF8.GetString(journal.Mark(Encoding.UTF8.GetBytes(one))))),
+                writes.Split('|').Select(item => Encoding.UTF8.GetString(journal.Mark(Encoding.UTF8.GetBytes(item))))),
             Is.EqualTo(expected));
     }
 }

@@ -15,7 +15,7 @@ public sealed class NetworkNamespace : IDisposable
 {
     private const int NewNetwork = 0x40000000;
 
-    private static readonly Lazy<string?> LazyFault = new(FindFault);
+    private static readonly Lazy<string?> LazyError = new(FindError);
 
     private readonly SafeFileHandle _handle;
 
@@ -32,16 +32,16 @@ public sealed class NetworkNamespace : IDisposable
     }
 
     /// <summary>Why this machine makes none; null if it does.</summary>
-    public static string? Fault => LazyFault.Value;
+    public static string? Error => LazyError.Value;
 
     /// <summary>For <c>nsenter --net=</c>, <c>ip … netns</c> and <c>CNI_NETNS</c>, also in other processes.</summary>
     public string Path { get; }
 
     public static void IgnoreIfImpossible()
     {
-        if (Fault is { } fault)
+        if (Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class NetworkNamespace : IDisposable
 
     public void Dispose() => _handle.Dispose();
 
-    private static string? FindFault()
+    private static string? FindError()
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
         {

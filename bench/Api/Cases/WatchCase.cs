@@ -24,7 +24,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
     /// <summary>A lower bound of the cost, to determine how many to measure.</summary>
     private const double EventMicroseconds = 10;
 
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     public string Name => name;
@@ -100,7 +100,7 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
             // Values that no other case has used.
             return connection.SendAsync(Pods.Patch(index, Random.Shared.NextInt64()));
         });
-        using CancellationTokenSource timeout = new(AnswerTimeout);
+        using CancellationTokenSource timeout = new(ResponseTimeout);
         while (counter.Seen < (first + events) * Watches)
         {
             await Task.Delay(PollInterval, timeout.Token);

@@ -8,19 +8,19 @@ internal static class ObjectVersion
     private static ReadOnlySpan<byte> Name => "\"resourceVersion\":\""u8;
 
     /// <summary>Of an object: the first occurrence.</summary>
-    public static string First(ReadOnlySpan<byte> answer) => Read(answer, answer.IndexOf(Name));
+    public static string First(ReadOnlySpan<byte> response) => Read(response, response.IndexOf(Name));
 
     /// <summary>Of a list, whose metadata follows its items.</summary>
-    public static string Last(ReadOnlySpan<byte> answer) => Read(answer, answer.LastIndexOf(Name));
+    public static string Last(ReadOnlySpan<byte> response) => Read(response, response.LastIndexOf(Name));
 
-    private static string Read(ReadOnlySpan<byte> answer, int found)
+    private static string Read(ReadOnlySpan<byte> response, int found)
     {
         if (found < 0)
         {
             throw new IOException("the answer has no resourceVersion");
         }
 
-        ReadOnlySpan<byte> value = answer[(found + Name.Length)..];
+        ReadOnlySpan<byte> value = response[(found + Name.Length)..];
         return Encoding.UTF8.GetString(value[..value.IndexOf((byte)'"')]);
     }
 }

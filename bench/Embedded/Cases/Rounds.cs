@@ -32,7 +32,7 @@ internal static class Rounds
             }
         }
 
-        return [.. values.Select(static one => new Result(one.Key.Item1, one.Key.Item2, one.Value))];
+        return [.. values.Select(static pair => new Result(pair.Key.Item1, pair.Key.Item2, pair.Value))];
     }
 
     private static void RunAll(

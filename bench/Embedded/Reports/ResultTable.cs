@@ -11,7 +11,8 @@ internal static class ResultTable
     public static void Show(IReadOnlyList<Result> results, int rounds)
     {
         string[] stores =
-            [.. StoreKind.All.Select(static kind => kind.Name).Intersect(results.Select(static one => one.Store))];
+            [.. StoreKind.All.Select(static kind => kind.Name)
+                .Intersect(results.Select(static result => result.Store))];
         Screen.Show(
             $"stores inside a program, 30,000 keys of 200 bytes, medians of {rounds} rounds",
             ["", .. stores, "goal", ""],
@@ -20,8 +21,8 @@ internal static class ResultTable
 
     private static IReadOnlyList<string> Row(FigureRow row, string[] stores, IReadOnlyList<Result> results)
     {
-        Dictionary<string, double> values = results.Where(one => one.Figure == row.Figure)
-            .ToDictionary(static one => one.Store, static one => one.Median);
+        Dictionary<string, double> values = results.Where(result => result.Figure == row.Figure)
+            .ToDictionary(static result => result.Store, static result => result.Median);
         return values.Count == 0
             ? []
             :

@@ -16,7 +16,7 @@ internal sealed class WriteProbe : IStreamHandler, IDisposable
 
     // Kestrel allows 100 streams on a connection unless told otherwise.
     private const int OpenCallsMax = 90;
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(15);
 
     private readonly PutWorkload _puts = new(new KeySpace(48, 256, KeysMax), KeyOrder.Random);
@@ -54,9 +54,9 @@ internal sealed class WriteProbe : IStreamHandler, IDisposable
         _accepted = 0;
         while (_accepted == 0)
         {
-            if (Stopwatch.GetElapsedTime(moment) > AnswerTimeout)
+            if (Stopwatch.GetElapsedTime(moment) > ResponseTimeout)
             {
-                throw new TimeoutException($"no put was accepted for {AnswerTimeout.TotalSeconds:N0} s");
+                throw new TimeoutException($"no put was accepted for {ResponseTimeout.TotalSeconds:N0} s");
             }
 
             Put(mayCancel: true);

@@ -8,7 +8,8 @@ internal sealed class ThreadSwitches(Dictionary<string, (long Voluntary, long Fo
     public static ThreadSwitches Take(IEnumerable<int> processes)
     {
         Dictionary<string, (long, long)> threads = [];
-        foreach (string thread in processes.SelectMany(static one => Directory.GetDirectories($"/proc/{one}/task")))
+        foreach (string thread in processes.SelectMany(
+            static process => Directory.GetDirectories($"/proc/{process}/task")))
         {
             try
             {
@@ -29,8 +30,8 @@ internal sealed class ThreadSwitches(Dictionary<string, (long Voluntary, long Fo
     /// <summary>Threads that have exited meanwhile are not counted.</summary>
     public (long WakeUps, long Switches) Since(ThreadSwitches before)
     {
-        long voluntary = threads.Sum(one => one.Value.Voluntary - before.Of(one.Key).Voluntary);
-        return (voluntary, voluntary + threads.Sum(one => one.Value.Forced - before.Of(one.Key).Forced));
+        long voluntary = threads.Sum(pair => pair.Value.Voluntary - before.Of(pair.Key).Voluntary);
+        return (voluntary, voluntary + threads.Sum(pair => pair.Value.Forced - before.Of(pair.Key).Forced));
     }
 
     private (long Voluntary, long Forced) Of(string thread) => threads.GetValueOrDefault(thread);

@@ -11,13 +11,13 @@ public class AccessBenchmarks
 {
     private const int Bindings = 1_000;
 
-    private readonly AccessPolicy _policy = BootstrapText.Load().Concat(BootstrapText.Parse(Enumerable
+    private readonly RbacPolicy _policy = BootstrapText.Load().Concat(BootstrapText.Parse(Enumerable
             .Range(0, Bindings)
             .SelectMany(static user => new[]
             {
                 $"role space-{user}/works", "read core: configmaps pods pods/log", $"to user:user-{user}",
             })))
-        .Aggregate(AccessPolicy.Empty, static (policy, value) => policy.With(value));
+        .Aggregate(RbacPolicy.Empty, static (policy, value) => policy.With(value));
 
     private readonly UserInfo _user = new("user-500", ["developers", UserInfo.Authenticated]);
 

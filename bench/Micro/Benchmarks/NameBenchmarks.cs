@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using BenchmarkDotNet.Attributes;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Network.Names;
-using Keelson.NodeAgent.Network.Names;
+using Keelson.Network.Dns;
+using Keelson.NodeAgent.Network.Dns;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -33,7 +33,7 @@ public class NameBenchmarks
         var informers = new SharedInformers(cluster, TimeProvider.System, NullLogger.Instance);
         _running.Push(informers);
         _resolverFile = Path.GetTempFileName();
-        var options = new NameServerOptions
+        var options = new DnsServerOptions
         {
             Listen = [new IPEndPoint(IPAddress.Loopback, 0)],
             ResolverFile = _resolverFile,
@@ -77,9 +77,9 @@ public class NameBenchmarks
     private static byte[] QueryOf(string name) =>
         StreamFrames.Of(new DnsMessage { Question = new Question(name, RecordType.A) })[sizeof(ushort)..];
 
-    private IPEndPoint Start(NameServerOptions options)
+    private IPEndPoint Start(DnsServerOptions options)
     {
-        var server = NameServer.Start(options);
+        var server = DnsServer.Start(options);
         _running.Push(server);
         return server.Endpoints[0];
     }

@@ -35,7 +35,7 @@ public class OwnerBenchmarks
             Pod.Definition, Encoding.UTF8.GetBytes(PodSample.Json.Replace("NAME", "p", StringComparison.Ordinal)));
         ObjectDefaults.Apply(pod);
         pod.Metadata.ManagedFields = hasOwners ? pod.Metadata.ManagedFields : null;
-        return StoredForm.Encode(pod);
+        return StorageCodec.Encode(pod);
     }
 
     private static Pod Change(Pod before)
@@ -48,7 +48,7 @@ public class OwnerBenchmarks
     private async ValueTask<int> UpdateAsync(ReadOnlyMemory<byte> stored)
     {
         var intent = new WriteIntent { Change = static pod => Change((Pod)pod) };
-        KubernetesObject before = _request.Kind.Form.Decode(stored.Span, default);
-        return StoredForm.Encode((await new WriteDraft(intent, _request, default).MakeAsync(before)).Value!).Length;
+        KubernetesObject before = _request.Kind.Codec.Decode(stored.Span, default);
+        return StorageCodec.Encode((await new WriteDraft(intent, _request, default).MakeAsync(before)).Value!).Length;
     }
 }

@@ -55,7 +55,7 @@ internal sealed class DescriptionParser
                 Document(_member);
                 break;
             default:
-                throw Fault("expected a heading, a member two spaces in, or a member's text (#) four spaces in");
+                throw Error("expected a heading, a member two spaces in, or a member's text (#) four spaces in");
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class DescriptionParser
                 Begin(name, isKind: true, new ResourceNames(plural, shortNames));
                 break;
             default:
-                throw Fault("expected \"group NAME/VERSION\", \"type NAME\" or \"kind NAME PLURAL SHORT-NAME...\"");
+                throw Error("expected \"group NAME/VERSION\", \"type NAME\" or \"kind NAME PLURAL SHORT-NAME...\"");
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class DescriptionParser
     {
         Path = _path,
         Line = _line.Number,
-        GroupVersion = _groupVersion ?? throw Fault("expected \"group NAME/VERSION\" first"),
+        GroupVersion = _groupVersion ?? throw Error("expected \"group NAME/VERSION\" first"),
         Name = name,
         IsKind = isKind,
         Resource = resource,
@@ -102,7 +102,7 @@ internal sealed class DescriptionParser
         }
         else if (words[0] == ColumnParser.Word)
         {
-            DescribedColumn column = ColumnParser.Parse(_line) ?? throw Fault(ColumnParser.Expectation);
+            DescribedColumn column = ColumnParser.Parse(_line) ?? throw Error(ColumnParser.Expectation);
             type.Columns.Add(column);
             _member = column;
         }
@@ -151,7 +151,7 @@ internal sealed class DescriptionParser
                 type.Resource.Subresources = names;
                 break;
             default:
-                throw Fault(
+                throw Error(
                     "expected a field (\"NUMBER NAME TYPE\"), \"column\", \"json-by-hand\", \"atomic\", "
                     + "\"defaults CLASS\", \"details FIELD...\" or \"shape NUMBER\"; of a kind with a plural also "
                     + "\"cluster\", \"categories\", \"verbs\", \"subresources\", \"select\" or \"stored KIND\"");
@@ -168,7 +168,7 @@ internal sealed class DescriptionParser
     {
         if (words.Length < 3 || !int.TryParse(words[0], CultureInfo.InvariantCulture, out int number))
         {
-            throw Fault("expected \"NUMBER NAME TYPE\" or \"NUMBER inline TYPE\"");
+            throw Error("expected \"NUMBER NAME TYPE\" or \"NUMBER inline TYPE\"");
         }
 
         string type = words[2];
@@ -222,7 +222,7 @@ internal sealed class DescriptionParser
             ("keys", [_, ..]) => field with { Merging = field.Merging with { ListKeys = arguments } },
             ("set", []) => field with { Merging = field.Merging with { IsSet = true } },
             ("atomic", []) => field with { Merging = field.Merging with { IsAtomic = true } },
-            _ => throw Fault(
+            _ => throw Error(
                 $"\"{word}\" says nothing about a field: expected default(VALUE), milli, off, nonempty, "
                 + "enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, omitzero, always, required, "
                 + "optional, merge, merge(KEY), retain, replace, keys(KEY,...), set or atomic"),
@@ -231,7 +231,7 @@ internal sealed class DescriptionParser
 
     private long ReadNumber(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number)
         ? number
-        : throw Fault($"\"{text}\" is no whole number");
+        : throw Error($"\"{text}\" is no whole number");
 
     private void Document(IDocumented subject)
     {
@@ -239,6 +239,6 @@ internal sealed class DescriptionParser
         subject.Documentation = subject.Documentation.Length == 0 ? text : $"{subject.Documentation} {text}";
     }
 
-    private DescriptionException Fault(string message) =>
+    private DescriptionException Error(string message) =>
         new(_path, _line.Number, $"{message}, found \"{_line.Text}\"");
 }

@@ -30,11 +30,11 @@ internal sealed class ChangeOrder
 
         foreach (WatchSession watch in history.Watches)
         {
-            Learn(watch.Events.Where(static one => one.Type != WatchEventType.Bookmark), watch, watch.Began);
+            Learn(watch.Events.Where(static change => change.Type != WatchEventType.Bookmark), watch, watch.Began);
         }
 
-        _all = [.. _observed.Values.Select(static one => one.Change).OrderBy(static one => one.Version)];
-        _byName = _all.GroupBy(static one => one.Object.Name)
+        _all = [.. _observed.Values.Select(static entry => entry.Change).OrderBy(static change => change.Version)];
+        _byName = _all.GroupBy(static change => change.Object.Name)
             .ToDictionary(static group => group.Key, static group => group.ToArray());
         foreach (ObjectChange change in _all)
         {

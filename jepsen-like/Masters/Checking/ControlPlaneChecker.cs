@@ -22,9 +22,9 @@ internal static class ControlPlaneChecker
                 : [new(Guarantee.Converges, history.Ended, "the cluster did not recover", history.Unsettled)]);
         return
         [
-            .. all.GroupBy(static one => one.Guarantee)
-                .SelectMany(static group => group.OrderBy(static one => one.At).Take(PerGuaranteeMax))
-                .OrderBy(static one => one.At),
+            .. all.GroupBy(static anomaly => anomaly.Guarantee)
+                .SelectMany(static group => group.OrderBy(static anomaly => anomaly.At).Take(PerGuaranteeMax))
+                .OrderBy(static anomaly => anomaly.At),
         ];
     }
 

@@ -25,10 +25,13 @@ internal sealed record ControlPlaneState
     public IEnumerable<string> FindUnsettled() =>
     [
         .. Nodes.Where(static node => !IsReady(node)).Select(static node => $"node {node.Metadata.Name} is not ready"),
-        .. Deployments.SelectMany(one => Compare(
-            one, one.Spec.Template, one.Spec.Replicas, (one.Status.ObservedGeneration, one.Status.ReadyReplicas))),
-        .. Sets.SelectMany(one => Compare(
-            one, one.Spec.Template, one.Spec.Replicas, (one.Status.ObservedGeneration, one.Status.ReadyReplicas))),
+        .. Deployments.SelectMany(deployment => Compare(
+            deployment,
+            deployment.Spec.Template,
+            deployment.Spec.Replicas,
+            (deployment.Status.ObservedGeneration, deployment.Status.ReadyReplicas))),
+        .. Sets.SelectMany(set => Compare(
+            set, set.Spec.Template, set.Spec.Replicas, (set.Status.ObservedGeneration, set.Status.ReadyReplicas))),
         .. Pods.Where(static pod => !IsReady(pod)).Select(static pod =>
             $"pod {pod.Metadata.Name} on '{pod.Spec.NodeName}' is "
             + (pod.Metadata.DeletionTimestamp is null ? $"{pod.Status.Phase} and not ready" : "terminating")),
@@ -36,10 +39,10 @@ internal sealed record ControlPlaneState
     ];
 
     public static bool IsReady(Node node) =>
-        node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     public static bool IsReady(Pod pod) => pod.Metadata.DeletionTimestamp is null
-        && pod.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        && pod.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     private static bool IsOf(Pod pod, PodTemplateSpec template, string label) =>
         pod.Metadata.Labels?.GetValueOrDefault(label) == template.Metadata.Labels![label];
@@ -64,10 +67,10 @@ internal sealed record ControlPlaneState
     private IEnumerable<string> Compare(IReadOnlyList<ContainerSpan> running) =>
     [
         .. from pod in Pods
-           let count = running.Count(one => Runs(one, pod))
+           let count = running.Count(span => Runs(span, pod))
            where count != 1 && IsReady(pod)
            select $"pod {pod.Metadata.Name} is ready, and {pod.Spec.NodeName} runs {count} containers of it",
-        .. running.Where(one => !Pods.Any(pod => Runs(one, pod))).Select(static one => $"without a pod: {one}"),
+        .. running.Where(span => !Pods.Any(pod => Runs(span, pod))).Select(static span => $"without a pod: {span}"),
     ];
 
     private static bool Runs(ContainerSpan container, Pod pod) =>

@@ -101,7 +101,7 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
                 ObjectList<ConfigMap> list = await api.ListAsync<ConfigMap>(ns, options, timeout);
                 return call with
                 {
-                    Objects = [.. list.Items.Select(Read).Where(static one => one.Value.Length > 0)],
+                    Objects = [.. list.Items.Select(Read).Where(static item => item.Value.Length > 0)],
                     Version = long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture),
                 };
         }

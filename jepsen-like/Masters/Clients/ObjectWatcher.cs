@@ -26,7 +26,8 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
 
     public long Reached => Volatile.Read(ref _reached);
 
-    public override string ToString() => $"the watch at {string.Join(", ", masters.Select(static one => one.Name))}";
+    public override string ToString() =>
+        $"the watch at {string.Join(", ", masters.Select(static machine => machine.Name))}";
 
     public async Task RunAsync(long from, CancellationToken stopping)
     {

@@ -84,7 +84,7 @@ internal sealed class WorkloadUser(IReadOnlyList<MasterMachine> masters, ChaosOp
         return (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Count == 0;
     });
 
-    public Task CreateAsync() => Task.WhenAll(All().Select(one => ApplyAsync(masters[0].Api, one)));
+    public Task CreateAsync() => Task.WhenAll(All().Select(item => ApplyAsync(masters[0].Api, item)));
 
     public async Task RunAsync(CancellationToken stopping)
     {

@@ -33,11 +33,11 @@ internal sealed record ObjectCall(ObjectVerb Verb, string Name)
     {
         string request = $"{Verb} {Name}".TrimEnd() + (Value.Length > 0 ? $"={Value}" : "")
             + (Expected > 0 ? $" if at version {Expected}" : "");
-        string answer = Outcome == ObjectOutcome.Unknown ? $"no answer ({Error})"
+        string response = Outcome == ObjectOutcome.Unknown ? $"no answer ({Error})"
             : Outcome != ObjectOutcome.Done || Verb == ObjectVerb.Delete ? $"{Outcome}"
             : (Verb == ObjectVerb.List ? $"version {Version}: " : "") + string.Join(", ", Objects);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{Began.TotalSeconds:0.000} to {Ended.TotalSeconds:0.000} s at {Master}: {request} -> {answer}");
+            $"{Began.TotalSeconds:0.000} to {Ended.TotalSeconds:0.000} s at {Master}: {request} -> {response}");
     }
 }

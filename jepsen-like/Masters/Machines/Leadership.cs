@@ -29,11 +29,11 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
     /// <summary>The holder of a lease; null if there is none, or no master answers.</summary>
     public async Task<MasterMachine?> FindHolderAsync(string lease)
     {
-        await foreach (Task<Lease?> answer in Task.WhenEach(masters.Select(master =>
+        await foreach (Task<Lease?> response in Task.WhenEach(masters.Select(master =>
             Polling.TryAsync(
                 cancellation => master.Api.GetAsync<Lease>("kube-system", lease, cancellation), PollTimeout))))
         {
-            if (await answer is { } found)
+            if (await response is { } found)
             {
                 return masters.FirstOrDefault(master => master.Name == found.Spec.HolderIdentity?.Split('_')[0]);
             }
@@ -80,7 +80,8 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
             MasterMachine?[] found =
                 await Task.WhenAll(FindStoreLeaderAsync(), FindHolderAsync(Controllers), FindHolderAsync(Scheduler));
             changes.AddRange(roles.Zip(found, (role, master) => new LeaderSample(role, master?.Name ?? "", now))
-                .Where(one => changes.FindLast(last => last.Role == one.Role)?.Master != one.Master).ToArray());
+                .Where(sample => changes.FindLast(last => last.Role == sample.Role)?.Master != sample.Master)
+                .ToArray());
         }
         while (await Polling.SleepAsync(PollInterval, stopping));
         return changes;

@@ -26,7 +26,7 @@ internal sealed class MasterMachine : IDisposable
         Machine = machine;
         string folder = machine.DataDirectory;
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(Path.Combine(folder, "admin.kubeconfig"), null);
-        var identity = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
+        var identity = new TlsIdentity(access.CABundle.Text, access.Certificate.Text, access.Key.Text);
         // The regular connection retries requests. This one sends each once, and only to this master.
         _http = new HttpMessageInvoker(new SocketsHttpHandler
         {

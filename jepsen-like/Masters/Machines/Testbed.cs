@@ -23,12 +23,12 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
     /// <summary>The masters, then the nodes, as in the network.</summary>
     public IReadOnlyList<TestMachine> Machines => _machines;
 
-    public IReadOnlyList<ServerProcess> Servers => [.. _machines.Select(static one => one.Server)];
+    public IReadOnlyList<ServerProcess> Servers => [.. _machines.Select(static machine => machine.Server)];
 
     public IReadOnlyList<MasterMachine> Masters => _masters;
 
     public IReadOnlyList<NodeRuntime> Runtimes =>
-        [.. _machines.Select(static one => one.Runtime).OfType<NodeRuntime>()];
+        [.. _machines.Select(static machine => machine.Runtime).OfType<NodeRuntime>()];
 
     /// <summary>From the start of <c>keelson join</c> until a master serves and votes, or a node is ready.</summary>
     public IReadOnlyDictionary<string, TimeSpan> JoinTimes => _joinTimes;

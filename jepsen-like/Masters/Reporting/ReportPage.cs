@@ -21,7 +21,7 @@ internal sealed class ReportPage(
 
     public string Render()
     {
-        int count = anomalies.DistinctBy(static one => one.Guarantee).Count();
+        int count = anomalies.DistinctBy(static anomaly => anomaly.Guarantee).Count();
         string verdict =
             count == 0 ? "All guarantees hold" : count == 1 ? "1 anomaly" : $"{count} anomalies";
         using var style = new StreamReader(typeof(ReportPage).Assembly.GetManifestResourceStream("report.css")!);
@@ -65,8 +65,8 @@ internal sealed class ReportPage(
                 $"{Acknowledged(history.Inserts)} objects, looked for at {history.FinalReads.Count} masters",
                 history.FinalReads.Count > 0)
             + RowOf(Guarantee.WatchesExact, "Watches skip, repeat and reorder nothing",
-                $"{history.Watches.Sum(static one => one.Events.Count)} events in "
-                + $"{history.Watches.Count(static one => one.Events.Count > 0)} watches")
+                $"{history.Watches.Sum(static session => session.Events.Count)} events in "
+                + $"{history.Watches.Count(static session => session.Events.Count > 0)} watches")
             + RowOf(Guarantee.OnePerOrdinal, "One container for each ordinal of the StatefulSet",
                 $"{history.Containers.Count} containers", history.Containers.Count > 0)
             + RowOf(Guarantee.Converges, "Everything recovers",
@@ -75,7 +75,7 @@ internal sealed class ReportPage(
 
     private string RowOf(Guarantee guarantee, string text, string basis, bool isChecked = true)
     {
-        int first = anomalies.ToList().FindIndex(one => one.Guarantee == guarantee);
+        int first = anomalies.ToList().FindIndex(anomaly => anomaly.Guarantee == guarantee);
         string verdict = first >= 0 ? $"<a class='broken' href='#v{first + 1}'>broken</a>"
             : isChecked ? "<span class='kept'>kept</span>"
             : "not checked";
@@ -102,16 +102,16 @@ internal sealed class ReportPage(
             history.Calls.Select(static call => call.Began).DefaultIfEmpty().Min(), history.Ended);
         if (anomalies.Count > 0)
         {
-            chart.AddMarks("violations", anomalies.Select(static one => one.At));
+            chart.AddMarks("violations", anomalies.Select(static anomaly => anomaly.At));
         }
 
         foreach (string machine in machines)
         {
-            chart.AddLane($"faults of {machine}", history.Faults.Where(one => one.Server == machine)
-                .Select(static one => (one.Began, one.Ended, $"{one.Kind}", $"{one.Kind}")));
+            chart.AddLane($"faults of {machine}", history.Faults.Where(span => span.Server == machine)
+                .Select(static span => (span.Began, span.Ended, $"{span.Kind}", $"{span.Kind}")));
         }
 
-        foreach (IGrouping<string, LeaderSample> role in history.Leaders.GroupBy(static one => one.Role))
+        foreach (IGrouping<string, LeaderSample> role in history.Leaders.GroupBy(static sample => sample.Role))
         {
             chart.AddLane(
                 role.Key switch
@@ -120,7 +120,7 @@ internal sealed class ReportPage(
                     Leadership.Controllers => "leads controllers",
                     _ => "leads scheduling",
                 },
-                role.Zip(role.Skip(1).Select(static one => one.At).Append(history.Ended))
+                role.Zip(role.Skip(1).Select(static sample => sample.At).Append(history.Ended))
                     .Where(static pair => pair.First.Master.Length > 0)
                     .Select(static pair => (pair.First.At, pair.Second, pair.First.Master, pair.First.Master)));
         }

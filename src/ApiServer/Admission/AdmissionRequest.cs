@@ -69,7 +69,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public Found<Namespace>? FoundNamespace { get; set; }
 
     /// <summary>Null until a webhook or a policy matches the write.</summary>
-    public SubmissionNotes? Notes { get; set; }
+    public AdmissionNotes? Notes { get; set; }
 
     public IReadOnlyList<(ReadOnlyMemory<byte> Key, Revision Expected)> Guards => _guards;
 

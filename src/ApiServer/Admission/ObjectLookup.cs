@@ -16,7 +16,7 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
     /// <summary>The cache is cleared when it grows beyond this.</summary>
     private const int CachedMax = 10_000;
 
-    private static readonly StoredForm Form = new(T.Definition);
+    private static readonly StorageCodec Codec = new(T.Definition);
 
     private readonly ConcurrentDictionary<string, Known> _known = new(StringComparer.Ordinal);
 
@@ -42,7 +42,7 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
         }
 
         Known known = read.Value.Stored is { } stored
-            ? new Known(new Found<T>((T)Form.Decode(stored.Value.Span, stored.ModRevision)), stored.ModRevision)
+            ? new Known(new Found<T>((T)Codec.Decode(stored.Value.Span, stored.ModRevision)), stored.ModRevision)
             : new Known(new Found<T>(null), default);
         Remember($"{ns}/{name}", known);
         request.Require(key, known.Revision);

@@ -21,6 +21,7 @@ internal sealed class AuthenticationSources(AccessOptions options, Authority use
     /// Whether anonymous requests are accepted. Never in the mode AlwaysAllow, where they could do everything.
     /// </summary>
     public bool AllowsAnonymous(string path) => Issuers?.Anonymous is { } section
-        ? section.Enabled && (section.Conditions.Count == 0 || section.Conditions.Exists(one => one.Path == path))
+        ? section.Enabled
+            && (section.Conditions.Count == 0 || section.Conditions.Exists(condition => condition.Path == path))
         : options.AllowsAnonymous != false && !options.AuthorizationModes.Contains(AccessOptions.AlwaysAllow);
 }

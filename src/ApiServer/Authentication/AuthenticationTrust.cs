@@ -61,8 +61,8 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     private ConfigMap Add(ConfigMap map)
     {
         Dictionary<string, string> data = map.Data ??= [];
-        AddAuthority(data, "client-ca-file", _clients);
-        AddAuthority(data, "requestheader-client-ca-file", _proxies);
+        AddCA(data, "client-ca-file", _clients);
+        AddCA(data, "requestheader-client-ca-file", _proxies);
         AddName(data, "requestheader-allowed-names", CertificateFiles.FrontProxyName);
         AddName(data, "requestheader-username-headers", FrontProxy.UserHeader);
         AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);
@@ -70,7 +70,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         AddName(data, "requestheader-extra-headers-prefix", FrontProxy.ExtraPrefix);
         if (OtherProxies is { Options: var other })
         {
-            AddAll(data, "requestheader-client-ca-file", OtherProxies.Authorities, AddAuthority);
+            AddAll(data, "requestheader-client-ca-file", OtherProxies.CABundle, AddCA);
             AddAll(data, "requestheader-allowed-names", other.AllowedNames, AddName);
             AddAll(data, "requestheader-username-headers", other.UsernameHeaders, AddName);
             AddAll(data, "requestheader-uid-headers", other.UidHeaders, AddName);
@@ -93,11 +93,11 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         }
     }
 
-    private static void AddAuthority(Dictionary<string, string> data, string key, string authority)
+    private static void AddCA(Dictionary<string, string> data, string key, string ca)
     {
         string known = data.GetValueOrDefault(key, "");
-        data[key] = known.Contains(authority, StringComparison.Ordinal) ? known
-            : $"{known.TrimEnd()}\n{authority}\n".TrimStart();
+        data[key] = known.Contains(ca, StringComparison.Ordinal) ? known
+            : $"{known.TrimEnd()}\n{ca}\n".TrimStart();
     }
 
     /// <summary>Adds a name to an entry that holds a JSON array.</summary>

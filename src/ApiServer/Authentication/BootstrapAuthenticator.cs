@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Authentication;
 internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList<string> own, TimeProvider time)
     : IAuthenticator
 {
-    public async ValueTask<TokenAnswer?> FindAsync(
+    public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         if (BootstrapToken.IdOf(token) is not { } id || own.Intersect(audiences).ToArray() is not [_, ..] common)
@@ -26,14 +26,14 @@ internal sealed class BootstrapAuthenticator(ObjectReader objects, IReadOnlyList
             Secret.Definition, BootstrapToken.SystemNamespace, BootstrapToken.NamePrefix + id, cancellation);
         if (!found.IsOK)
         {
-            return TokenAnswer.OfReadError(found.Error, fault: "");
+            return TokenResult.OfReadError(found.Error, failure: "");
         }
 
         var known = new BootstrapToken((Secret)found.Value);
         return known.Groups is { } groups && known.IsValidFor("authentication", time.GetUtcNow())
             && CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{id}.{known.Key}"))
-            ? new TokenAnswer(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = common }
+            ? new TokenResult(KnownUser.Of($"system:bootstrap:{id}", groups).User) { Audiences = common }
             : null;
     }
 }

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Authentication;
 /// Identifies users by certificates that the client authority signed for client authentication. The result is cached
 /// with the certificate, which lasts as long as the connection.
 /// </summary>
-internal sealed class ClientCertificates(Authority authority, TimeProvider time)
+internal sealed class ClientCertificates(Authority ca, TimeProvider time)
 {
     /// <summary>
     /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
@@ -31,7 +31,7 @@ internal sealed class ClientCertificates(Authority authority, TimeProvider time)
     {
         try
         {
-            return authority.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
+            return ca.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
                 ? new Verification(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
                 : Verification.Rejected;
         }

@@ -9,6 +9,6 @@ internal interface IAuthenticator
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts; the token should be for one of them.</param>
     /// <param name="cancellation">Cancels the request.</param>
-    ValueTask<TokenAnswer?> FindAsync(
+    ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation);
 }

@@ -53,8 +53,8 @@ internal sealed class RequestAuthenticator(
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
         if (token.Length > 0)
         {
-            ApiResult<TokenAnswer> answer = await FindAsync(token, Audiences, cancellation);
-            return answer is { IsOK: true, Value.User: { } user } ? user : answer.Error ?? StatusErrors.Unauthorized;
+            ApiResult<TokenResult> result = await FindAsync(token, Audiences, cancellation);
+            return result is { IsOK: true, Value.User: { } user } ? user : result.Error ?? StatusErrors.Unauthorized;
         }
 
         return offered is not null || certificate is not null ? StatusErrors.Unauthorized
@@ -65,25 +65,25 @@ internal sealed class RequestAuthenticator(
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts.</param>
     /// <param name="cancellation">Cancels the request.</param>
-    public async ValueTask<ApiResult<TokenAnswer>> FindAsync(
+    public async ValueTask<ApiResult<TokenResult>> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         // A webhook may accept what others refuse (apiserver, pkg/authentication/token/union).
-        string faults = "";
+        string errors = "";
         bool isUndecided = false;
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {
-            TokenAnswer? answer = await authenticator.FindAsync(token, audiences, cancellation);
-            if (answer?.User is not null)
+            TokenResult? result = await authenticator.FindAsync(token, audiences, cancellation);
+            if (result?.User is not null)
             {
-                return answer;
+                return result;
             }
 
-            isUndecided |= answer is { IsUndecided: true };
-            faults += answer is not { Fault.Length: > 0 } ? "" : faults.Length > 0 ? $", {answer.Fault}" : answer.Fault;
+            isUndecided |= result is { IsUndecided: true };
+            errors += result is not { Error.Length: > 0 } ? "" : errors.Length > 0 ? $", {result.Error}" : result.Error;
         }
 
-        return isUndecided ? Undecided : TokenAnswer.Refuse(faults);
+        return isUndecided ? Undecided : TokenResult.Refuse(errors);
     }
 
     /// <summary>
@@ -98,9 +98,9 @@ internal sealed class RequestAuthenticator(
         }
 
         ILookup<bool, string> isToken = WebSocketHandshake.ProtocolsOf(http)
-            .ToLookup(static one => one.StartsWith(TokenProtocol, StringComparison.Ordinal));
+            .ToLookup(static item => item.StartsWith(TokenProtocol, StringComparison.Ordinal));
         http.Request.Headers.SecWebSocketProtocol = isToken.Contains(false) ? string.Join(", ", isToken[false]) : null;
-        return isToken[true].Select(static one => one[TokenProtocol.Length..]).ToArray() switch
+        return isToken[true].Select(static item => item[TokenProtocol.Length..]).ToArray() switch
         {
             [] => null,
             [var text] when Base64Url.IsValid(text) => Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)),

@@ -19,7 +19,7 @@ internal sealed class RequestHeaders
 {
     private readonly Authority _users;
     private readonly TimeProvider _time;
-    private readonly CertificateFile<X509Certificate2Collection> _authorities;
+    private readonly CertificateFile<X509Certificate2Collection> _caBundle;
 
     /// <summary>For each verified proxy certificate, until when the result holds.</summary>
     private readonly ConditionalWeakTable<X509Certificate2, StrongBox<DateTimeOffset>> _known = [];
@@ -32,11 +32,11 @@ internal sealed class RequestHeaders
     public RequestHeaders(RequestHeaderOptions options, Authority users, TimeProvider time, ILogger logger)
     {
         (Options, _users, _time) = (options, users, time);
-        _authorities = new([options.ClientCaFile], Read, (path, fault) =>
+        _caBundle = new([options.ClientCaFile], Read, (path, error) =>
         {
-            if (fault is not null)
+            if (error is not null)
             {
-                logger.AccessFileRefused(path, fault);
+                logger.AccessFileRefused(path, error);
             }
         });
     }
@@ -44,7 +44,8 @@ internal sealed class RequestHeaders
     public RequestHeaderOptions Options { get; }
 
     /// <summary>As the file has them now, each in PEM form.</summary>
-    public IEnumerable<string> Authorities => _authorities.Current.Select(static one => one.ExportCertificatePem());
+    public IEnumerable<string> CABundle =>
+        _caBundle.Current.Select(static certificate => certificate.ExportCertificatePem());
 
     /// <summary>
     /// Null if the client is no proxy, or names nobody. The headers are removed whoever sent them: aggregated servers
@@ -61,7 +62,8 @@ internal sealed class RequestHeaders
     }
 
     private static string FirstOf(IHeaderDictionary headers, IReadOnlyList<string> names) =>
-        names.Select(name => headers[name].FirstOrDefault()).FirstOrDefault(static one => one is { Length: > 0 }) ?? "";
+        names.Select(name => headers[name].FirstOrDefault()).FirstOrDefault(static item => item is { Length: > 0 })
+        ?? "";
 
     private IEnumerable<string> ExtrasOf(IHeaderDictionary headers) =>
         headers.Keys.Where(header => PrefixOf(header) is not null);
@@ -90,7 +92,7 @@ internal sealed class RequestHeaders
     private X509Certificate2Collection Read(IReadOnlyList<byte[]> files)
     {
         X509Certificate2Collection all = CertificatePem.ReadAuthorities(files);
-        return all.Any(one => one.GetPublicKeyString() == _users.Certificate.GetPublicKeyString())
+        return all.Any(certificate => certificate.GetPublicKeyString() == _users.Certificate.GetPublicKeyString())
             ? throw new CryptographicException(
                 "it has the authority of users, who could then name any other: give proxies one of their own")
             : all;
@@ -98,7 +100,7 @@ internal sealed class RequestHeaders
 
     private StrongBox<DateTimeOffset> Verify(X509Certificate2 certificate)
     {
-        var trust = new CertificateTrust(_authorities.Current);
+        var trust = new CertificateTrust(_caBundle.Current);
         using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };
         chain.ChainPolicy.VerificationTime = _time.GetUtcNow().LocalDateTime;
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(Authority.ClientAuthentication));

@@ -21,7 +21,7 @@ internal sealed class ReviewClient(
 {
     public static readonly TimeSpan TimeoutMax = TimeSpan.FromSeconds(30);
 
-    private const int AnswerBytesMax = 1 << 20;
+    private const int ResponseBytesMax = 1 << 20;
 
     /// <summary>Upstream's number of attempts; the retry delays are upstream's too.</summary>
     private const int TriesMax = 5;
@@ -44,21 +44,21 @@ internal sealed class ReviewClient(
     /// <param name="kind">Of the review.</param>
     /// <param name="review">JSON, in version v1.</param>
     /// <param name="cancellation">Cancels it.</param>
-    public async Task<(ApiDocument? Answer, string Fault)> PostAsync(
+    public async Task<(ApiDocument? Response, string Error)> PostAsync(
         KindDescription kind, byte[] review, CancellationToken cancellation)
     {
         using var deadline = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
         WebhookReply reply = await SendWithRetriesAsync(version == "v1" ? review : ToBeta(kind, review), linked.Token);
         cancellation.ThrowIfCancellationRequested();
-        (ApiDocument? answer, string fault) = reply.Body is null ? (null, reply.Fault) : Read(kind, reply.Body);
-        if (answer is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
+        (ApiDocument? response, string error) = reply.Body is null ? (null, reply.Error) : Read(kind, reply.Body);
+        if (response is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
         {
             Volatile.Write(ref _reportedAt, time.GetTimestamp());
-            logger.ReviewFailed(kind.Name, _displayUrl, fault);
+            logger.ReviewFailed(kind.Name, _displayUrl, error);
         }
 
-        return (answer, fault);
+        return (response, error);
     }
 
     /// <summary>The versions differ in the name of one field.</summary>
@@ -74,19 +74,19 @@ internal sealed class ReviewClient(
         return JsonBytes.Of(document.WriteTo);
     }
 
-    private static (ApiDocument? Answer, string Fault) Read(KindDescription kind, byte[] body)
+    private static (ApiDocument? Response, string Error) Read(KindDescription kind, byte[] body)
     {
-        string fault = $"the answer of the webhook is no {kind.Name}";
+        string error = $"the answer of the webhook is no {kind.Name}";
         try
         {
-            return DocumentNode.Parse(body) is DocumentObject answer
-                && (answer.Find("kind") is not DocumentScalar named || named.Is(kind.Name) || named.Is(""))
+            return DocumentNode.Parse(body) is DocumentObject response
+                && (response.Find("kind") is not DocumentScalar named || named.Is(kind.Name) || named.Is(""))
                 ? (ObjectJson.Read(kind, body), "")
-                : (null, fault);
+                : (null, error);
         }
         catch (ObjectFormatException)
         {
-            return (null, fault);
+            return (null, error);
         }
     }
 
@@ -122,17 +122,17 @@ internal sealed class ReviewClient(
             if (!response.IsSuccessStatusCode)
             {
                 int code = (int)response.StatusCode;
-                return (new(null, CallFaults.Of(code, body: "")), code is 429 or (>= 500 and not 503));
+                return (new(null, CallErrors.Of(code, body: "")), code is 429 or (>= 500 and not 503));
             }
 
-            await response.Content.LoadIntoBufferAsync(AnswerBytesMax, deadline);
+            await response.Content.LoadIntoBufferAsync(ResponseBytesMax, deadline);
             return (new(await response.Content.ReadAsByteArrayAsync(deadline)), false);
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException or FormatException
                 or InvalidDataException)
         {
-            string why = deadline.IsCancellationRequested ? "context deadline exceeded" : CallFaults.Of(exception);
+            string why = deadline.IsCancellationRequested ? "context deadline exceeded" : CallErrors.Of(exception);
             // A pooled connection may have just been closed.
             return (
                 new(null, $"Post \"{_displayUrl}\": {why}"),

@@ -24,10 +24,10 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     private const string Extra = "authentication.kubernetes.io/";
 
     private readonly ObjectReader _objects = new(storage);
-    private readonly ConcurrentDictionary<string, (TokenAnswer Answer, long At)> _known =
+    private readonly ConcurrentDictionary<string, (TokenResult Result, long At)> _known =
         new(StringComparer.Ordinal);
 
-    public async ValueTask<TokenAnswer?> FindAsync(
+    public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         // Only a JWT is worth hashing and verifying.
@@ -37,10 +37,10 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         }
 
         string key = $"{string.Join(' ', audiences)} {token}";
-        if (_known.TryGetValue(key, out (TokenAnswer Answer, long At) known)
+        if (_known.TryGetValue(key, out (TokenResult Result, long At) known)
             && time.GetElapsedTime(known.At) < CacheTtl)
         {
-            return known.Answer;
+            return known.Result;
         }
 
         if (await signer.VerifyAsync(token, audiences) is not { } verified)
@@ -48,11 +48,11 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
             return null;
         }
 
-        TokenAnswer answer = await CheckAsync(verified, audiences, cancellation);
-        if (answer.User is null)
+        TokenResult result = await CheckAsync(verified, audiences, cancellation);
+        if (result.User is null)
         {
             // Failures are not cached: the store may have been unavailable, or this client may have given up.
-            return answer;
+            return result;
         }
 
         if (_known.Count >= CachedMax)
@@ -60,43 +60,43 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
             _known.Clear();
         }
 
-        _known[key] = (answer, time.GetTimestamp());
-        return answer;
+        _known[key] = (result, time.GetTimestamp());
+        return result;
     }
 
     private static string Quote(IEnumerable<string> audiences) =>
-        $"[{string.Join(' ', audiences.Select(static one => $"\"{one}\""))}]";
+        $"[{string.Join(' ', audiences.Select(static audience => $"\"{audience}\""))}]";
 
-    private async ValueTask<TokenAnswer> CheckAsync(
+    private async ValueTask<TokenResult> CheckAsync(
         VerifiedToken token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         string[] common = [.. audiences.Intersect(token.Audiences)];
         if (common.Length == 0)
         {
-            return TokenAnswer.Refuse(
+            return TokenResult.Refuse(
                 $"token audiences {Quote(token.Audiences)} is invalid for the target audiences {Quote(audiences)}");
         }
 
-        return token.CheckTimes(time.GetUtcNow()) is { } fault ? TokenAnswer.Refuse(fault)
+        return token.CheckTimes(time.GetUtcNow()) is { } error ? TokenResult.Refuse(error)
             : await CheckAccountAsync(token.Claims, cancellation) ?? await CheckBoundAsync(token.Claims, cancellation)
-                ?? new TokenAnswer(UserOf(token)) { Audiences = common };
+                ?? new TokenResult(UserOf(token)) { Audiences = common };
     }
 
     /// <summary>Null if the account still exists.</summary>
-    private async ValueTask<TokenAnswer?> CheckAccountAsync(TokenClaims claims, CancellationToken cancellation)
+    private async ValueTask<TokenResult?> CheckAccountAsync(TokenClaims claims, CancellationToken cancellation)
     {
         (string name, string uid) = claims.Account;
         ApiResult<KubernetesObject> found =
             await _objects.ReadAsync(ServiceAccount.Definition, claims.Namespace, name, cancellation);
-        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, found.Error.Message)
+        return !found.IsOK ? TokenResult.OfReadError(found.Error, found.Error.Message)
             : found.Value.Metadata.Uid != uid
-                ? TokenAnswer.Refuse($"service account UID ({found.Value.Metadata.Uid}) does not match claim ({uid})")
-            : IsOverdue(found.Value) ? TokenAnswer.Refuse($"service account {claims.Namespace}/{name} has been deleted")
+                ? TokenResult.Refuse($"service account UID ({found.Value.Metadata.Uid}) does not match claim ({uid})")
+            : IsOverdue(found.Value) ? TokenResult.Refuse($"service account {claims.Namespace}/{name} has been deleted")
             : null;
     }
 
     /// <summary>Null if the token is bound to nothing, or to an object that still exists.</summary>
-    private async ValueTask<TokenAnswer?> CheckBoundAsync(TokenClaims claims, CancellationToken cancellation)
+    private async ValueTask<TokenResult?> CheckBoundAsync(TokenClaims claims, CancellationToken cancellation)
     {
         const string Invalidated = "service account token has been invalidated";
         if (claims.Bound is not { } bound)
@@ -108,10 +108,10 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         ApiResult<KubernetesObject> found =
             await _objects.ReadAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
         string noun = kind.Name.ToLowerInvariant();
-        return !found.IsOK ? TokenAnswer.OfReadError(found.Error, Invalidated)
-            : found.Value.Metadata.Uid != bound.Uid ? TokenAnswer.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "
+        return !found.IsOK ? TokenResult.OfReadError(found.Error, Invalidated)
+            : found.Value.Metadata.Uid != bound.Uid ? TokenResult.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "
                 + $"does not match service account {noun} ref claim ({bound.Uid})")
-            : IsOverdue(found.Value) ? TokenAnswer.Refuse(Invalidated)
+            : IsOverdue(found.Value) ? TokenResult.Refuse(Invalidated)
             : null;
     }
 

@@ -29,9 +29,9 @@ internal sealed class TokenFile : IAuthenticator
         }
     }
 
-    public ValueTask<TokenAnswer?> FindAsync(
+    public ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation) =>
-        new(_users.TryGetValue(Hash(token), out UserInfo? user) ? new TokenAnswer(user) : null);
+        new(_users.TryGetValue(Hash(token), out UserInfo? user) ? new TokenResult(user) : null);
 
     private void Add(List<string> columns, int number)
     {

@@ -22,7 +22,7 @@ internal sealed class TokenSecretAuthenticator(
     ObjectReader objects, TokenSigner signer, ObjectWriter writer, ServedKind secrets, TimeProvider time)
     : IAuthenticator
 {
-    public async ValueTask<TokenAnswer?> FindAsync(
+    public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         if (!audiences.Any(signer.Options.Audiences.Contains)
@@ -34,31 +34,31 @@ internal sealed class TokenSecretAuthenticator(
         ApiResult<KubernetesObject> found = await ReadAsync(Secret.Definition, ns, bound.Name, cancellation);
         if (!found.IsOK)
         {
-            return TokenAnswer.OfReadError(found.Error, "Token has been invalidated");
+            return TokenResult.OfReadError(found.Error, "Token has been invalidated");
         }
 
         var secret = (Secret)found.Value;
         if (!CryptographicOperations.FixedTimeEquals(
             Encoding.UTF8.GetBytes(token), secret.Data?.GetValueOrDefault(TokenSecrets.TokenKey)))
         {
-            return TokenAnswer.Refuse("Token does not match server's copy");
+            return TokenResult.Refuse("Token does not match server's copy");
         }
 
         (string name, string uid) = claims.Account;
         ApiResult<KubernetesObject> account = await ReadAsync(ServiceAccount.Definition, ns, name, cancellation);
         if (!account.IsOK || account.Value.Metadata.Uid != uid)
         {
-            string fault = $"ServiceAccount {ns}/{name} has been deleted";
-            return account.IsOK ? TokenAnswer.Refuse(fault) : TokenAnswer.OfReadError(account.Error, fault);
+            string error = $"ServiceAccount {ns}/{name} has been deleted";
+            return account.IsOK ? TokenResult.Refuse(error) : TokenResult.OfReadError(account.Error, error);
         }
 
         await RecordUseAsync(secret, cancellation);
         UserInfo user = KnownUser.Of(ServiceAccountName.Of(ns, name), []).User with { Uid = uid };
         return secret.Metadata.Labels?.GetValueOrDefault(TokenSecrets.InvalidSinceLabel) is { Length: > 0 }
-            ? TokenAnswer.Refuse(
+            ? TokenResult.Refuse(
                 $"the token in secret {ns}/{bound.Name} for service account {ns}/{name} has been marked "
                 + $"invalid. Use another token, or remove the '{TokenSecrets.InvalidSinceLabel}' label from the secret")
-            : new TokenAnswer(user) { Audiences = [.. signer.Options.Audiences.Intersect(audiences)] };
+            : new TokenResult(user) { Audiences = [.. signer.Options.Audiences.Intersect(audiences)] };
     }
 
     /// <summary>An object that is being deleted counts as not found.</summary>

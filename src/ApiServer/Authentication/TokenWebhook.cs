@@ -9,7 +9,7 @@ internal sealed class TokenWebhook : IAuthenticator
 {
     private readonly ReviewClient _client;
     private readonly IReadOnlyList<string> _ownAudiences;
-    private readonly AnswerCache<TokenAnswer> _known;
+    private readonly ReviewCache<TokenResult> _known;
 
     public TokenWebhook(AccessOptions options, TimeProvider time, ILogger logger)
     {
@@ -17,25 +17,25 @@ internal sealed class TokenWebhook : IAuthenticator
         _client = new ReviewClient(options.ReadKubeconfig(webhook.Kubeconfig), webhook.Version, time, logger);
         _ownAudiences = options.ServiceAccounts.Audiences;
         // Errors are not cached: they may be transient.
-        _known = new(time, answer => answer.User is not null ? (true, webhook.AcceptedFor)
-            : (false, answer.Fault.Length == 0 ? webhook.RefusedFor : TimeSpan.Zero));
+        _known = new(time, result => result.User is not null ? (true, webhook.AcceptedFor)
+            : (false, result.Error.Length == 0 ? webhook.RefusedFor : TimeSpan.Zero));
     }
 
-    public async ValueTask<TokenAnswer?> FindAsync(
+    public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         var review = new TokenReview { Spec = new TokenReviewSpec { Token = token, Audiences = [.. audiences] } };
-        byte[] question = JsonBytes.Of(json => ObjectJson.Write(json, review));
-        return await _known.GetAsync(question, limit => AskAsync(review.Spec, question, limit), cancellation);
+        byte[] request = JsonBytes.Of(json => ObjectJson.Write(json, review));
+        return await _known.GetAsync(request, limit => AskAsync(review.Spec, request, limit), cancellation);
     }
 
-    private async Task<TokenAnswer> AskAsync(TokenReviewSpec spec, byte[] question, CancellationToken cancellation)
+    private async Task<TokenResult> AskAsync(TokenReviewSpec spec, byte[] request, CancellationToken cancellation)
     {
-        (ApiDocument? answer, string fault) = await _client.PostAsync(TokenReview.Definition, question, cancellation);
-        if (answer is not TokenReview { Status: { Authenticated: true, User: { Username.Length: > 0 } user } status })
+        (ApiDocument? response, string error) = await _client.PostAsync(TokenReview.Definition, request, cancellation);
+        if (response is not TokenReview { Status: { Authenticated: true, User: { Username.Length: > 0 } user } status })
         {
-            fault = (answer as TokenReview)?.Status.Error ?? fault;
-            return TokenAnswer.Refuse(fault.Replace(spec.Token, "...", StringComparison.Ordinal));
+            error = (response as TokenReview)?.Status.Error ?? error;
+            return TokenResult.Refuse(error.Replace(spec.Token, "...", StringComparison.Ordinal));
         }
 
         // If the webhook returns no audiences, the token is valid for those of the API server.
@@ -46,6 +46,6 @@ internal sealed class TokenWebhook : IAuthenticator
             Uid = user.Uid,
             Extra = user.Extra ?? [],
         };
-        return new TokenAnswer(common.Length > 0 ? found.AsAuthenticated() : null) { Audiences = common };
+        return new TokenResult(common.Length > 0 ? found.AsAuthenticated() : null) { Audiences = common };
     }
 }

@@ -5,8 +5,8 @@ namespace Keelson.ApiServer.Authorization;
 
 /// <summary>The result of an authorization.</summary>
 /// <param name="IsAllowed">False if no rule allows the request.</param>
-/// <param name="Fault">An error while rules were evaluated, or a webhook's reason; usually empty.</param>
-internal readonly record struct AccessDecision(bool IsAllowed, string Fault)
+/// <param name="Failure">An error while rules were evaluated, or a webhook's reason; usually empty.</param>
+internal readonly record struct AccessDecision(bool IsAllowed, string Failure)
 {
     /// <summary>
     /// A node was refused because none of its pods needs the object. This server may not have seen such a pod yet.
@@ -25,17 +25,17 @@ internal readonly record struct AccessDecision(bool IsAllowed, string Fault)
     /// <summary>
     /// The reason as text. Built only on demand: for every request it would cost more than the decision.
     /// </summary>
-    public string Explain(UserInfo user) => Source is null ? Fault : Source.Explain(user);
+    public string Explain(UserInfo user) => Source is null ? Failure : Source.Explain(user);
 
     /// <summary>Adds the reasons and errors of earlier authorizers, unless this decision allows or denies.</summary>
     public AccessDecision After(AccessDecision earlier) => IsAllowed ? this : this with
     {
-        Fault = IsDenied || earlier.Fault.Length == 0 ? Fault
-            : Fault.Length == 0 ? earlier.Fault
-            : $"{earlier.Fault}\n{Fault}",
+        Failure = IsDenied || earlier.Failure.Length == 0 ? Failure
+            : Failure.Length == 0 ? earlier.Failure
+            : $"{earlier.Failure}\n{Failure}",
         Error = IsDenied || earlier.Error is null ? Error
             : Error is null ? earlier.Error
-            : AccessPolicy.Join([earlier.Error, Error]),
+            : RbacPolicy.Join([earlier.Error, Error]),
         DependsOnPods = DependsOnPods || earlier.DependsOnPods,
     };
 }

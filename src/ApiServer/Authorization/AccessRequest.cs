@@ -75,7 +75,7 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>Null if the request is allowed (apiserver, pkg/endpoints/filters/authorization.go).</summary>
     public StatusError? FindRefusal(AccessDecision decision) => decision.IsAllowed ? null
         : decision.Error is { } error ? InternalErrors.Of(error)
-        : Refuse(decision.Fault);
+        : Refuse(decision.Failure);
 
     /// <summary>Other verbs ignore selectors, so these must not narrow the question.</summary>
     private static bool UsesSelectors(RequestInfo info) => info.Verb is "list" or "watch" or "deletecollection";

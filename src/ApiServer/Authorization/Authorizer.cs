@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Authorization;
 /// Decides what users may do: nodes may use what their pods need, and anyone what an RBAC rule allows; or a configured
 /// chain of authorizers decides. Members of system:masters may do everything.
 /// </summary>
-internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, AuthorizerChain? chain)
+internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, AuthorizerChain? chain)
 {
     private static readonly AuthorizerStep[] DefaultSteps = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
 
@@ -34,7 +34,7 @@ internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, Authoriz
         }
 
         AccessDecision ofNode = DecideForNode(request);
-        return ofNode.IsAllowed ? ofNode : view.Current.Decide(request).After(ofNode);
+        return ofNode.IsAllowed ? ofNode : rbac.Current.Decide(request).After(ofNode);
     }
 
     /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
@@ -46,7 +46,7 @@ internal sealed class Authorizer(PolicyView view, NodeAuthorizer nodes, Authoriz
             AccessDecision next = step.Type switch
             {
                 AuthorizerStep.Node => DecideForNode(request),
-                AuthorizerStep.Rbac => view.Current.Decide(request),
+                AuthorizerStep.Rbac => rbac.Current.Decide(request),
                 AuthorizerStep.AlwaysAllow => new AccessDecision(true, ""),
                 AuthorizerStep.AlwaysDeny => new AccessDecision(false, "Everything is forbidden."),
                 _ => await step.Hook!.DecideAsync(request, cancellation),

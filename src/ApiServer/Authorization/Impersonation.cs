@@ -48,11 +48,11 @@ internal sealed class Impersonation(Authorizer authorizer)
                select RequestFor(user, IdentityGroup, "userextras", value) with { Subresource = pair.Key },
             .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, IdentityGroup, "uids", uid)],
         ];
-        foreach (AccessRequest question in questions)
+        foreach (AccessRequest request in questions)
         {
-            if (await authorizer.DecideAsync(question, cancellation) is { IsAllowed: false } decision)
+            if (await authorizer.DecideAsync(request, cancellation) is { IsAllowed: false } decision)
             {
-                return question.Refuse(decision.Fault);
+                return request.Refuse(decision.Failure);
             }
         }
 

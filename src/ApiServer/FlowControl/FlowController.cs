@@ -111,8 +111,8 @@ internal sealed class FlowController
 
     private static IEnumerable<T> WithMandatory<T>(IEnumerable<T> stored, IEnumerable<T> defaults)
         where T : KubernetesObject => stored
-            .Concat(defaults.Where(static one => DefaultFlows.IsMandatory(one.Metadata.Name)))
-            .DistinctBy(static one => one.Metadata.Name);
+            .Concat(defaults.Where(static item => DefaultFlows.IsMandatory(item.Metadata.Name)))
+            .DistinctBy(static item => item.Metadata.Name);
 
     private FlowRoute Classify(UserInfo user, RequestInfo info)
     {

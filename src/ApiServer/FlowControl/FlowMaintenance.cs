@@ -51,7 +51,7 @@ internal static class FlowMaintenance
             LastTransitionTime = now,
         };
         List<FlowSchemaCondition> all = schema.Status.Conditions ??= [];
-        int index = all.FindIndex(static one => one.Type == Dangling);
+        int index = all.FindIndex(static condition => condition.Type == Dangling);
         if (index < 0)
         {
             all.Add(condition);

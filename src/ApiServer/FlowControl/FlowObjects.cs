@@ -41,7 +41,7 @@ internal sealed class FlowObjects : IWriteObserver
     /// <summary>Notified of every change; null if flow control is off.</summary>
     public FlowController? Control { get; init; }
 
-    public IObjectFollower Follower => new ObjectFollowers(_levels, _schemas);
+    public ICacheListener Listener => new CacheListeners(_levels, _schemas);
 
     public required ObjectWriter Writer { get; init; }
 
@@ -102,7 +102,7 @@ internal sealed class FlowObjects : IWriteObserver
         KubernetesObject expected, IEnumerable<KubernetesObject> all, CancellationToken stop)
     {
         WriteRequest request = RequestFor(expected, stop) with { Manager = SpecManager };
-        if (all.FirstOrDefault(one => one.Metadata.Name == expected.Metadata.Name) is not { } found)
+        if (all.FirstOrDefault(item => item.Metadata.Name == expected.Metadata.Name) is not { } found)
         {
             Report(request, await Writer.CreateAsync(expected.Clone(), request));
         }
@@ -126,7 +126,7 @@ internal sealed class FlowObjects : IWriteObserver
     private FlowSchema Describe(FlowSchema schema)
     {
         string level = schema.Spec.PriorityLevelConfiguration.Name;
-        bool exists = _levels.In("").Any(one => one.Metadata.Name == level);
+        bool exists = _levels.In("").Any(configuration => configuration.Metadata.Name == level);
         return FlowMaintenance.WithStatus(schema, exists, _time.GetUtcNow());
     }
 

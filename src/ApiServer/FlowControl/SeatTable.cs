@@ -27,10 +27,10 @@ internal sealed class SeatTable(int threadsPerFlow)
     public void Configure(IEnumerable<(string Name, LevelLimits Limits)> levels)
     {
         Dictionary<string, PriorityLevel> known = _levels.ToDictionary(static level => level.Name);
-        _levels = [.. levels.Select(one =>
+        _levels = [.. levels.Select(entry =>
         {
-            PriorityLevel level = known.GetValueOrDefault(one.Name) ?? new(one.Name, one.Limits);
-            level.Limits = one.Limits;
+            PriorityLevel level = known.GetValueOrDefault(entry.Name) ?? new(entry.Name, entry.Limits);
+            level.Limits = entry.Limits;
             return level;
         })];
         ServeAll();

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>A parsed and authorized request, with the form of its response.</summary>
-internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User, Representation Representation)
+internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User, Serializer Serializer)
 {
     /// <summary>A larger body takes a millisecond and more to decode, check and store.</summary>
     private const int SmallBodyBytes = 32 << 10;
@@ -50,7 +50,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     /// <summary>Reads a numeric query parameter, 0 if missing. Returns an error if it is invalid.</summary>
     public StatusError? ReadNumber(string name, out long value) =>
-        Read(name, NumberStyles.AllowLeadingSign, out value) is { } fault ? StatusErrors.BadRequest(fault) : null;
+        Read(name, NumberStyles.AllowLeadingSign, out value) is { } error ? StatusErrors.BadRequest(error) : null;
 
     /// <summary>
     /// Reads the resourceVersion parameter, 0 if missing. An invalid value is an internal error for get and watch, and
@@ -58,11 +58,11 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     /// </summary>
     public StatusError? ReadVersion(out Revision version)
     {
-        string? fault = Read("resourceVersion", NumberStyles.None, out long value);
+        string? error = Read("resourceVersion", NumberStyles.None, out long value);
         version = new Revision(value);
-        return fault is null ? null
-            : Info.Verb is "get" or "watch" ? new StatusError(500, "", fault)
-            : StatusErrors.BadRequest($"invalid resource version: {fault}");
+        return error is null ? null
+            : Info.Verb is "get" or "watch" ? new StatusError(500, "", error)
+            : StatusErrors.BadRequest($"invalid resource version: {error}");
     }
 
     /// <summary>The target and options of a write, without its body.</summary>
@@ -70,9 +70,9 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     public ApiResult<WriteRequest> ReadWrite(ServedKind kind)
     {
         string[] dryRun = [.. Http.Request.Query["dryRun"].OfType<string>()];
-        if (RequestOptions.Check(this, dryRun) is { } fault)
+        if (RequestOptions.Check(this, dryRun) is { } error)
         {
-            return fault;
+            return error;
         }
 
         ObjectView? view = kind.ViewOf(Info.Subresource);
@@ -86,7 +86,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             User = User,
             IsDryRun = dryRun.Length > 0,
             Options = RequestOptions.Read(this, dryRun),
-            Warnings = new AnswerWarnings(Http),
+            Warnings = new ResponseWarnings(Http),
             Audit = AuditNotes.Of(Http),
             // An eviction changes its pod without a field manager.
             Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)

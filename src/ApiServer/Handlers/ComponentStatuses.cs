@@ -17,7 +17,7 @@ internal sealed class ComponentStatuses(ObjectStorage storage)
     private static readonly ServedKind Kind = new(ComponentStatus.Definition, ObjectStrategy.Default);
 
     /// <summary>Null if the request is for another resource.</summary>
-    public async ValueTask<Answer?> AnswerAsync(ApiCall call)
+    public async ValueTask<Response?> HandleAsync(ApiCall call)
     {
         RequestInfo info = call.Info;
         KindDescription kind = Kind.Description;
@@ -37,12 +37,12 @@ internal sealed class ComponentStatuses(ObjectStorage storage)
                     Name = info.Name,
                 };
             case "get":
-                ReadOnlyMemory<byte> status = StoredForm.Encode(await DescribeAsync(call));
-                return ObjectAnswers.Of(call, new StoredObject(Kind, status, default));
+                ReadOnlyMemory<byte> status = StorageCodec.Encode(await DescribeAsync(call));
+                return ObjectResponses.Of(call, new StoredObject(Kind, status, default));
             case "list":
                 ApiResult<ListParameters> parameters = ListParameters.Read(call, kind);
                 return parameters.IsOK
-                    ? await ListAnswer.BeginAsync(
+                    ? await ListResponse.BeginAsync(
                         call, Kind, parameters.Value, new ComputedObjects([await DescribeAsync(call)]))
                     : parameters.Error;
             default:

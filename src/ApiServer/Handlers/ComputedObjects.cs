@@ -24,10 +24,10 @@ internal sealed class ComputedObjects(IReadOnlyList<KubernetesObject> all) : IOb
     {
         StoredValue[] piece =
         [
-            .. all.Skip(_next).Take(PieceObjects).Select(static one => new StoredValue
+            .. all.Skip(_next).Take(PieceObjects).Select(static item => new StoredValue
             {
-                Key = ObjectKeys.Of(one.Kind, one.Metadata.Namespace, one.Metadata.Name),
-                Value = StoredForm.Encode(one),
+                Key = ObjectKeys.Of(item.Kind, item.Metadata.Namespace, item.Metadata.Name),
+                Value = StorageCodec.Encode(item),
             }),
         ];
         _next += piece.Length;

@@ -19,9 +19,9 @@ internal static class ContainerLogOptions
         List<StatusCause> causes = [];
         foreach ((string name, int min) in Numbers)
         {
-            if (call.ReadNumber(name, out long value) is { } fault)
+            if (call.ReadNumber(name, out long value) is { } error)
             {
-                return fault;
+                return error;
             }
 
             if (call.Query(name).Length > 0 && value < min)

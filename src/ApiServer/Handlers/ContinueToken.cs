@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Handlers;
 /// <param name="LastKey">The last key that was sent, without the kind's prefix.</param>
 internal sealed record ContinueToken(long Revision, string LastKey)
 {
-    private const string Fault =
+    private const string Error =
         "invalid continue token: continue key is not valid: it is none that a list of this kind has ended with";
 
     private const string Version = "meta.k8s.io/v1";
@@ -48,7 +48,7 @@ internal sealed record ContinueToken(long Revision, string LastKey)
             if (root.GetProperty("v").GetString() != Version || start.Length < 2 || revision == 0
                 || start.TrimEnd(NextKeySuffix).Split('/').Contains(".."))
             {
-                throw new FormatException(Fault);
+                throw new FormatException(Error);
             }
 
             return new ContinueToken(revision, start.TrimEnd(NextKeySuffix));
@@ -56,7 +56,7 @@ internal sealed record ContinueToken(long Revision, string LastKey)
         catch (Exception exception)
             when (exception is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new FormatException(Fault, exception);
+            throw new FormatException(Error, exception);
         }
     }
 }

@@ -13,11 +13,11 @@ internal static class Freshness
 
     /// <summary>Null if the revision was reached.</summary>
     public static async ValueTask<StatusError?> WaitAsync(
-        EventHub hub, Revision wanted, CancellationToken cancellation) =>
-        await hub.WaitAsync(wanted, Timeout, cancellation)
+        Cacher cacher, Revision wanted, CancellationToken cancellation) =>
+        await cacher.WaitAsync(wanted, Timeout, cancellation)
             ? null
             : StatusErrors.VersionTooLarge with
             {
-                Message = $"Timeout: Too large resource version: {wanted.Value}, current: {hub.Reached.Value}",
+                Message = $"Timeout: Too large resource version: {wanted.Value}, current: {cacher.Reached.Value}",
             };
 }

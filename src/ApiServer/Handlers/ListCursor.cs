@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Handlers;
 /// <summary>One pass over the objects that a list selects, page by page and up to its limit.</summary>
 internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters parameters, IObjectSource source)
 {
-    private readonly HeaderReader _headers = new(kind.Description, parameters.Selection);
+    private readonly AttributesReader _reader = new(kind.Description, parameters.Selection);
     private long _items;
     private string? _lastKey;
     private long _remaining;
@@ -22,8 +22,8 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
     private bool IsFull => parameters.Limit > 0 && _items == parameters.Limit;
 
     /// <summary>Another pass over the same objects, which converts them as the representation needs.</summary>
-    public ListCursor Restart(Representation representation) =>
-        new(call with { Representation = representation }, kind, parameters, source.Restart());
+    public ListCursor Restart(Serializer serializer) =>
+        new(call with { Serializer = serializer }, kind, parameters, source.Restart());
 
     /// <summary>Null on success.</summary>
     /// <param name="visit">
@@ -81,7 +81,7 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
     }
 
     private bool IsSelected(StoredValue stored) => source.IsSelected || parameters.Selection.IsEmpty
-        || parameters.Selection.Matches(_headers.Read(
+        || parameters.Selection.Matches(_reader.Read(
             Encoding.UTF8.GetString(stored.Key.Span), new StoredObject(kind, stored.Value, stored.ModRevision)));
 
     /// <summary>The error of an expired list includes a token that continues it at the newest revision.</summary>

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Handlers;
 /// Parameters of lists and watches (apimachinery, meta/internalversion/validation; apiserver, pkg/storage: the meaning
 /// of resourceVersion).
 /// </summary>
-internal sealed record ListParameters(Selection Selection)
+internal sealed record ListParameters(SelectionPredicate Selection)
 {
     private const string Exact = "Exact";
     private const string NotOlderThan = "NotOlderThan";
@@ -89,11 +89,11 @@ internal sealed record ListParameters(Selection Selection)
 
     /// <summary>The request's selectors, restricted to the name for which it was authorized.</summary>
     /// <exception cref="FormatException">A selector is invalid for this kind.</exception>
-    private static Selection Select(ApiCall call, KindDescription kind)
+    private static SelectionPredicate Select(ApiCall call, KindDescription kind)
     {
         string fields = call.Query("fieldSelector");
         string name = call.Info.Name;
-        var selection = Selection.Parse(kind, call.Query("labelSelector"), fields);
+        var selection = SelectionPredicate.Parse(kind, call.Query("labelSelector"), fields);
         return name.Length == 0 || selection.Name == name ? selection
             : fields.Length == 0 ? selection.Of(name)
             : throw new FormatException("fieldSelector metadata.name doesn't match requested name");

@@ -35,7 +35,7 @@ internal sealed class NodeClient : IDisposable
     public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Forwards the request to the pod's node; null if the node has no agent that can be reached.</summary>
-    public async Task<Answer?> ForwardAsync(Node node, Pod pod, ApiCall call)
+    public async Task<Response?> ForwardAsync(Node node, Pod pod, ApiCall call)
     {
         if (AgentOf(node, PathOf(pod, call)) is not { } agent)
         {
@@ -47,8 +47,8 @@ internal sealed class NodeClient : IDisposable
             return await ReadLogAsync(agent, call);
         }
 
-        return !UpgradedAnswer.IsRequested(call.Http) ? StatusErrors.BadRequest("Upgrade request required")
-            : new UpgradedAnswer(agent)
+        return !UpgradedResponse.IsRequested(call.Http) ? StatusErrors.BadRequest("Upgrade request required")
+            : new UpgradedResponse(agent)
             {
                 Exec = call.Info.Subresource == "portforward" ? null : ExecStreams.Of(call.Http.Request),
             };
@@ -70,7 +70,7 @@ internal sealed class NodeClient : IDisposable
     public void Dispose() => _agents.Dispose();
 
     public static IPAddress? AddressOf(Node node) => IPText.TryParse(
-        node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address, out IPAddress? address)
+        node.Status.Addresses?.Find(static address => address.Type == "InternalIP")?.Address, out IPAddress? address)
         ? address
         : null;
 
@@ -104,15 +104,15 @@ internal sealed class NodeClient : IDisposable
         return path.Replace(";", "%3B", StringComparison.Ordinal);
     }
 
-    private static async Task<Answer> ReadLogAsync(Backend agent, ApiCall call)
+    private static async Task<Response> ReadLogAsync(Backend agent, ApiCall call)
     {
         try
         {
             using HttpRequestMessage request = agent.CreateRequest(HttpMethod.Get);
             HttpResponseMessage response = await agent.Client.SendAsync(request, call.Cancellation);
             return !response.IsSuccessStatusCode ? await ReadRefusalAsync(response, call.Cancellation)
-                : WebSocketHandshake.IsRequested(call.Http) ? new WebSocketLogAnswer(response)
-                : new RelayedAnswer(response);
+                : WebSocketHandshake.IsRequested(call.Http) ? new WebSocketLogResponse(response)
+                : new RelayedResponse(response);
         }
         catch (HttpRequestException exception)
         {
@@ -123,7 +123,7 @@ internal sealed class NodeClient : IDisposable
         }
     }
 
-    private static async Task<Answer> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private static async Task<Response> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         using (response)
         {
@@ -135,10 +135,10 @@ internal sealed class NodeClient : IDisposable
     }
 
     /// <exception cref="AuthenticationException">Instead of false, which would not say what to do.</exception>
-    private bool Check(object stream, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors faults)
+    private bool Check(object stream, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         string name = ((SslStream)stream).TargetHostName;
-        if (faults == SslPolicyErrors.None || (certificate is not null && name == ServingFingerprint.Of(certificate)))
+        if (errors == SslPolicyErrors.None || (certificate is not null && name == ServingFingerprint.Of(certificate)))
         {
             return true;
         }

@@ -28,7 +28,7 @@ internal static class ObjectBody
             }
 
             AuditNotes.Of(call.Http)?.RecordRequest(value.Value);
-            return FaultOfIdentity(value.Value, call.Info) is { } fault ? fault : value;
+            return ValidateIdentity(value.Value, call.Info) is { } error ? error : value;
         }
         finally
         {
@@ -36,7 +36,7 @@ internal static class ObjectBody
         }
     }
 
-    private static StatusError? FaultOfIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"
+    private static StatusError? ValidateIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"
         ? ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace, info.Name)
         : ObjectIdentity.Apply(value.Metadata, info.ObjectNamespace);
 
@@ -87,7 +87,7 @@ internal static class ObjectBody
         ApiCall call, KindDescription kind, ReadOnlySpan<byte> body, ReadOnlySpan<byte> yaml = default)
     {
         TypeMeta type = TypeMeta.Read(body);
-        if ((FaultOfCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
+        if ((ValidateCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
         {
             return mismatch;
         }
@@ -114,7 +114,7 @@ internal static class ObjectBody
     }
 
     /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
-    private static StatusError? FaultOfCustom(KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
+    private static StatusError? ValidateCustom(KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
     {
         const int ShownMax = 1024;
         const int SummaryMax = 30;

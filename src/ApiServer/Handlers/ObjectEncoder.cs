@@ -27,11 +27,11 @@ internal sealed class ObjectEncoder(ApiCall call, PooledBuffer output)
         {
             if (eventType is null)
             {
-                call.Representation.WriteItem(output, value);
+                call.Serializer.WriteItem(output, value);
             }
             else
             {
-                call.Representation.WriteEvent(output, eventType, value);
+                call.Serializer.WriteEvent(output, eventType, value);
             }
 
             return true;

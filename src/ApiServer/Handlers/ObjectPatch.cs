@@ -1,7 +1,7 @@
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Handlers;
@@ -59,11 +59,11 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         }
         catch (PatchException exception)
         {
-            return exception.Fault switch
+            return exception.Error switch
             {
-                PatchFault.Malformed => StatusErrors.BadRequest(exception.Message),
-                PatchFault.Inapplicable => StatusErrors.Rejected(exception.Message),
-                PatchFault.TooLarge => StatusErrors.TooLarge(exception.Message),
+                PatchError.Malformed => StatusErrors.BadRequest(exception.Message),
+                PatchError.Inapplicable => StatusErrors.Rejected(exception.Message),
+                PatchError.TooLarge => StatusErrors.TooLarge(exception.Message),
                 _ => new StatusError(500, "", exception.Message),
             };
         }
@@ -89,7 +89,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         }
         catch (ObjectFormatException exception)
         {
-            throw new PatchException(PatchFault.Malformed, $"error decoding patch: {exception.Message}");
+            throw new PatchException(PatchError.Malformed, $"error decoding patch: {exception.Message}");
         }
     }
 
@@ -101,14 +101,14 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
             JsonPatch operations = JsonPatch.Read(changes);
             problems.AddRange(IsChecked ? operations.UnknownFields : []);
             return operations.Count <= OperationsMax ? operations.Apply(current) : throw new PatchException(
-                PatchFault.TooLarge,
+                PatchError.TooLarge,
                 $"The allowed maximum operations in a JSON patch is {OperationsMax}, got {operations.Count}");
         }
 
         if (changes is not DocumentObject members)
         {
             throw new PatchException(
-                PatchFault.Malformed,
+                PatchError.Malformed,
                 $"error decoding patch: json: cannot unmarshal {GoText.JsonTypeOf(changes)} into Go value of type "
                 + "map[string]interface {}");
         }
@@ -121,25 +121,25 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     private ApiResult<KubernetesObject> Decode(
         PooledBuffer patched, KindDescription kind, DocumentNode changes, List<string> problems)
     {
-        string? fault;
+        string? error;
         KubernetesObject? value = null;
         try
         {
             List<FieldProblem>? unknown = IsChecked ? [] : null;
             // JSON and merge patches must not change the object's kind; strategic ones cannot.
-            fault = format == PatchFormat.Strategic ? null : Mismatch(kind, TypeMeta.Read(patched.Written));
+            error = format == PatchFormat.Strategic ? null : Mismatch(kind, TypeMeta.Read(patched.Written));
             value = (KubernetesObject)ObjectJson.Read(kind, patched.Written, unknown);
             problems.AddRange(unknown is { Count: > 0 } ? FieldProblems.Describe(patched.Written, unknown) : []);
         }
         catch (ObjectFormatException exception)
         {
-            fault = exception.Message;
+            error = exception.Message;
         }
 
-        fault ??= Validation == "Strict" && problems.Count > 0
+        error ??= Validation == "Strict" && problems.Count > 0
             ? $"strict decoding error: {string.Join(", ", problems)}"
             : null;
-        if (fault is null)
+        if (error is null)
         {
             Warnings = problems;
             return value!;
@@ -149,7 +149,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
             format == PatchFormat.Strategic
                 ? GoText.Of(changes)
                 : System.Text.Encoding.UTF8.GetString(patched.Written),
-            fault);
+            error);
     }
 
     private static string? Mismatch(KindDescription kind, TypeMeta type) =>

@@ -28,10 +28,11 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
             return NotAllowed;
         }
 
-        ContainerPort[] declared = [.. (pod.Spec.Containers ?? []).SelectMany(static one => one.Ports ?? [])];
+        ContainerPort[] declared =
+            [.. (pod.Spec.Containers ?? []).SelectMany(static container => container.Ports ?? [])];
         int defaultPort = declared.Length > 0 ? declared[0].ContainerPortValue : target.Scheme == "https" ? 443 : 80;
         int? port = target.PortOr(defaultPort)
-            ?? Array.Find(declared, one => one.Name == target.Port)?.ContainerPortValue;
+            ?? Array.Find(declared, port => port.Name == target.Port)?.ContainerPortValue;
         return port is null ? Invalid(call) : new IPEndPoint(address, port.Value);
     }
 
@@ -47,7 +48,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
                 return service.Error;
             }
 
-            if (((Service)service.Value).Spec.Ports?.Find(one => one.Port == number) is not { } port)
+            if (((Service)service.Value).Spec.Ports?.Find(port => port.Port == number) is not { } port)
             {
                 return Unavailable($"no service port {number} found for service \"{target.Name}\"");
             }
@@ -93,7 +94,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
     private async ValueTask<bool> IsPodAddressAsync(EndpointAddress endpoint, ApiCall call) =>
         endpoint.TargetRef is { Name.Length: > 0 } named && named.Namespace == call.Info.Namespace
         && await ReadAsync(Pod.Definition, named.Name, call) is { IsOK: true, Value: Pod pod }
-        && (pod.Status.PodIPs ?? []).Exists(one => one.Ip == endpoint.Ip);
+        && (pod.Status.PodIPs ?? []).Exists(ip => ip.Ip == endpoint.Ip);
 
     private ValueTask<ApiResult<KubernetesObject>> ReadAsync(KindDescription kind, string name, ApiCall call) =>
         objects.ReadAsync(kind, call.Info.Namespace, name, call.Cancellation);

@@ -158,7 +158,7 @@ internal static class RequestOptions
         int index = name.AsSpan().IndexOfAnyInRange('\0', '\x1f');
         return index < 0 ? null : Invalid(
             "fieldManager",
-            $"\"{string.Concat(name.Select(static one => one < ' ' ? $"\\x{(int)one:x2}" : $"{one}"))}\"",
+            $"\"{string.Concat(name.Select(static c => c < ' ' ? $"\\x{(int)c:x2}" : $"{c}"))}\"",
             $"invalid character U+{(int)name[index]:X4} (at position {index})");
     }
 

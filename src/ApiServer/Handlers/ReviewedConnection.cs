@@ -11,31 +11,32 @@ namespace Keelson.ApiServer.Handlers;
 /// Passes exec, attach, port forwarding and proxy requests to webhooks and policies, as the operation CONNECT
 /// (apiserver, pkg/endpoints/handlers/rest.go: ConnectResource). What a webhook changes is written back to the request.
 /// </summary>
-internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview review) : IResourceVerb
+internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAdmission review) : IResourceHandler
 {
-    public async ValueTask<Answer> AnswerAsync(ApiCall call, ServedKind kind)
+    public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
         HttpRequest request = call.Http.Request;
         var write = new WriteRequest(kind, call.Info.ObjectNamespace, call.Info.Name)
         {
             User = call.User,
-            Warnings = new AnswerWarnings(call.Http),
+            Warnings = new ResponseWarnings(call.Http),
             Audit = AuditNotes.Of(call.Http),
             Cancellation = call.Cancellation,
         };
         ApiDocument options = Read(request, call.Info);
-        var submission = new Submission(write, new(kind, call.Info.Subresource), "CONNECT") { Value = options };
-        if (await review.ReviewAsync(submission) is { } refusal)
+        var attributes =
+            new AdmissionAttributes(write, new(kind, call.Info.Subresource), "CONNECT") { Value = options };
+        if (await review.ReviewAsync(attributes) is { } refusal)
         {
             return refusal;
         }
 
-        if (submission.Value != options)
+        if (attributes.Value != options)
         {
-            Write(submission.Value, request, call.Info);
+            Write(attributes.Value, request, call.Info);
         }
 
-        return await verb.AnswerAsync(call, kind);
+        return await handler.HandleAsync(call, kind);
     }
 
     private static string PrefixOf(RequestInfo info) =>
@@ -103,7 +104,7 @@ internal sealed class ReviewedConnection(IResourceVerb verb, ISubmissionReview r
             ],
             _ => (((PodPortForwardOptions)options).Ports ?? []).Select(static port => ("ports", (object)port)),
         };
-        request.QueryString = QueryString.Create(parameters.Select(static one =>
-            KeyValuePair.Create(one.Name, Convert.ToString(one.Value, CultureInfo.InvariantCulture))));
+        request.QueryString = QueryString.Create(parameters.Select(static parameter =>
+            KeyValuePair.Create(parameter.Name, Convert.ToString(parameter.Value, CultureInfo.InvariantCulture))));
     }
 }

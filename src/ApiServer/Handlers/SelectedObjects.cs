@@ -6,7 +6,7 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Reads the objects whose headers matched.</summary>
-internal sealed class SelectedObjects(ObjectStorage storage, HeaderSelection choice, CancellationToken cancellation)
+internal sealed class SelectedObjects(ObjectStorage storage, IndexSelection choice, CancellationToken cancellation)
     : IObjectSource
 {
     private int _next;
@@ -15,7 +15,7 @@ internal sealed class SelectedObjects(ObjectStorage storage, HeaderSelection cho
 
     public bool IsSelected => true;
 
-    public bool HasMore => _next < choice.Headers.Count;
+    public bool HasMore => _next < choice.Entries.Count;
 
     public long? Remaining => null;
 
@@ -24,9 +24,9 @@ internal sealed class SelectedObjects(ObjectStorage storage, HeaderSelection cho
         List<string> keys = [];
         for (int bytes = 0; HasMore && keys.Count < ObjectStorage.KeysPerTxnMax && bytes < ObjectPages.PageBytes;)
         {
-            ObjectHeader header = choice.Headers[_next++];
-            keys.Add(header.Key);
-            bytes += header.Bytes;
+            SelectorAttributes attributes = choice.Entries[_next++];
+            keys.Add(attributes.Key);
+            bytes += attributes.Bytes;
         }
 
         ApiResult<IReadOnlyList<StoredValue>> read = await storage.ReadAsync(keys, choice.Revision, cancellation);

@@ -6,7 +6,7 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Reads bindings, evictions and requests for tokens, and passes them to webhooks and policies.</summary>
-internal sealed class SentDocuments(ISubmissionReview review)
+internal sealed class SentDocuments(IAttributesAdmission review)
 {
     /// <summary>
     /// Webhooks must not see the writes that carry out the document as well, so those must have no <c>Path</c>.
@@ -20,9 +20,10 @@ internal sealed class SentDocuments(ISubmissionReview review)
             return body;
         }
 
-        var submission = new Submission(request, new(asked, call.Info.Subresource), "CREATE") { Value = body.Value };
+        var attributes =
+            new AdmissionAttributes(request, new(asked, call.Info.Subresource), "CREATE") { Value = body.Value };
         StatusError? refusal =
-            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.ReviewAsync(submission);
-        return refusal is null ? (KubernetesObject)submission.Value : refusal;
+            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.ReviewAsync(attributes);
+        return refusal is null ? (KubernetesObject)attributes.Value : refusal;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class UnsafeDeletion(ObjectStorage storage)
     private const string Verb = "unsafe-delete-ignore-read-errors";
 
     /// <summary>Null if an ordinary deletion is to decide: the object is readable, or missing.</summary>
-    public async ValueTask<Answer?> TryAsync(ApiCall call, WriteRequest request)
+    public async ValueTask<Response?> TryAsync(ApiCall call, WriteRequest request)
     {
         byte[] key = ObjectKeys.Of(request.Kind.Description, request.Namespace, request.Name);
         var query = new RangeCommand(KeyBounds.Single(key)) { KeysOnly = true };
@@ -33,8 +33,8 @@ internal sealed class UnsafeDeletion(ObjectStorage storage)
 
         var removal = new ObjectWrite(key, stored.ModRevision, Value: null) { IsDryRun = request.IsDryRun };
         ApiResult<WriteOutcome> outcome = await storage.WriteAsync(removal, request.Cancellation);
-        return !outcome.IsOK ? Answer.OfError(outcome.Error)
-            : outcome.Value.Succeeded ? StatusAnswers.Deleted(request.Kind.Form.Salvage(stored))
+        return !outcome.IsOK ? Response.OfError(outcome.Error)
+            : outcome.Value.Succeeded ? StatusResponses.Deleted(request.Kind.Codec.Salvage(stored))
             : null;
     }
 
@@ -49,7 +49,7 @@ internal sealed class UnsafeDeletion(ObjectStorage storage)
 
         try
         {
-            await request.Kind.Form.DecodeAsync(stored.Value, stored.ModRevision, request.Cancellation);
+            await request.Kind.Codec.DecodeAsync(stored.Value, stored.ModRevision, request.Cancellation);
             return false;
         }
         catch (ObjectFormatException)

@@ -10,17 +10,17 @@ internal static class VersionConversion
     /// <summary>
     /// Whether the answer needs the content of objects in their own version; metadata is the same in all.
     /// </summary>
-    public static bool Converts(this ApiCall call, ServedKind kind) => kind.Form.Converts
-        && (!call.Representation.IsMetadataOnly || call.Query("fieldSelector").Length > 0);
+    public static bool Converts(this ApiCall call, ServedKind kind) => kind.Codec.Converts
+        && (!call.Serializer.IsMetadataOnly || call.Query("fieldSelector").Length > 0);
 
     /// <summary>The result uses the memory of <paramref name="read"/>, which the caller disposes of.</summary>
     public static ValueTask<ApiResult<RangeReply>> ConvertAsync(this ApiCall call, ServedKind kind, RangeReply read) =>
-        call.Converts(kind) ? ConvertAsync(kind.Form, read, call.Cancellation) : new(read);
+        call.Converts(kind) ? ConvertAsync(kind.Codec, read, call.Cancellation) : new(read);
 
     private static async ValueTask<ApiResult<RangeReply>> ConvertAsync(
-        StoredForm form, RangeReply read, CancellationToken cancellation)
+        StorageCodec codec, RangeReply read, CancellationToken cancellation)
     {
-        ApiResult<IReadOnlyList<StoredValue>> own = await form.ConvertAsync(read.Values, cancellation);
+        ApiResult<IReadOnlyList<StoredValue>> own = await codec.ConvertAsync(read.Values, cancellation);
         return own.IsOK ? new RangeReply(read.Header, own.Value, read.More, read.Count) : own.Error;
     }
 }

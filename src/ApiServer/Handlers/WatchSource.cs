@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Handlers;
 /// watch is behind the log.
 /// </summary>
 internal sealed class WatchSource(
-    ObjectStorage storage, EventHub hub, ServedKind kind, ApiCall call, Selection selection)
+    ObjectStorage storage, Cacher cacher, ServedKind kind, ApiCall call, SelectionPredicate selection)
 {
     /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
     private const int HistoryReadsMax = 32;
@@ -28,14 +28,14 @@ internal sealed class WatchSource(
     /// <summary>
     /// Set if the shared events do not have this watch's version, or not the fields that it selects by.
     /// </summary>
-    private readonly HeaderReader? _ownHeaders =
+    private readonly AttributesReader? _ownReader =
         selection.HasCustomFields || call.Converts(kind) ? new(kind.Description, selection) : null;
 
-    public EventHub Hub => hub;
+    public Cacher Cacher => cacher;
 
     public ServedKind Kind => kind;
 
-    public KindFeed Feed { get; } = hub.FeedOf(kind);
+    public KindCache Cache { get; } = cacher.CacheOf(kind);
 
     public string Prefix { get; } = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
 
@@ -56,8 +56,8 @@ internal sealed class WatchSource(
     {
         _events.Clear();
         // The hub's revision is read first: the log has at least all events up to it.
-        Revision reached = hub.Reached;
-        if (Feed.Log.Collect(Position, reached, _events) is { } position)
+        Revision reached = cacher.Reached;
+        if (Cache.Log.Collect(Position, reached, _events) is { } position)
         {
             Position = position;
         }
@@ -67,19 +67,19 @@ internal sealed class WatchSource(
         }
 
         IsIdle = _events.Count == 0;
-        return await DecryptEventsAsync() ?? (_ownHeaders is null ? null : await CopyEventsAsync());
+        return await DecryptEventsAsync() ?? (_ownReader is null ? null : await CopyEventsAsync());
     }
 
     /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
-    public void ReadHeaders(StoreEvent storeEvent)
+    public void ReadAttributes(StoreEvent storeEvent)
     {
-        if (_ownHeaders is null)
+        if (_ownReader is null)
         {
-            Feed.Headers.ReadHeaders(storeEvent);
+            Cache.Index.ReadAttributes(storeEvent);
             return;
         }
 
-        storeEvent.ReadHeaders(kind, _ownHeaders);
+        storeEvent.ReadAttributes(kind, _ownReader);
     }
 
     /// <summary>The hub never waits for a decryption key, so the watches that need one wait here.</summary>
@@ -119,7 +119,7 @@ internal sealed class WatchSource(
         ];
         StoredValue[] values =
         [
-            .. changes.SelectMany(static one => new[] { one.IsDelete ? null : one.Current, one.Previous })
+            .. changes.SelectMany(static change => new[] { change.IsDelete ? null : change.Current, change.Previous })
                 .OfType<StoredValue>(),
         ];
         ApiResult<RangeReply> own =
@@ -144,7 +144,7 @@ internal sealed class WatchSource(
         await HistoryReads.WaitAsync(call.Cancellation);
         try
         {
-            byte[] prefix = System.Text.Encoding.UTF8.GetBytes(Feed.Log.Prefix);
+            byte[] prefix = System.Text.Encoding.UTF8.GetBytes(Cache.Log.Prefix);
             bool isCreated = false;
             await foreach (WatchReply batch in storage.WatchAsync(
                 prefix, Position, ProgressInterval, call.Cancellation))
@@ -168,7 +168,7 @@ internal sealed class WatchSource(
                 }
 
                 // The first reply only confirms the watch. Later ones without events report its progress.
-                if (isCreated && batch.Header.Revision >= Feed.Log.CompleteAfter)
+                if (isCreated && batch.Header.Revision >= Cache.Log.CompleteAfter)
                 {
                     Position = batch.Header.Revision;
                     return null;

@@ -12,7 +12,7 @@ internal sealed class AccessControl : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly PolicyView _policy;
+    private readonly RbacCache _rbac;
     private readonly RequestAuthenticator _authentication;
     private readonly Authorizer _authorizer;
     private readonly Impersonation _impersonation;
@@ -21,19 +21,19 @@ internal sealed class AccessControl : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    /// <param name="policy">Grants nothing until the hub has read the roles.</param>
+    /// <param name="rbac">Grants nothing until the hub has read the roles.</param>
     /// <param name="authorizer">Decides by the policy, among others.</param>
     /// <param name="authentication">Identifies clients.</param>
     /// <param name="bootstrap">Writes the default roles.</param>
     /// <param name="time">Limits how long the start may take.</param>
     public AccessControl(
-        PolicyView policy,
+        RbacCache rbac,
         Authorizer authorizer,
         RequestAuthenticator authentication,
         BootstrapRoles bootstrap,
         TimeProvider time)
     {
-        _policy = policy;
+        _rbac = rbac;
         _authentication = authentication;
         _authorizer = authorizer;
         _impersonation = new Impersonation(_authorizer);
@@ -51,7 +51,7 @@ internal sealed class AccessControl : IAsyncDisposable
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
         try
         {
-            await _policy.WaitAsync(limit.Token);
+            await _rbac.WaitAsync(limit.Token);
             await _bootstrap.WriteAsync(limit.Token);
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)

@@ -90,7 +90,7 @@ internal sealed class ApiApplication(
             return;
         }
 
-        await Answer.OfError(error).SendAsync(context, CancellationToken.None);
+        await Response.OfError(error).SendAsync(context, CancellationToken.None);
     }
 
     /// <summary>The client disconnected, or the server is stopping.</summary>
@@ -123,9 +123,9 @@ internal sealed class ApiApplication(
         bool isLongRunning = InFlightLimits.IsLongRunning(info);
         if (!isLongRunning)
         {
-            if (RequestDeadline.Read(request, RequestTimeout, out timeout) is { } fault)
+            if (RequestDeadline.Read(request, RequestTimeout, out timeout) is { } error)
             {
-                await Answer.OfError(fault).SendAsync(context, cancellation);
+                await Response.OfError(error).SendAsync(context, cancellation);
                 return;
             }
 
@@ -139,7 +139,7 @@ internal sealed class ApiApplication(
         user = user.IsOK && Gate.Check(context, info) is { } closed ? closed : user;
         if (!user.IsOK)
         {
-            await Answer.OfError(user.Error).SendAsync(context, cancellation);
+            await Response.OfError(user.Error).SendAsync(context, cancellation);
             return;
         }
 
@@ -162,15 +162,15 @@ internal sealed class ApiApplication(
             ? null
             : await access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation);
         await (refusal is null
-            ? AnswerAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
-            : Answer.OfError(refusal).SendAsync(context, cancellation));
+            ? HandleAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
+            : Response.OfError(refusal).SendAsync(context, cancellation));
     }
 
     /// <summary>Answers a request and records its metrics.</summary>
     /// <param name="arrival">The request.</param>
     /// <param name="retryAfter">In seconds; 0 unless the request is refused for overload.</param>
     /// <param name="cancellation">Ends it.</param>
-    private async Task AnswerAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
+    private async Task HandleAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {
         (HttpContext context, RequestInfo info, _, FlowTicket? ticket) = arrival;
         long started = Stopwatch.GetTimestamp();
@@ -179,21 +179,22 @@ internal sealed class ApiApplication(
         int code = 0;
         try
         {
-            Answer answer = retryAfter > 0 ? DocumentAnswer.TooManyRequests(retryAfter) : await arrival.Turns.RunAsync(
+            Response response = retryAfter
+                > 0 ? DocumentResponse.TooManyRequests(retryAfter) : await arrival.Turns.RunAsync(
                 (Server: this, arrival, cancellation),
-                static step => step.Server.FindAnswerAsync(step.arrival, step.cancellation));
+                static step => step.Server.FindResponseAsync(step.arrival, step.cancellation));
             if (info.Verb == "watch")
             {
                 ticket?.ReleaseSeat();
             }
 
-            if (Audit is not null && answer is not (NegotiatedAnswer or DocumentAnswer)
+            if (Audit is not null && response is not (NegotiatedResponse or DocumentResponse)
                 && InFlightLimits.IsLongRunning(info))
             {
                 Audit.Start(context);
             }
 
-            await answer.SendAsync(context, cancellation);
+            await response.SendAsync(context, cancellation);
             code = context.Response.StatusCode;
         }
         catch (Exception exception)
@@ -207,7 +208,7 @@ internal sealed class ApiApplication(
         }
     }
 
-    private AnswerShape ShapeOf(RequestInfo info) => new(info.Verb == "watch")
+    private ResponseShape ShapeOf(RequestInfo info) => new(info.Verb == "watch")
     {
         IsList = info.Verb switch
         {
@@ -219,7 +220,7 @@ internal sealed class ApiApplication(
         HasNoProtobuf = info.Subresource != "scale" && dispatcher.IsCustom(info),
     };
 
-    private async ValueTask<Answer> FindAnswerAsync(Arrival arrival, CancellationToken cancellation)
+    private async ValueTask<Response> FindResponseAsync(Arrival arrival, CancellationToken cancellation)
     {
         (HttpContext context, RequestInfo info, UserInfo user, _) = arrival;
         if (info is { Path: ServerMetrics.Path, Verb: "get" })
@@ -236,31 +237,31 @@ internal sealed class ApiApplication(
         await dispatcher.CatchUpAsync(info, cancellation);
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
         // happened. Behind a proxy, the other server chooses the form.
-        ApiResult<Representation> representation = info is { IsResource: true, Subresource: not "proxy" }
+        ApiResult<Serializer> serializer = info is { IsResource: true, Subresource: not "proxy" }
             ? dispatcher.Negotiation.Choose(
                 request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))
-            : new JsonRepresentation();
-        if (!representation.IsOK)
+            : new ObjectJsonSerializer();
+        if (!serializer.IsOK)
         {
-            return representation.Error;
+            return serializer.Error;
         }
 
-        Representation form =
-            info.Verb != "watch" && request.IsTrue("pretty") && representation.Value.ContentType == MediaRange.Json
-                ? new IndentedRepresentation(representation.Value)
-                : representation.Value;
+        Serializer form =
+            info.Verb != "watch" && request.IsTrue("pretty") && serializer.Value.ContentType == MediaRange.Json
+                ? new PrettySerializer(serializer.Value)
+                : serializer.Value;
         if (Audit is not null && AuditNotes.Of(context) is { WantsResponse: true } notes)
         {
-            form = new AuditedRepresentation(form, notes);
+            form = new AuditingSerializer(form, notes);
         }
 
-        representation = RedactedRepresentation.Wrap(form, info, user, request);
-        if (!representation.IsOK)
+        serializer = RedactingSerializer.Wrap(form, info, user, request);
+        if (!serializer.IsOK)
         {
-            return representation.Error;
+            return serializer.Error;
         }
 
-        var call = new ApiCall(context, info, user, representation.Value)
+        var call = new ApiCall(context, info, user, serializer.Value)
         {
             Cancellation = cancellation,
             Unsent = server.UnsentAnswers,
@@ -270,14 +271,14 @@ internal sealed class ApiApplication(
         };
         if (info.Verb == "watch")
         {
-            return await dispatcher.AnswerAsync(call);
+            return await dispatcher.HandleAsync(call);
         }
 
         // At shutdown, watches are ended and all other requests are waited for.
         server.Running.Enter();
         try
         {
-            return await dispatcher.AnswerAsync(call);
+            return await dispatcher.HandleAsync(call);
         }
         catch (ObjectFormatException exception)
         {

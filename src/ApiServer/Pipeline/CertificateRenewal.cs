@@ -28,7 +28,7 @@ internal sealed class CertificateRenewal(CertificateFiles files, string kubeconf
 
     private void Renew()
     {
-        List<string> faults = files.Renew();
+        List<string> errors = files.Renew();
         try
         {
             WriteKubeconfig();
@@ -36,12 +36,12 @@ internal sealed class CertificateRenewal(CertificateFiles files, string kubeconf
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            faults.Add($"{kubeconfig}: {exception.Message}");
+            errors.Add($"{kubeconfig}: {exception.Message}");
         }
 
-        if (faults.Count > 0)
+        if (errors.Count > 0)
         {
-            logger.CertificatesNotRenewed(string.Join("; ", faults));
+            logger.CertificatesNotRenewed(string.Join("; ", errors));
         }
     }
 

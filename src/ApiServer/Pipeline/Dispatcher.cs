@@ -20,19 +20,19 @@ internal sealed class Dispatcher
     private static readonly HashSet<string> BuiltInGroups = [.. Scheme.Kinds.Select(static kind => kind.Group)];
 
     private readonly KindCatalog _kinds;
-    private readonly VerbServices _services;
+    private readonly HandlerServices _services;
     private readonly DocumentCache _builtInCache = new();
     private readonly Derived<ServedDocuments> _documents;
     private readonly HealthHandler _health;
-    private readonly ResourceVerbs _verbs;
+    private readonly ResourceHandlers _handlers;
     private readonly ReviewDispatcher _reviews;
     private readonly ComponentStatuses _components;
     private readonly TokenDocuments _tokens;
 
-    public Dispatcher(KindCatalog kinds, VerbServices services, ResourceVerbs verbs, ReviewDispatcher reviews)
+    public Dispatcher(KindCatalog kinds, HandlerServices services, ResourceHandlers handlers, ReviewDispatcher reviews)
     {
         (_kinds, _services) = (kinds, services);
-        _verbs = verbs;
+        _handlers = handlers;
         _reviews = reviews;
         _health = new HealthHandler(services.Storage);
         _components = new ComponentStatuses(services.Storage);
@@ -47,7 +47,7 @@ internal sealed class Dispatcher
     /// <summary>Handles the requests for aggregated servers.</summary>
     public required Aggregator Aggregator { get; init; }
 
-    public required UsageApi Usage { get; init; }
+    public required ResourceMetricsApi Usage { get; init; }
 
     public required DefinitionCatalog Definitions { get; init; }
 
@@ -68,7 +68,7 @@ internal sealed class Dispatcher
         if (info.IsResource && !BuiltInGroups.Contains(info.Group)
             && await _services.Storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var now })
         {
-            await Freshness.WaitAsync(_services.Hub, now, cancellation);
+            await Freshness.WaitAsync(_services.Cacher, now, cancellation);
         }
 
         if (!info.IsResource || ReviewDispatcher.Find(info) is null)
@@ -77,7 +77,7 @@ internal sealed class Dispatcher
         }
     }
 
-    public async ValueTask<Answer> AnswerAsync(ApiCall call)
+    public async ValueTask<Response> HandleAsync(ApiCall call)
     {
         RequestInfo info = call.Info;
         if (!info.IsResource)
@@ -85,7 +85,7 @@ internal sealed class Dispatcher
             return await DescribeAsync(call);
         }
 
-        if ((await _reviews.AnswerAsync(call) ?? await _components.AnswerAsync(call) ?? await Usage.AnswerAsync(call))
+        if ((await _reviews.HandleAsync(call) ?? await _components.HandleAsync(call) ?? await Usage.HandleAsync(call))
             is { } computed)
         {
             return computed;
@@ -110,7 +110,7 @@ internal sealed class Dispatcher
         }
 
         bool isHead = HttpMethods.IsHead(call.Http.Request.Method) && info.Subresource != "proxy";
-        if (isHead || _verbs.Find(kind, info) is not { } verb)
+        if (isHead || _handlers.Find(kind, info) is not { } handler)
         {
             return StatusErrors.MethodNotAllowed;
         }
@@ -120,7 +120,7 @@ internal sealed class Dispatcher
             Warnings.Add(call.Http, kind.Deprecation);
         }
 
-        return await verb.AnswerAsync(call, kind);
+        return await handler.HandleAsync(call, kind);
     }
 
     private static bool IsAboutKinds(string path) =>
@@ -132,19 +132,19 @@ internal sealed class Dispatcher
     {
         ServedResource[] resources =
         [
-            .. kinds.All.Select(kind => new ServedResource(kind.Description, [.. _verbs.Names], kind.Has)),
+            .. kinds.All.Select(kind => new ServedResource(kind.Description, [.. _handlers.Names], kind.Has)),
             .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
             new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
         ];
         return new ServedDocuments(
-            new ServedGroups([.. resources, .. UsageApi.Resources]),
+            new ServedGroups([.. resources, .. ResourceMetricsApi.Resources]),
             new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache));
     }
 
-    private async ValueTask<Answer> DescribeAsync(ApiCall call)
+    private async ValueTask<Response> DescribeAsync(ApiCall call)
     {
         // Health checks accept every method.
-        if (await _health.AnswerAsync(call) is { } health)
+        if (await _health.HandleAsync(call) is { } health)
         {
             return health;
         }
@@ -162,8 +162,8 @@ internal sealed class Dispatcher
             "" => discovery.DescribePaths(),
             "version" => ServedApi.Describe(),
             TokenDocuments.ConfigurationPath =>
-                DocumentAnswer.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
-            TokenDocuments.KeysPath => DocumentAnswer.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
+                DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
+            TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
             _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, Aggregator.Versions, call.Cancellation)
                 ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),
         };

@@ -17,22 +17,22 @@ internal sealed class HealthHandler(ObjectStorage storage)
     private static readonly string[] LivenessChecks = [HealthPaths.Ping];
 
     /// <summary>Null if the path is no health check.</summary>
-    public async ValueTask<Answer?> AnswerAsync(ApiCall call)
+    public async ValueTask<Response?> HandleAsync(ApiCall call)
     {
         string[] parts = HealthPaths.IsProbe(call.Info.Path) ? call.Info.Path.Trim('/').Split('/') : [];
         return parts switch
         {
-            [var root] => await AnswerAsync(root, ChecksOf(root), call),
+            [var root] => await HandleAsync(root, ChecksOf(root), call),
             [var root, var check] when HealthPaths.Checks.Contains(check) || ChecksOf(root).Contains(check) =>
                 await IsHealthyAsync(check, call.Cancellation)
-                    ? DocumentAnswer.OfText("ok")
+                    ? DocumentResponse.OfText("ok")
                     : Fail("internal server error: the check failed\n"),
             _ => null,
         };
     }
 
-    private static DocumentAnswer Fail(string text) =>
-        DocumentAnswer.OfText(text, StatusCodes.Status500InternalServerError);
+    private static DocumentResponse Fail(string text) =>
+        DocumentResponse.OfText(text, StatusCodes.Status500InternalServerError);
 
     private IReadOnlyList<string> ChecksOf(string root)
     {
@@ -42,7 +42,7 @@ internal sealed class HealthHandler(ObjectStorage storage)
             : defaults;
     }
 
-    private async ValueTask<Answer> AnswerAsync(string root, IReadOnlyList<string> checks, ApiCall call)
+    private async ValueTask<Response> HandleAsync(string root, IReadOnlyList<string> checks, ApiCall call)
     {
         List<string> excluded = [.. call.Http.Request.Query["exclude"].OfType<string>().Distinct()];
         var text = new StringBuilder();
@@ -67,8 +67,8 @@ internal sealed class HealthHandler(ObjectStorage storage)
 
         // A failed check always lists the details.
         return !isHealthy ? Fail($"{text}{root} check failed\n")
-            : call.Http.Request.Query.ContainsKey("verbose") ? DocumentAnswer.OfText($"{text}{root} check passed\n")
-            : DocumentAnswer.OfText("ok");
+            : call.Http.Request.Query.ContainsKey("verbose") ? DocumentResponse.OfText($"{text}{root} check passed\n")
+            : DocumentResponse.OfText("ok");
     }
 
     private async ValueTask<bool> IsHealthyAsync(string check, CancellationToken cancellation)

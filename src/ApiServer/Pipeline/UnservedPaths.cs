@@ -10,10 +10,10 @@ namespace Keelson.ApiServer.Pipeline;
 internal static class UnservedPaths
 {
     /// <summary>For paths outside all API groups.</summary>
-    public static Answer NoPage => DocumentAnswer.OfText("404 page not found\n", StatusCodes.Status404NotFound);
+    public static Response NoPage => DocumentResponse.OfText("404 page not found\n", StatusCodes.Status404NotFound);
 
     /// <summary>Clients evaluate code and reason, so these are the same as for any unknown path.</summary>
-    public static Answer Explain(RequestInfo info)
+    public static Response Explain(RequestInfo info)
     {
         // The groups of custom and external metrics exist only where an adapter serves them.
         if (!Scheme.Kinds.Any(kind => kind.Group == info.Group)

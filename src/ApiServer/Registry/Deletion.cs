@@ -14,14 +14,14 @@ internal static class Deletion
     public static StatusError? Check(KubernetesObject value, Preconditions? expected)
     {
         ObjectMeta metadata = value.Metadata;
-        string? fault = expected?.Uid is { } uid && uid != metadata.Uid
+        string? error = expected?.Uid is { } uid && uid != metadata.Uid
             ? $"the UID in the precondition ({uid}) does not match the UID in record ({metadata.Uid}). "
                 + "The object might have been deleted and then recreated"
             : expected?.ResourceVersion is { } version && version != metadata.ResourceVersion
             ? $"the ResourceVersion in the precondition ({version}) does not match the ResourceVersion in record "
                 + $"({metadata.ResourceVersion}). The object might have been modified"
             : null;
-        return fault is null ? null : StatusErrors.ConflictOfKind(value.Kind, metadata.Name, fault);
+        return error is null ? null : StatusErrors.ConflictOfKind(value.Kind, metadata.Name, error);
     }
 
     /// <summary>The options with the grace period that a first deletion gives the object, if it has one.</summary>

@@ -42,7 +42,7 @@ internal sealed class DisruptionBudgets(
 
         using RangeReply found = read.Value;
         return found.Values.Select(
-            stored => (PodDisruptionBudget)kind.Form.Decode(stored.Value.Span, stored.ModRevision))
+            stored => (PodDisruptionBudget)kind.Codec.Decode(stored.Value.Span, stored.ModRevision))
             .Where(budget => LabelSelectors.Matches(budget.Spec.Selector, pod.Metadata.Labels)).ToList();
     }
 
@@ -71,13 +71,13 @@ internal sealed class DisruptionBudgets(
     {
         string name = budget.Metadata.Name;
         PodDisruptionBudgetStatus status = budget.Status;
-        string? fault =
+        string? error =
             status.DisruptionsAllowed < 0 ? "pdb disruptions allowed is negative"
             : status.DisruptedPods?.Count > DisruptedMax
                 ? "DisruptedPods map too big - too many evictions not confirmed by PDB controller"
             : null;
         return status.ObservedGeneration < budget.Metadata.Generation ? StillProcessing(name)
-            : fault is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, fault)
+            : error is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, error)
             : status.DisruptionsAllowed == 0 ? Refuse(
                 $"The disruption budget {name} needs {status.DesiredHealthy} healthy pods and has "
                 + $"{status.CurrentHealthy} currently")
@@ -108,8 +108,8 @@ internal sealed class DisruptionBudgets(
     private static void SetExhausted(PodDisruptionBudget budget, DateTimeOffset now)
     {
         List<Condition> all = budget.Status.Conditions ??= [];
-        Condition? old = all.Find(static one => one.Type == Allowed);
-        all.RemoveAll(static one => one.Type == Allowed);
+        Condition? old = all.Find(static condition => condition.Type == Allowed);
+        all.RemoveAll(static condition => condition.Type == Allowed);
         all.Add(new Condition
         {
             Type = Allowed,

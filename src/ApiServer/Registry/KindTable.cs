@@ -41,7 +41,7 @@ internal static class KindTable
     private static readonly ObjectStrategy CreateByUpdate = new() { CreatesOnUpdate = true };
 
     private static readonly ObjectStrategy Access =
-        new() { CreatesOnUpdate = true, FaultsOfName = Names.FaultsOfPathSegment };
+        new() { CreatesOnUpdate = true, ErrorsOfName = Names.FaultsOfPathSegment };
 
     /// <param name="time">For strategies that record times.</param>
     /// <param name="eventTtl">The TTL of events; zero if they never expire.</param>
@@ -74,7 +74,7 @@ internal static class KindTable
         {
             CreatesOnUpdate = true,
             Dependents = GarbageCollectionPolicy.Unsupported,
-            FaultsOfName = Names.FaultsOfPathSegment,
+            ErrorsOfName = Names.FaultsOfPathSegment,
             TimeToLive = eventTtl,
         }),
         new(LimitRange.Definition, new LimitRangeStrategy()),
@@ -130,7 +130,7 @@ internal static class KindTable
         new(StatefulSet.Definition, new StatusStrategy<StatefulSet>(static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,
-            FaultsOfName = Names.FaultsOfDnsLabel,
+            ErrorsOfName = Names.FaultsOfDnsLabel,
         }),
         new(HorizontalPodAutoscaler.Definition, new StatusStrategy<HorizontalPodAutoscaler>(
             static (to, from) => to.Status = from.Status)),
@@ -143,7 +143,7 @@ internal static class KindTable
         new(PodDisruptionBudget.Definition, new StatusStrategy<PodDisruptionBudget>(
             static (to, from) => to.Status = from.Status)
         {
-            FaultsOfName = Names.FaultsOfPathSegment,
+            ErrorsOfName = Names.FaultsOfPathSegment,
             HasGeneration = true,
             AllowsUnconditionalUpdate = false,
         }),
@@ -154,7 +154,7 @@ internal static class KindTable
         new(EndpointSlice.Definition, new EndpointSliceStrategy()),
         new(Ingress.Definition, new IngressStrategy()),
         new(IngressClass.Definition, WithGeneration),
-        new(IPAddress.Definition, new() { AddsSuffix = false, FaultsOfName = NetworkRules.FaultsOfCanonicalAddress }),
+        new(IPAddress.Definition, new() { AddsSuffix = false, ErrorsOfName = NetworkRules.ValidateCanonicalAddress }),
         new(NetworkPolicy.Definition, WithGeneration),
         new(ServiceCIDR.Definition, new ServiceCIDRStrategy()),
     ];

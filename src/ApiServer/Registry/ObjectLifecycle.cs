@@ -122,27 +122,27 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <summary>apimachinery, pkg/api/validation/objectmeta.go: ValidateObjectMetaAccessorUpdate.</summary>
     private static IReadOnlyList<FieldFault> FindForbiddenChanges(ObjectMeta sent, ObjectMeta old, WriteRequest request)
     {
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         if (sent.Uid.Length > 0 && sent.Uid != old.Uid)
         {
-            faults.Immutable(FieldPath.Of("metadata.uid"), sent.Uid);
+            errors.Immutable(FieldPath.Of("metadata.uid"), sent.Uid);
         }
 
         if (request.Subresource.Length > 0)
         {
-            return faults.All;
+            return errors.All;
         }
 
         if (sent.DeletionTimestamp is { } end && old.DeletionTimestamp is null)
         {
-            faults.Immutable(FieldPath.Of("metadata.deletionTimestamp"), $"{end.UtcDateTime:s}Z");
+            errors.Immutable(FieldPath.Of("metadata.deletionTimestamp"), $"{end.UtcDateTime:s}Z");
         }
 
         if (sent.DeletionGracePeriodSeconds is { } period && period != old.DeletionGracePeriodSeconds)
         {
-            faults.Immutable(FieldPath.Of("metadata.deletionGracePeriodSeconds"), period);
+            errors.Immutable(FieldPath.Of("metadata.deletionGracePeriodSeconds"), period);
         }
 
-        return faults.All;
+        return errors.All;
     }
 }

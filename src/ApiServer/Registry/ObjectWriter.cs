@@ -119,7 +119,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     {
         try
         {
-            return await request.Kind.Form.DecodeAsync(stored.Value, stored.ModRevision, request.Cancellation)
+            return await request.Kind.Codec.DecodeAsync(stored.Value, stored.ModRevision, request.Cancellation)
                 is { IsOK: true, Value.Metadata.DeletionTimestamp: not null };
         }
         catch (ObjectFormatException)

@@ -8,26 +8,26 @@ namespace Keelson.ApiServer.Registry;
 /// <summary>Binds a pod to a node, once (kubernetes, pkg/registry/core/pod/storage: BindingREST).</summary>
 internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
 {
-    public const string Part = "binding";
+    public const string Subresource = "binding";
 
     private const int FailureCode = 500;
 
     /// <param name="binding">Has the pod's name, and possibly its uid.</param>
     /// <param name="request">Targets the pod.</param>
     public async ValueTask<ApiResult<WriteResult>> BindAsync(Binding binding, WriteRequest request) =>
-        FaultOf(binding.Target) is { } fault
-            ? new StatusError(FailureCode, "", fault)
+        Validate(binding.Target) is { } error
+            ? new StatusError(FailureCode, "", error)
             : await writer.UpdateAsync(
-                before => Bind(binding, (Pod)before), request with { Subresource = Part, Manager = null });
+                before => Bind(binding, (Pod)before), request with { Subresource = Subresource, Manager = null });
 
     /// <summary>kubernetes, pkg/apis/core/validation: ValidatePodBinding.</summary>
-    private static string? FaultOf(ObjectReference target) =>
+    private static string? Validate(ObjectReference target) =>
         target.Kind is not ("" or "Node")
             ? $"target.kind: Unsupported value: \"{target.Kind}\": supported values: \"Node\", \"<empty>\""
         : target.Name.Length == 0 ? "target.name: Required value"
         : null;
 
-    private static string? FaultOf(Pod pod) =>
+    private static string? Validate(Pod pod) =>
         pod.Metadata.DeletionTimestamp is not null
             ? $"pod {pod.Metadata.Name} is being deleted, cannot be assigned to a host"
         : pod.Spec.NodeName.Length > 0
@@ -39,10 +39,10 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
     private ApiResult<KubernetesObject> Bind(Binding binding, Pod before)
     {
         string name = before.Metadata.Name;
-        if (FaultOf(before) is { } fault)
+        if (Validate(before) is { } error)
         {
             const string Resource = "pods/binding";
-            return new StatusError(409, "Conflict", $"Operation cannot be fulfilled on {Resource} \"{name}\": {fault}")
+            return new StatusError(409, "Conflict", $"Operation cannot be fulfilled on {Resource} \"{name}\": {error}")
             {
                 Kind = Resource,
                 Name = name,

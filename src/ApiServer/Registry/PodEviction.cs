@@ -42,7 +42,7 @@ internal sealed class PodEviction(
                 return StatusErrors.NotFound(request.Kind.Description, request.Name);
             }
 
-            var pod = (Pod)request.Kind.Form.Decode(stored.Value.Span, stored.ModRevision);
+            var pod = (Pod)request.Kind.Codec.Decode(stored.Value.Span, stored.ModRevision);
             if (NodeUser.TryRead(request.User, out string node) && pod.Spec.NodeName != node)
             {
                 // kubernetes, plugin/pkg/admission/noderestriction/admission.go: admitPodEviction.

@@ -89,8 +89,8 @@ internal static class SystemObjects
     private static IEnumerable<APIService> LocalServices(ServedKinds kinds) => kinds.All
         .Select(static kind => (kind.Description.Group, kind.Description.Version))
         .Append((Group: "authentication.k8s.io", Version: "v1")).Append((Group: "authorization.k8s.io", Version: "v1"))
-        .Where(static one => one.Group != APIService.Definition.Group).Distinct()
-        .Select(static one => LocalService(one.Group, one.Version, "onstart"));
+        .Where(static entry => entry.Group != APIService.Definition.Group).Distinct()
+        .Select(static entry => LocalService(entry.Group, entry.Version, "onstart"));
 
     /// <param name="group">Of the served version.</param>
     /// <param name="version">Its name.</param>

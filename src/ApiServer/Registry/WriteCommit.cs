@@ -19,9 +19,9 @@ internal sealed class WriteCommit(ObjectStorage storage)
         AdmissionRequest admitted = attempt.Admitted;
         WriteRequest request = admitted.Write;
         ApiResult<ReadOnlyMemory<byte>> encoded =
-            await request.Kind.Form.EncodeAsync(admitted.Value, request.Cancellation);
+            await request.Kind.Codec.EncodeAsync(admitted.Value, request.Cancellation);
         ApiResult<ReadOnlyMemory<byte>> shown =
-            encoded.IsOK ? await request.Kind.Form.ToResponseAsync(encoded.Value, admitted.Value, request) : encoded;
+            encoded.IsOK ? await request.Kind.Codec.ToResponseAsync(encoded.Value, admitted.Value, request) : encoded;
         if (!shown.IsOK)
         {
             return shown.Error;

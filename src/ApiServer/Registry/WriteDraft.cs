@@ -31,7 +31,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         }
         else if (intent.Apply is null)
         {
-            await OwnerTracking.UpdateAsync(value, shown, new ManagedWrite(request, now));
+            await FieldManager.UpdateAsync(value, shown, new ManagedWrite(request, now));
         }
 
         ApiResult<KubernetesObject> converted = request.View is { } view ? ToStored(view, value, before) : value;
@@ -49,7 +49,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         KubernetesObject shown = request.View?.FromStored(before) ?? before;
         if (request.View is ScaleView)
         {
-            shown.Metadata.ManagedFields = ScaleOwners.ToScale(before, request.Kind.Form);
+            shown.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
         }
 
         return shown;
@@ -62,7 +62,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         {
             ObjectDefaults.Apply(converted.Value);
             converted.Value.Metadata.ManagedFields = view is ScaleView
-                ? ScaleOwners.FromScale(shown, before!, request.Kind.Form)
+                ? ScaleManagedFields.FromScale(shown, before!, request.Kind.Codec)
                 : shown.Metadata.ManagedFields;
         }
 

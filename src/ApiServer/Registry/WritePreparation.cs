@@ -28,13 +28,13 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             ApiResult<KubernetesObject> stored;
             try
             {
-                stored = await request.Kind.Form.DecodeAsync(current.Value, current.ModRevision, request.Cancellation);
+                stored = await request.Kind.Codec.DecodeAsync(current.Value, current.ModRevision, request.Cancellation);
             }
             catch (ObjectFormatException exception)
             {
                 isUnreadable = true;
                 stored =
-                    intent.Delete is null ? StatusErrors.Unreadable(exception) : request.Kind.Form.Salvage(current);
+                    intent.Delete is null ? StatusErrors.Unreadable(exception) : request.Kind.Codec.Salvage(current);
             }
 
             if (!stored.IsOK)
@@ -90,11 +90,11 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
 
     private static StatusError? Check(KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
-        IReadOnlyList<FieldFault> faults = request.Rules is { } view
+        IReadOnlyList<FieldFault> errors = request.Rules is { } view
             ? KindRules.Check(
                 view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
             : request.Kind.Strategy.Check(value, before, request);
-        return StatusErrors.InvalidIfAny(value, faults);
+        return StatusErrors.InvalidIfAny(value, errors);
     }
 
     private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
@@ -107,7 +107,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         {
             // A plugin that replaces the object cannot set server-controlled metadata, any more than the client can.
             refusal = ObjectLifecycle.ReceiveMutated(admitted.Value, before, request);
-            OwnerTracking.Repair(admitted.Value, sent, request);
+            FieldManager.Repair(admitted.Value, sent, request);
         }
 
         if (refusal is not null)
@@ -125,12 +125,12 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         else
         {
             admitted.Value = Restrict(admitted.Value, before, request);
-            OwnerTracking.KeepTimes(admitted.Value, before);
+            FieldManager.KeepTimes(admitted.Value, before);
         }
 
-        if ((Check(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)) is { } fault)
+        if ((Check(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)) is { } error)
         {
-            return fault;
+            return error;
         }
 
         if (before is null)

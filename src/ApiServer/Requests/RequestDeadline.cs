@@ -18,9 +18,9 @@ internal static class RequestDeadline
             return null;
         }
 
-        if (GoDuration.FaultOf(text, out TimeSpan wanted) is { } fault)
+        if (GoDuration.FaultOf(text, out TimeSpan wanted) is { } error)
         {
-            return StatusErrors.BadRequest($"invalid timeout specified in the request URL - time: {fault}");
+            return StatusErrors.BadRequest($"invalid timeout specified in the request URL - time: {error}");
         }
 
         // Zero or less means the server's limit.

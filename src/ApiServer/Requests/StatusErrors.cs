@@ -112,8 +112,8 @@ internal static class StatusErrors
     }
 
     /// <summary>Null if there are no faults.</summary>
-    public static StatusError? InvalidIfAny(KubernetesObject value, IReadOnlyList<FieldFault> faults) =>
-        faults.Count == 0 ? null : Invalid(value.Kind, value.Metadata.Name, [.. faults.Select(CauseOf)]);
+    public static StatusError? InvalidIfAny(KubernetesObject value, IReadOnlyList<FieldFault> errors) =>
+        errors.Count == 0 ? null : Invalid(value.Kind, value.Metadata.Name, [.. errors.Select(CauseOf)]);
 
     /// <summary>The review request breaks the rules of its kind; reviews have no name.</summary>
     public static StatusError Invalid(string group, IReadOnlyList<StatusCause> causes) =>
@@ -124,12 +124,12 @@ internal static class StatusErrors
     /// <param name="why">The decoder's message.</param>
     public static StatusError InvalidPatch(string patch, string why)
     {
-        var faults = new FieldFaults();
-        faults.Invalid(FieldPath.Of("patch"), patch, why);
-        FieldFault fault = faults.All[0];
-        return new(422, "Invalid", $" \"\" is invalid: {fault.Field}: {fault.Message}")
+        var errors = new FieldFaults();
+        errors.Invalid(FieldPath.Of("patch"), patch, why);
+        FieldFault error = errors.All[0];
+        return new(422, "Invalid", $" \"\" is invalid: {error.Field}: {error.Message}")
         {
-            Causes = [CauseOf(fault)],
+            Causes = [CauseOf(error)],
         };
     }
 
@@ -206,8 +206,8 @@ internal static class StatusErrors
 
     private static string ResourceOf(KindDescription kind) => kind.Plural + GroupSuffix(kind);
 
-    private static StatusCause CauseOf(FieldFault fault) =>
-        new() { Reason = fault.Reason, Message = fault.Message, Field = fault.Field };
+    private static StatusCause CauseOf(FieldFault error) =>
+        new() { Reason = error.Reason, Message = error.Message, Field = error.Field };
 
     private static string GroupSuffix(KindDescription kind) => kind.Group.Length == 0 ? "" : $".{kind.Group}";
 }

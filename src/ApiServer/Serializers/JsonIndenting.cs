@@ -21,7 +21,7 @@ internal static class JsonIndenting
             depth -= isEnd ? 1 : 0;
             if (isEnd != isFirst || previous == ',')
             {
-                ConvertedRepresentation.CheckSize(output.Length - start);
+                ConvertingSerializer.CheckSize(output.Length - start);
                 BreakLine(output, depth);
             }
 

@@ -12,12 +12,12 @@ internal sealed class MetadataMessages(string apiVersion) : MessageSource
 
     private readonly PooledBuffer _json = new();
 
-    public override TypeMeta TypeOf(KindDescription kind) => new(apiVersion, MetadataRepresentation.Form);
+    public override TypeMeta TypeOf(KindDescription kind) => new(apiVersion, MetadataSerializer.Form);
 
     public override void Write(ProtoBuffer message, in StoredObject value)
     {
         _json.Clear();
-        value.Kind.Form.ServeMetadata(new JsonWriter(_json), value.Value.Span, value.Revision);
+        value.Kind.Codec.ServeMetadata(new JsonWriter(_json), value.Value.Span, value.Revision);
         int mark = message.BeginMessage(MetadataField);
         ObjectProtobuf.Convert(message, ObjectMeta.Table, _json.Written);
         message.EndMessage(mark);

@@ -46,11 +46,11 @@ internal sealed class Negotiation(TimeProvider time)
     /// <param name="accept">The Accept header.</param>
     /// <param name="isStream">The response is a stream of events.</param>
     /// <param name="includeObject">How much of its object each table row includes.</param>
-    public ApiResult<Representation> Choose(string accept, bool isStream, string includeObject) =>
-        Choose(accept, new AnswerShape(isStream), includeObject);
+    public ApiResult<Serializer> Choose(string accept, bool isStream, string includeObject) =>
+        Choose(accept, new ResponseShape(isStream), includeObject);
 
     /// <inheritdoc cref="Choose(string, bool, string)"/>
-    public ApiResult<Representation> Choose(string accept, AnswerShape shape, string includeObject)
+    public ApiResult<Serializer> Choose(string accept, ResponseShape shape, string includeObject)
     {
         MediaRange[] ranges = Read(accept);
         if (!Array.Exists(ranges, static range => range.IsAny || Offered.Contains(range.Type)))
@@ -68,13 +68,13 @@ internal sealed class Negotiation(TimeProvider time)
                     continue;
                 }
 
-                if (shape.IsList is { } isList && range.Form == MetadataRepresentation.FormOf(!isList))
+                if (shape.IsList is { } isList && range.Form == MetadataSerializer.FormOf(!isList))
                 {
                     return StatusErrors.NoSuchForm(
                         $"you requested {range.Form}, but the requested object is {(isList ? "" : "not ")}a list");
                 }
 
-                if (range.Form == TableRepresentation.Form && !TableRepresentation.CanInclude(includeObject))
+                if (range.Form == TableSerializer.Form && !TableSerializer.CanInclude(includeObject))
                 {
                     return StatusErrors.BadRequest(
                         "Unable to convert to Table as requested: includeObject: Invalid value: "
@@ -109,7 +109,7 @@ internal sealed class Negotiation(TimeProvider time)
     private static bool IsJsonFallback(MediaRange other, MediaRange range) =>
         other.TakesJson && other.Form == range.Form && other.Version == range.Version;
 
-    private static bool CanHave(MediaRange range, string type, AnswerShape shape)
+    private static bool CanHave(MediaRange range, string type, ResponseShape shape)
     {
         if ((shape.IsStream && type == MediaRange.Yaml) || range.Stream is not ("" or "watch"))
         {
@@ -120,25 +120,25 @@ internal sealed class Negotiation(TimeProvider time)
         return range.Form switch
         {
             "" => type != MediaRange.Protobuf || !shape.HasNoProtobuf,
-            TableRepresentation.Form => isMeta && type != MediaRange.Protobuf && !shape.HasNoTable,
-            MetadataRepresentation.Form or MetadataRepresentation.ListForm => isMeta,
+            TableSerializer.Form => isMeta && type != MediaRange.Protobuf && !shape.HasNoTable,
+            MetadataSerializer.Form or MetadataSerializer.ListForm => isMeta,
             _ => false,
         };
     }
 
-    private Representation Create(MediaRange range, string type, string includeObject, bool takesJson)
+    private Serializer Create(MediaRange range, string type, string includeObject, bool takesJson)
     {
         string apiVersion = $"{MetaGroup}/{range.Version}";
-        Representation json = range.Form switch
+        Serializer json = range.Form switch
         {
-            "" => new JsonRepresentation(),
-            TableRepresentation.Form => new TableRepresentation(time, apiVersion, includeObject),
-            _ => new MetadataRepresentation(apiVersion),
+            "" => new ObjectJsonSerializer(),
+            TableSerializer.Form => new TableSerializer(time, apiVersion, includeObject),
+            _ => new MetadataSerializer(apiVersion),
         };
-        Representation chosen = type switch
+        Serializer chosen = type switch
         {
-            MediaRange.Yaml => new YamlRepresentation(json),
-            MediaRange.Protobuf => new ProtobufRepresentation(range.Form.Length == 0
+            MediaRange.Yaml => new ObjectYamlSerializer(json),
+            MediaRange.Protobuf => new ObjectProtobufSerializer(range.Form.Length == 0
                 ? new ObjectMessages()
                 : new MetadataMessages(apiVersion))
             {
@@ -146,7 +146,7 @@ internal sealed class Negotiation(TimeProvider time)
             },
             _ => json,
         };
-        chosen.IsMetadataOnly = json is MetadataRepresentation;
+        chosen.IsMetadataOnly = json is MetadataSerializer;
         return chosen;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ObjectMessages : MessageSource
     public override void Write(ProtoBuffer message, in StoredObject value)
     {
         _json.Clear();
-        value.Kind.Form.Serve(new JsonWriter(_json), value.Value.Span, value.Revision);
+        value.Kind.Codec.Serve(new JsonWriter(_json), value.Value.Span, value.Revision);
         ObjectProtobuf.Convert(message, value.Kind.Description, _json.Written);
     }
 }

@@ -143,7 +143,7 @@ internal sealed class YamlWriter
 
     private void BeginLine(int indent)
     {
-        ConvertedRepresentation.CheckSize(_text.Length);
+        ConvertingSerializer.CheckSize(_text.Length);
         _text.Append('\n').Append(' ', indent);
     }
 }

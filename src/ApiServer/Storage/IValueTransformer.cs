@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Storage;
 internal interface IValueTransformer
 {
     /// <summary>The last transformation that failed, with its key; null if none has.</summary>
-    string? LastFault { get; }
+    string? LastError { get; }
 
     /// <summary>False if the value is read and written as it is.</summary>
     bool AppliesTo(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);

@@ -73,7 +73,7 @@ internal sealed class ObjectStorage
         using RangeReply? found = result.Value;
         // When in doubt, write it: a key rotation must not skip an object and report success.
         return found?.Values is not [var stored]
-            || await Transformer!.DecryptAsync(stored, cancellation) is not { Fault: null, IsStale: false };
+            || await Transformer!.DecryptAsync(stored, cancellation) is not { Error: null, IsStale: false };
     }
 
     /// <summary>Reads the newest value of one key. The result owns its memory.</summary>
@@ -234,9 +234,9 @@ internal sealed class ObjectStorage
         WriteOutcome outcome, ObjectWrite write, CancellationToken cancellation)
     {
         Transformed plain = await Transformer!.DecryptAsync(outcome.Current!, cancellation);
-        return plain.Fault is null ? outcome with { Current = outcome.Current! with { Value = plain.Value } }
+        return plain.Error is null ? outcome with { Current = outcome.Current! with { Value = plain.Value } }
             : write.Expected.Value == 0 ? outcome
-            : InternalErrors.Of(plain.Fault);
+            : InternalErrors.Of(plain.Error);
     }
 
     /// <summary>If the shared lease was revoked, the next write takes a new one.</summary>

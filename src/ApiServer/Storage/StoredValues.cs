@@ -31,7 +31,7 @@ internal static class StoredValues
     /// <summary>Null if the value cannot be decrypted, or not without waiting.</summary>
     public static StoredValue? DecryptNow(this IValueTransformer? transformer, StoredValue stored) =>
         !transformer.AppliesTo(stored) ? stored
-        : transformer!.Decrypt(stored.Key.Span, stored.Value) is { Fault: null } plain
+        : transformer!.Decrypt(stored.Key.Span, stored.Value) is { Error: null } plain
             ? stored with { Value = plain.Value }
         : null;
 
@@ -63,10 +63,10 @@ internal static class StoredValues
         foreach (StoredValue stored in values)
         {
             Transformed plain = await transformer.DecryptAsync(stored, cancellation);
-            if (plain.Fault is { } fault)
+            if (plain.Error is { } error)
             {
                 string key = Encoding.UTF8.GetString(stored.Key.Span);
-                return InternalErrors.Of(isList ? $"unable to transform key \"{key}\": {fault}" : fault);
+                return InternalErrors.Of(isList ? $"unable to transform key \"{key}\": {error}" : error);
             }
 
             all.Add(stored with { Value = plain.Value });
@@ -81,9 +81,9 @@ internal static class StoredValues
         if (write.Value is { } plain && transformer.AppliesTo(write.Key.Span, plain.Span))
         {
             Transformed stored = transformer.Encrypt(write.Key.Span, plain);
-            if (stored.Fault is { } fault)
+            if (stored.Error is { } failure)
             {
-                return InternalErrors.Of(fault);
+                return InternalErrors.Of(failure);
             }
 
             write = write with { Value = stored.Value };
@@ -95,8 +95,8 @@ internal static class StoredValues
         }
 
         ApiResult<ObjectWrite>[] extra = [.. write.ExtraWrites.Select(transformer.Encrypt)];
-        return Array.Find(extra, static one => !one.IsOK).Error is { } error
+        return Array.Find(extra, static item => !item.IsOK).Error is { } error
             ? error
-            : write with { ExtraWrites = [.. extra.Select(static one => one.Value!)] };
+            : write with { ExtraWrites = [.. extra.Select(static item => item.Value!)] };
     }
 }

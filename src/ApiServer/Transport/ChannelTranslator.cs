@@ -105,7 +105,7 @@ internal sealed class ChannelTranslator(WebSocket socket, ExecStreams wanted)
             (Status, true), (Input, wanted.HasInput), (Output, wanted.HasOutput), (Errors, wanted.HasErrors),
             (Resize, wanted.HasTerminal),
         ];
-        foreach ((byte channel, _) in channels.Where(static one => one.IsWanted))
+        foreach ((byte channel, _) in channels.Where(static channel => channel.IsWanted))
         {
             _streams[channel] = await node.OpenAsync("streamtype", StreamTypes[channel], cancellation);
         }

@@ -23,7 +23,7 @@ internal static class ProxyHeaders
     public static void Copy(HttpContext from, HttpRequestMessage to)
     {
         string[] named = NamesIn(from.Request.Headers.Connection);
-        foreach ((string name, StringValues values) in from.Request.Headers.Where(one => IsForwarded(one.Key, named)))
+        foreach ((string name, StringValues values) in from.Request.Headers.Where(pair => IsForwarded(pair.Key, named)))
         {
             if (!to.Headers.TryAddWithoutValidation(name, values.AsEnumerable()))
             {
@@ -63,5 +63,6 @@ internal static class ProxyHeaders
     /// <summary>This server sends only ASCII in headers. Other bytes are escaped as in a URL.</summary>
     private static string Printable(string value) => !value.AsSpan().ContainsAnyExceptInRange(' ', '~')
         ? value
-        : string.Concat(value.Select(static one => one is '\t' or (>= ' ' and <= '~') ? $"{one}" : $"%{(int)one:X2}"));
+        : string.Concat(value.Select(
+            static character => character is '\t' or (>= ' ' and <= '~') ? $"{character}" : $"%{(int)character:X2}"));
 }

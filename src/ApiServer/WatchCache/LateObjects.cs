@@ -14,25 +14,25 @@ namespace Keelson.ApiServer.WatchCache;
 /// <param name="apply">Gives a change to the followers.</param>
 /// <param name="time">For retry delays.</param>
 internal sealed class LateObjects(
-    ObjectStorage storage, Lock applyLock, Action<KindFeed, StoreEvent> apply, TimeProvider time)
+    ObjectStorage storage, Lock applyLock, Action<KindCache, StoreEvent> apply, TimeProvider time)
 {
-    private readonly Dictionary<string, (KindFeed Feed, Revision Revision)> _missing = [];
+    private readonly Dictionary<string, (KindCache Cache, Revision Revision)> _missing = [];
     private bool _isReading;
 
     /// <summary>Ends when nothing is missing, or the hub stops.</summary>
     public Task Reading { get; private set; } = Task.CompletedTask;
 
     /// <summary>Gives a change to the followers, now or later. The caller holds the lock.</summary>
-    public void Take(KindFeed feed, StoreEvent storeEvent, CancellationToken stop)
+    public void Take(KindCache cache, StoreEvent storeEvent, CancellationToken stop)
     {
         if (!storeEvent.IsEncrypted)
         {
             _missing.Remove(storeEvent.KeyText);
-            apply(feed, storeEvent);
+            apply(cache, storeEvent);
             return;
         }
 
-        _missing[storeEvent.KeyText] = (feed, storeEvent.Revision);
+        _missing[storeEvent.KeyText] = (cache, storeEvent.Revision);
         Reading = _isReading ? Reading : ReadAllAsync(stop);
     }
 
@@ -90,7 +90,7 @@ internal sealed class LateObjects(
             if (_missing.TryGetValue(key, out var late) && late.Revision == stored.ModRevision)
             {
                 _missing.Remove(key);
-                apply(late.Feed, new StoreEvent(new WatchEvent(IsDelete: false, stored, Previous: null)));
+                apply(late.Cache, new StoreEvent(new WatchEvent(IsDelete: false, stored, Previous: null)));
             }
         }
     }

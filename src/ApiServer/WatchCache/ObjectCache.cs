@@ -14,10 +14,10 @@ namespace Keelson.ApiServer.WatchCache;
 /// <param name="time">The clock.</param>
 /// <param name="unreadable">Gets the key of each object that cannot be decoded; it counts as missing.</param>
 internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, Action<Exception, string> unreadable)
-    : IObjectFollower, IWriteObserver
+    : ICacheListener, IWriteObserver
     where T : KubernetesObject, IDescribedKind
 {
-    private static readonly StoredForm Form = new(T.Definition);
+    private static readonly StorageCodec Codec = new(T.Definition);
 
     private readonly RevisionWaiters _waiters = new(time);
     private volatile ImmutableDictionary<string, T[]> _byNamespace = ImmutableDictionary<string, T[]>.Empty;
@@ -47,7 +47,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
             return false;
         }
 
-        _byNamespace = all.GroupBy(static one => one.Metadata.Namespace)
+        _byNamespace = all.GroupBy(static item => item.Metadata.Namespace)
             .ToImmutableDictionary(static ns => ns.Key, static ns => ns.ToArray());
         AdvanceTo(revision);
         return true;
@@ -63,11 +63,11 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
         string ns = T.Definition.IsNamespaced ? folder : "";
         T[] all =
         [
-            .. In(ns).Where(one => one.Metadata.Name != name)
+            .. In(ns).Where(item => item.Metadata.Name != name)
                 .Concat(storeEvent.IsDelete
                     ? []
                     : Decode(storeEvent.ObjectOf(kind).Value, storeEvent.Revision, storeEvent.KeyText))
-                .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
+                .OrderBy(static item => item.Metadata.Name, StringComparer.Ordinal),
         ];
         _byNamespace = all.Length == 0 ? _byNamespace.Remove(ns) : _byNamespace.SetItem(ns, all);
         AdvanceTo(storeEvent.Revision);
@@ -87,7 +87,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
     {
         try
         {
-            return [(T)Form.Decode(stored.Span, revision)];
+            return [(T)Codec.Decode(stored.Span, revision)];
         }
         catch (ObjectFormatException exception)
         {

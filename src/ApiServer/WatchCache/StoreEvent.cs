@@ -42,10 +42,10 @@ internal sealed class StoreEvent
     public bool LacksPrevious => IsDelete && _change.Previous is null;
 
     /// <summary>Of the object after the change. Null until a selector needed it, and for a deletion.</summary>
-    public ObjectHeader? Header { get; private set; }
+    public SelectorAttributes? Attributes { get; private set; }
 
-    /// <inheritdoc cref="Header"/>
-    public ObjectHeader? PreviousHeader { get; private set; }
+    /// <inheritdoc cref="Attributes"/>
+    public SelectorAttributes? PreviousAttributes { get; private set; }
 
     /// <summary>Memory that the event takes.</summary>
     public int Bytes =>
@@ -91,8 +91,8 @@ internal sealed class StoreEvent
         Transformed previous = WasEncrypted && before is not null
             ? await transformer.DecryptAsync(before, cancellation)
             : new(before?.Value ?? default);
-        return (current.Fault ?? previous.Fault) is { } fault
-            ? InternalErrors.Of(fault)
+        return (current.Error ?? previous.Error) is { } error
+            ? InternalErrors.Of(error)
             : new StoreEvent(new WatchEvent(
                 IsDelete,
                 _change.Current with { Value = current.Value },
@@ -100,7 +100,7 @@ internal sealed class StoreEvent
     }
 
     /// <summary>Reads both headers. Safe for concurrent callers, which compute the same.</summary>
-    public void ReadHeaders(ServedKind kind, HeaderReader reader)
+    public void ReadAttributes(ServedKind kind, AttributesReader reader)
     {
         if (IsEncrypted || WasEncrypted)
         {
@@ -109,12 +109,12 @@ internal sealed class StoreEvent
 
         if (_change.Previous is { } previous)
         {
-            PreviousHeader ??= reader.Read(KeyText, new StoredObject(kind, previous.Value, previous.ModRevision));
+            PreviousAttributes ??= reader.Read(KeyText, new StoredObject(kind, previous.Value, previous.ModRevision));
         }
 
         if (!IsDelete)
         {
-            Header ??= reader.Read(KeyText, ObjectOf(kind));
+            Attributes ??= reader.Read(KeyText, ObjectOf(kind));
         }
     }
 }

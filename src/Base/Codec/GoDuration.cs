@@ -43,16 +43,16 @@ public static class GoDuration
             return null;
         }
 
-        string? fault = rest.IsEmpty ? Invalid : null;
+        string? error = rest.IsEmpty ? Invalid : null;
         decimal total = 0;
-        while (fault is null && !rest.IsEmpty)
+        while (error is null && !rest.IsEmpty)
         {
-            fault = Take(ref rest, ref total);
+            error = Take(ref rest, ref total);
         }
 
-        duration = fault is null ? TimeSpan.FromTicks((long)(total / NanosecondsPerTick)) : TimeSpan.Zero;
+        duration = error is null ? TimeSpan.FromTicks((long)(total / NanosecondsPerTick)) : TimeSpan.Zero;
         duration = isNegative ? -duration : duration;
-        return fault is null ? null : $"{fault} duration \"{text}\"";
+        return error is null ? null : $"{error} duration \"{text}\"";
     }
 
     /// <summary>Consumes a number with its unit.</summary>

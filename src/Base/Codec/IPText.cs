@@ -73,10 +73,10 @@ public static class IPText
     public static string Expand(string text)
     {
         int start = text.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + "://".Length : 0;
-        string authority = text[start..].Split('/', '?', '#')[0];
-        int user = authority.LastIndexOf('@') + 1;
+        string ca = text[start..].Split('/', '?', '#')[0];
+        int user = ca.LastIndexOf('@') + 1;
         // IPv6 has more colons, and the host of a unix URL is a file name.
-        return authority[user..].Split(':') is [var host, ..] and { Length: <= 2 }
+        return ca[user..].Split(':') is [var host, ..] and { Length: <= 2 }
             && !text.StartsWith("unix", StringComparison.Ordinal)
             ? text[..(start + user)] + ExpandHost(host) + text[(start + user + host.Length)..]
             : text;

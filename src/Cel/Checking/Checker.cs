@@ -9,7 +9,7 @@ namespace Keelson.Cel.Checking;
 /// Gives each node its type, each name its variable and each call its overloads, with cel-go's messages
 /// (checker/checker.go).
 /// </summary>
-internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Library library, SourceFaults faults)
+internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Library library, SourceErrors errors)
 {
     private readonly Unifier _unifier = new();
 
@@ -92,7 +92,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
 
     private CelType Fail(Expr node, string message)
     {
-        faults.Add(node.Offset, message);
+        errors.Add(node.Offset, message);
         return CelType.Error;
     }
 

@@ -70,10 +70,10 @@ internal sealed class CostEstimator(Func<string[], Estimate?> sizeAt)
         Facts[] parts = [.. literal.Parts.Select(Visit)];
         return literal is Expr.ListLiteral
             ? new Facts(
-                Sum(parts) + Estimate.Exactly(Prices.List), [], Estimate.Exactly(parts.Length),
+                Sum(parts) + Estimate.Exactly(CallCosts.List), [], Estimate.Exactly(parts.Length),
                 new Entries(CelKind.List, Estimate.One, Widest(parts)))
             : new Facts(
-                Sum(parts) + Estimate.Exactly(Prices.Map), [], Estimate.Exactly(parts.Length / 2),
+                Sum(parts) + Estimate.Exactly(CallCosts.Map), [], Estimate.Exactly(parts.Length / 2),
                 new Entries(
                     CelKind.Map, Widest(parts.Where(static (_, index) => index % 2 == 0)),
                     Widest(parts.Where(static (_, index) => index % 2 == 1))));
@@ -99,7 +99,7 @@ internal sealed class CostEstimator(Func<string[], Estimate?> sizeAt)
         var result = new Facts(Estimate.Nothing, []);
         foreach (Overload overload in call.Overloads)
         {
-            (Estimate cost, Estimate? size) = overload.Price.Estimate(operands);
+            (Estimate cost, Estimate? size) = overload.Cost.Estimate(operands);
             result = result with
             {
                 Cost = result.Cost.Union(cost),

@@ -11,34 +11,34 @@ namespace Keelson.Cel.Checking;
 internal static class LiteralRules
 {
     /// <param name="node">Checked.</param>
-    /// <param name="faults">Receives the mistakes.</param>
+    /// <param name="errors">Receives the mistakes.</param>
     /// <param name="mayMix">Below a call of format, lists and maps may have parts of different types.</param>
-    public static void Check(Expr node, SourceFaults faults, bool mayMix = false)
+    public static void Check(Expr node, SourceErrors errors, bool mayMix = false)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
         switch (node)
         {
             case Expr.ListLiteral list when !mayMix:
-                CheckSameTypes(list, list.Optional, 1, faults);
+                CheckSameTypes(list, list.Optional, 1, errors);
                 break;
             case Expr.MapLiteral map when !mayMix:
-                CheckSameTypes(map, map.Optional, 2, faults);
+                CheckSameTypes(map, map.Optional, 2, errors);
                 break;
             case Expr.Call
             {
                 Function: "format", Parts: [Expr.Literal { Value: CelString text }, Expr.ListLiteral list],
             }:
-                CheckFormat(node, text.Value, list.Parts, faults);
+                CheckFormat(node, text.Value, list.Parts, errors);
                 break;
             case Expr.Call call when call.Parts.ElementAtOrDefault(call.IsMember ? 1 : 0) is Expr.Literal literal
                 && !IsValid(call.Function, literal.Value):
-                faults.Add(literal.Offset, $"invalid {call.Function} argument");
+                errors.Add(literal.Offset, $"invalid {call.Function} argument");
                 break;
         }
 
         foreach (Expr part in node.Parts)
         {
-            Check(part, faults, mayMix || node is Expr.Call { Function: "format" });
+            Check(part, errors, mayMix || node is Expr.Call { Function: "format" });
         }
     }
 
@@ -50,13 +50,13 @@ internal static class LiteralRules
         _ => true,
     };
 
-    private static void CheckSameTypes(Expr literal, bool[] optional, int kinds, SourceFaults faults)
+    private static void CheckSameTypes(Expr literal, bool[] optional, int kinds, SourceErrors errors)
     {
         for (int index = kinds; index < literal.Parts.Length; index++)
         {
             if (!TypeAt(index % kinds).IsSameAs(TypeAt(index)))
             {
-                faults.Add(
+                errors.Add(
                     literal.Parts[index].Offset,
                     $"expected type '{TypeAt(index % kinds)}' but found '{TypeAt(index)}'");
                 if (literal is Expr.ListLiteral)
@@ -70,7 +70,7 @@ internal static class LiteralRules
             (optional[index] ? literal.Parts[index].Type.Content : null) ?? literal.Parts[index].Type;
     }
 
-    private static void CheckFormat(Expr call, string format, Expr[] arguments, SourceFaults faults)
+    private static void CheckFormat(Expr call, string format, Expr[] arguments, SourceErrors errors)
     {
         int used = 0;
         Expr culprit = call;
@@ -87,11 +87,11 @@ internal static class LiteralRules
         });
         if (result is CelError error)
         {
-            faults.Add(culprit.Offset, error.Message);
+            errors.Add(culprit.Offset, error.Message);
         }
         else if (used < arguments.Length)
         {
-            faults.Add(
+            errors.Add(
                 call.Offset, $"too many arguments supplied to string.format (expected {used}, got {arguments.Length})");
         }
     }

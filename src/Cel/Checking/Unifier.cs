@@ -69,7 +69,7 @@ internal sealed class Unifier
     }
 
     private static CompilationStoppedException TooComplex() =>
-        new(SourceFaults.NoOffset, "the types in the expression are too complex to check");
+        new(SourceErrors.NoOffset, "the types in the expression are too complex to check");
 
     private static bool IsAsGeneral(CelType first, CelType second) =>
         first.Kind is CelKind.Dyn or CelKind.Parameter

@@ -13,7 +13,7 @@ namespace Keelson.Cel.Evaluation;
 /// A chain of selections and indexes is a path. It costs 1 for each step, and 1 for being read unless it is a presence
 /// test, an index of another path or a branch of a conditional.
 /// </remarks>
-internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter)
+internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker tracker)
 {
     private readonly CelValue[] _slots = slotCount == 0 ? [] : new CelValue[slotCount];
 
@@ -24,7 +24,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         if (node.Constant is null && IsPath(node) && node is not Expr.Selection { IsTest: true }
             && !StartsWithConditional(node))
         {
-            meter.Charge(1);
+            tracker.Charge(1);
         }
 
         return value;
@@ -69,7 +69,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
 
     private CelValue Resolve(Expr node)
     {
-        meter.Work(1);
+        tracker.Work(1);
         if (node.Constant is { } constant)
         {
             return constant;
@@ -80,21 +80,21 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
             return name.Slot >= 0 ? _slots[name.Slot] : bindings.Find(name.Name);
         }
 
-        meter.Descend();
+        tracker.Descend();
         return node switch
         {
             Expr.Call call => Call(call),
             Expr.Selection selection => Select(selection),
             Expr.Comprehension loop => Loop(loop),
-            Expr.ListLiteral list => Charged(MakeList(list), Prices.List),
-            Expr.MapLiteral map => Charged(MakeMap(map), Prices.Map),
+            Expr.ListLiteral list => Charged(MakeList(list), CallCosts.List),
+            Expr.MapLiteral map => Charged(MakeMap(map), CallCosts.Map),
             _ => throw new UnreachableException(),
         };
     }
 
     private CelValue Charged(CelValue value, int cost)
     {
-        meter.Charge(cost);
+        tracker.Charge(cost);
         return value;
     }
 
@@ -109,7 +109,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         CelValue? found = (operand is CelOptional optional ? optional.Value : operand) is { } container
             ? Find(container, selection.Field)
             : null;
-        meter.Charge(found is null && operand is CelOptional ? 0 : 1);
+        tracker.Charge(found is null && operand is CelOptional ? 0 : 1);
         return found as CelError ?? (CelValue)CelBool.Of(found is not null);
     }
 
@@ -127,9 +127,9 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         isOptional |= operand is CelOptional;
         CelValue container = (operand as CelOptional)?.Value ?? operand;
         key ??= Resolve(index ?? throw new UnreachableException());
-        meter.Read(key.Size);
+        tracker.Read(key.Size);
         CelValue? found = Find(container, key);
-        meter.Charge(isOptional && found is null or CelError ? 0 : 1);
+        tracker.Charge(isOptional && found is null or CelError ? 0 : 1);
         return found is CelError ? found
             : isOptional ? (found is null ? CelOptional.None : new CelOptional(found))
             : found ?? new CelError(container is CelList ? $"index out of bounds: {key}" : $"no such key: {key}");
@@ -156,7 +156,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
                     : call.Form == CallForm.OptionalOr ? optional : optional.Value;
             case CallForm.InConstants when call.Prepared is HashSet<CelValue> constants:
                 CelValue sought = Evaluate(parts[0]);
-                meter.Read(sought.Size);
+                tracker.Read(sought.Size);
                 return sought is CelError ? sought : CelBool.Of(constants.Contains(sought));
             default:
                 return Apply(call);
@@ -190,15 +190,15 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
         }
 
         // Charge first, so that a call that is too expensive never starts.
-        Price price = call.Overloads[0].Price;
-        meter.Charge(call.Overloads.Length == 1 || price.HoldsForDyn ? price.Charge(operands, meter) : 1);
-        return error ?? Overload.Dispatch(call.Overloads, new Operands(operands, meter, call.Prepared));
+        CallCost cost = call.Overloads[0].Cost;
+        tracker.Charge(call.Overloads.Length == 1 || cost.HoldsForDyn ? cost.Charge(operands, tracker) : 1);
+        return error ?? Overload.Dispatch(call.Overloads, new Operands(operands, tracker, call.Prepared));
     }
 
     private CelValue MakeList(Expr.ListLiteral literal)
     {
         var items = new List<CelValue>(literal.Parts.Length);
-        meter.AllocateItems(literal.Parts.Length);
+        tracker.AllocateItems(literal.Parts.Length);
         for (int index = 0; index < literal.Parts.Length; index++)
         {
             CelValue item = Evaluate(literal.Parts[index]);
@@ -220,7 +220,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
     private CelValue MakeMap(Expr.MapLiteral literal)
     {
         var map = new CelMap.Built();
-        meter.AllocateValues(literal.Parts.Length / 2);
+        tracker.AllocateValues(literal.Parts.Length / 2);
         for (int index = 1; index < literal.Parts.Length; index += 2)
         {
             CelValue key = Evaluate(literal.Parts[index - 1]);
@@ -231,7 +231,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, Meter meter
                     ?? new CelError($"cannot initialize optional entry '{key}' from non-optional value {value}");
             }
 
-            meter.Read(key.Size);
+            tracker.Read(key.Size);
             if ((literal.Optional[index] ? ((CelOptional)value).Value : value) is { } present)
             {
                 map.Entries[key] = present;

@@ -20,9 +20,9 @@ internal static class Planner
         RuntimeHelpers.EnsureSufficientExecutionStack();
         foreach (Expr part in node.Parts)
         {
-            if (Plan(part) is { } fault)
+            if (Plan(part) is { } failure)
             {
-                return fault;
+                return failure;
             }
         }
 
@@ -33,7 +33,7 @@ internal static class Planner
         };
         if (isFoldable && node.Parts.All(static part => part.Constant is not null))
         {
-            node.Constant = new Evaluator(new CelBindings(), 0, new Meter(long.MaxValue, WorkMax)).Evaluate(node);
+            node.Constant = new Evaluator(new CelBindings(), 0, new CostTracker(long.MaxValue, WorkMax)).Evaluate(node);
             return node is Expr.Call && node.Constant is CelError error ? error.Message : null;
         }
 
@@ -56,11 +56,11 @@ internal static class Planner
         };
         if (call is { Function: "matches" or "find" or "findAll", Parts: [_, { Constant: CelString pattern }, ..] })
         {
-            call.Prepared = Re2.TryParse(pattern.Value, out Re2? expression, out string fault) ? expression : null;
-            return expression is null ? fault : null;
+            call.Prepared = Re2.TryParse(pattern.Value, out Re2? expression, out string error) ? expression : null;
+            return expression is null ? error : null;
         }
 
-        if (call is { Overloads: [var only], Parts: [_, { Constant: CelList list }] } && only.Price == Prices.InList
+        if (call is { Overloads: [var only], Parts: [_, { Constant: CelList list }] } && only.Cost == CallCosts.InList
             && list.Items.All(static item => item.Type.Kind is >= CelKind.Bool and <= CelKind.String))
         {
             call.Form = CallForm.InConstants;

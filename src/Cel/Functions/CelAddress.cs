@@ -18,10 +18,10 @@ internal sealed class CelAddress(NetworkAddress value) : CelValue
 
     public static IEnumerable<Overload> Functions() =>
     [
-        Global("ip", [T.String, AddressType], static x => Parse(x.Text(0)), KubernetesPrices.Parse),
+        Global("ip", [T.String, AddressType], static x => Parse(x.Text(0)), KubernetesCosts.Parse),
         Global("isIP", [T.String, T.Bool], static x => CelBool.Of(Parse(x.Text(0)) is CelAddress),
-            KubernetesPrices.Parse),
-        Global("ip.isCanonical", [T.String, T.Bool], IsCanonical, KubernetesPrices.ParseAndWrite),
+            KubernetesCosts.Parse),
+        Global("ip.isCanonical", [T.String, T.Bool], IsCanonical, KubernetesCosts.ParseAndWrite),
         Global("string", [AddressType, T.String], static x => Conversions.ToText(x[0])),
         Member("family", [AddressType, T.Int], static x => new CelInt(x.As<CelAddress>(0).Value.IsVersion6 ? 6 : 4)),
         Test("isUnspecified", static address => address.IsUnspecified),
@@ -37,23 +37,23 @@ internal sealed class CelAddress(NetworkAddress value) : CelValue
     public static CelValue Parse(string text)
     {
         string[] zoned = text.Contains(':', StringComparison.Ordinal) ? text.Split('%', 2) : [text];
-        return FaultOf(zoned[0], out NetworkAddress address) is { } fault
-            ? new CelError($"IP Address {GoStrings.Quote(text)} parse error during conversion from string: {fault}")
+        return Validate(zoned[0], out NetworkAddress address) is { } error
+            ? new CelError($"IP Address {GoStrings.Quote(text)} parse error during conversion from string: {error}")
             : zoned.Length > 1 ? new CelError($"IP address {GoStrings.Quote(text)} with zone value is not allowed")
             : RefuseMapped(text, address) ?? (CelValue)new CelAddress(address);
     }
 
     /// <summary>Stricter than Kubernetes' fields: no leading zeros. For IPv4 in the words of Go's netip.</summary>
-    public static string? FaultOf(string text, out NetworkAddress address)
+    public static string? Validate(string text, out NetworkAddress address)
     {
         bool isAddress = NetworkAddress.TryParse(text, out address);
         int first = text.AsSpan().IndexOfAny(".:");
-        string? fault = first < 0 ? "unable to parse IP"
-            : text[first] == '.' ? FaultOfVersion4(text)
+        string? error = first < 0 ? "unable to parse IP"
+            : text[first] == '.' ? ValidateVersion4(text)
             : !isAddress ? "expected up to 8 fields of up to 4 hexadecimal digits, and one :: for those left out"
-            : text.Contains('.', StringComparison.Ordinal) ? FaultOfVersion4(text[(text.LastIndexOf(':') + 1)..])
+            : text.Contains('.', StringComparison.Ordinal) ? ValidateVersion4(text[(text.LastIndexOf(':') + 1)..])
             : null;
-        return fault is null ? null : $"ParseAddr({GoStrings.Quote(text)}): {fault}";
+        return error is null ? null : $"ParseAddr({GoStrings.Quote(text)}): {error}";
     }
 
     public static CelError? RefuseMapped(string text, NetworkAddress address) =>
@@ -61,12 +61,12 @@ internal sealed class CelAddress(NetworkAddress value) : CelValue
             ? new CelError($"IPv4-mapped IPv6 address {GoStrings.Quote(text)} is not allowed")
             : null;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
         other is CelAddress address && address.Value == value;
 
     public override string ToString() => value.ToString();
 
-    private static string? FaultOfVersion4(string text)
+    private static string? ValidateVersion4(string text)
     {
         int field = 0;
         int digits = 0;
@@ -74,16 +74,16 @@ internal sealed class CelAddress(NetworkAddress value) : CelValue
         for (int index = 0; index < text.Length; index++)
         {
             bool isDot = text[index] == '.';
-            string? fault = !isDot && !char.IsAsciiDigit(text[index]) ? $"unexpected character (at {Rest(index)})"
+            string? error = !isDot && !char.IsAsciiDigit(text[index]) ? $"unexpected character (at {Rest(index)})"
                 : isDot && (digits == 0 || index == text.Length - 1)
                     ? $"IPv4 field must have at least one digit (at {Rest(index)})"
                 : isDot ? (++dots == 4 ? "IPv4 address too long" : null)
                 : digits == 1 && field == 0 ? "IPv4 field has octet with leading zero"
                 : field * 10 + text[index] - '0' > 255 ? "IPv4 field has value >255"
                 : null;
-            if (fault is not null)
+            if (error is not null)
             {
-                return fault;
+                return error;
             }
 
             field = isDot ? 0 : field * 10 + text[index] - '0';

@@ -1,7 +1,7 @@
 using Keelson.Cel.Costs;
 using Keelson.Objects;
 using static Keelson.Cel.Functions.Overload;
-using K = Keelson.Cel.Costs.KubernetesPrices;
+using K = Keelson.Cel.Costs.KubernetesCosts;
 using T = Keelson.Cel.Types.CelType;
 
 namespace Keelson.Cel.Functions;
@@ -39,15 +39,15 @@ internal sealed class CelCidr(NetworkAddress address, int length) : CelValue
         Member("masked", [CidrType, CidrType], static x => x.As<CelCidr>(0).Masked()),
     ];
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
         other is CelCidr range && range.Address == address && range.Length == length;
 
     public override string ToString() => $"{address}/{length}";
 
     private static Overload Containment(string function, T type, Body other)
     {
-        Price price = K.Containment(ofRange: function == "containsCIDR", parses: type == T.String);
-        return Member(function, [CidrType, type, T.Bool], x => x.As<CelCidr>(0).Contains(other(x)), price);
+        CallCost cost = K.Containment(ofRange: function == "containsCIDR", parses: type == T.String);
+        return Member(function, [CidrType, type, T.Bool], x => x.As<CelCidr>(0).Contains(other(x)), cost);
     }
 
     private static CelValue Parse(string text)
@@ -56,13 +56,13 @@ internal sealed class CelCidr(NetworkAddress address, int length) : CelValue
         string bits = text[(slash + 1)..];
         NetworkAddress address = default;
         int length = 0;
-        string? fault = slash < 0 ? "no '/'" : CelAddress.FaultOf(text[..slash], out address) ?? (
+        string? error = slash < 0 ? "no '/'" : CelAddress.Validate(text[..slash], out address) ?? (
             bits is ['0', _, ..] || !int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out length)
                 ? $"bad bits after slash: {GoStrings.Quote(bits)}"
                 : length > (text.Contains(':', StringComparison.Ordinal) ? 128 : 32) ? "prefix length out of range"
                 : null);
-        return fault is not null
-            ? new CelError($"{ParseError}{ParseError}netip.ParsePrefix({GoStrings.Quote(text)}): {fault}")
+        return error is not null
+            ? new CelError($"{ParseError}{ParseError}netip.ParsePrefix({GoStrings.Quote(text)}): {error}")
             : CelAddress.RefuseMapped(text, address) is { } mapped ? new CelError(ParseError + mapped.Message)
             : new CelCidr(address, length);
     }

@@ -9,8 +9,8 @@ namespace Keelson.Cel.Functions;
 /// <summary>
 /// format.dns1123Label().validate(text), and the other formats (apiserver, pkg/cel/library/format.go).
 /// </summary>
-internal sealed class CelFormat(int patternSize, Func<string, IReadOnlyList<string>> faultsOf) : CelValue,
-KubernetesPrices.IPattern
+internal sealed class CelFormat(int patternSize, Func<string, IReadOnlyList<string>> errorsOf) : CelValue,
+KubernetesCosts.IPattern
 {
     private static readonly T Self = T.Object("kubernetes.NamedFormat");
 
@@ -53,16 +53,16 @@ KubernetesPrices.IPattern
         Member(
             "validate", [Self, T.String, T.OptionalOf(Library.Texts)],
             static x => x.As<CelFormat>(0).Validate(x.Text(1)),
-            KubernetesPrices.Validate),
+            KubernetesCosts.Validate),
     ];
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other == this;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => other == this;
 
     private static bool IsDate(string text) => text.Length == 10 && CelTimestamp.Parse($"{text}T00:00:00Z") is not null;
 
     private static Re2 Pattern(string text) =>
-        Re2.TryParse(text, out Re2? pattern, out string fault) ? pattern : throw new FormatException(fault);
+        Re2.TryParse(text, out Re2? pattern, out string error) ? pattern : throw new FormatException(error);
 
     private CelOptional Validate(string text) =>
-        new(faultsOf(text) is { Count: > 0 } faults ? CelList.Of(faults) : null);
+        new(errorsOf(text) is { Count: > 0 } errors ? CelList.Of(errors) : null);
 }

@@ -20,9 +20,9 @@ internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
 
     public static IEnumerable<Overload> Functions() =>
     [
-        Global("quantity", [T.String, Self], static x => Parse(x.Text(0)), KubernetesPrices.Parse),
+        Global("quantity", [T.String, Self], static x => Parse(x.Text(0)), KubernetesCosts.Parse),
         Global("isQuantity", [T.String, T.Bool], static x => CelBool.Of(Parse(x.Text(0)) is not CelError),
-            KubernetesPrices.Parse),
+            KubernetesCosts.Parse),
         Global("sign", [Self, T.Int], static x => new CelInt(x.As<CelQuantity>(0).Value.CompareTo(default))),
         Member("isGreaterThan", [Self, Self, T.Bool], static x => CelBool.Of(Compare(x) > 0)),
         Member("isLessThan", [Self, Self, T.Bool], static x => CelBool.Of(Compare(x) < 0)),
@@ -39,7 +39,8 @@ internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
         Member("sub", [Self, T.Int, Self], static x => Combine(x, Quantity.Subtract)),
     ];
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other is CelQuantity amount && amount.Value == value;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
+        other is CelQuantity amount && amount.Value == value;
 
     private static int Compare(Operands x) => x.As<CelQuantity>(0).Value.CompareTo(x.As<CelQuantity>(1).Value);
 
@@ -52,9 +53,9 @@ internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
             right.Value.IsZero ? left.IsInteger : right.IsInteger && (left.IsInteger || left.Value.IsZero));
     }
 
-    private static CelValue Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string fault)
+    private static CelValue Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string error)
         ? new CelQuantity(value, IsWrittenAsInteger(text.AsSpan().TrimStart("+-").TrimStart('0')))
-        : new CelError(fault);
+        : new CelError(error);
 
     /// <summary>The conditions of the fast path in ParseQuantity (apimachinery, api/resource/quantity.go).</summary>
     private static bool IsWrittenAsInteger(ReadOnlySpan<char> text)

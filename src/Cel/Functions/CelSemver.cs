@@ -21,11 +21,11 @@ internal sealed class CelSemver(ulong[] numbers, string[] prerelease) : CelValue
 
     public static IEnumerable<Overload> Functions() =>
     [
-        Global("semver", [T.String, Self], Parse, KubernetesPrices.Parse),
-        Global("semver", [T.String, T.Bool, Self], Parse, KubernetesPrices.Parse),
-        Global("isSemver", [T.String, T.Bool], static x => CelBool.Of(Parse(x) is CelSemver), KubernetesPrices.Parse),
+        Global("semver", [T.String, Self], Parse, KubernetesCosts.Parse),
+        Global("semver", [T.String, T.Bool, Self], Parse, KubernetesCosts.Parse),
+        Global("isSemver", [T.String, T.Bool], static x => CelBool.Of(Parse(x) is CelSemver), KubernetesCosts.Parse),
         Global("isSemver", [T.String, T.Bool, T.Bool], static x => CelBool.Of(Parse(x) is CelSemver),
-            KubernetesPrices.Parse),
+            KubernetesCosts.Parse),
         Member("isGreaterThan", [Self, Self, T.Bool], static x => CelBool.Of(Compare(x) > 0)),
         Member("isLessThan", [Self, Self, T.Bool], static x => CelBool.Of(Compare(x) < 0)),
         Member("compareTo", [Self, Self, T.Int], static x => new CelInt(Compare(x))),
@@ -33,17 +33,17 @@ internal sealed class CelSemver(ulong[] numbers, string[] prerelease) : CelValue
             Member(name, [Self, T.Int], x => new CelInt(unchecked((long)x.As<CelSemver>(0).Numbers[index])))),
     ];
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
-        other is CelSemver version && CompareTo(version, meter) == 0;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
+        other is CelSemver version && CompareTo(version, tracker) == 0;
 
-    private static int Compare(Operands x) => x.As<CelSemver>(0).CompareTo(x.As<CelSemver>(1), x.Meter);
+    private static int Compare(Operands x) => x.As<CelSemver>(0).CompareTo(x.As<CelSemver>(1), x.Tracker);
 
     private static bool IsNumber(string part) => part.All(char.IsAsciiDigit);
 
     private static CelValue Parse(Operands x)
     {
         string text = x.Text(0);
-        x.Meter.AllocateValues(text.AsSpan().Count('.'));
+        x.Tracker.AllocateValues(text.AsSpan().Count('.'));
         if (x.Count == 1 || x[1] == CelBool.False)
         {
             return Parse(text);
@@ -69,29 +69,30 @@ internal sealed class CelSemver(ulong[] numbers, string[] prerelease) : CelValue
         string[] released = built[0].Split('-', 2);
         string[] numbers = [major, minor, released[0]];
         string[] prerelease = released.Length > 1 ? released[1].Split('.') : [];
-        string? fault = numbers.Zip(PartNames, FaultOfNumber).Concat(prerelease.Select(FaultOfPrerelease))
+        string? error = numbers.Zip(PartNames, ValidateNumber).Concat(prerelease.Select(ValidatePrerelease))
             .Concat((built.Length > 1 ? built[1].Split('.') : [])
-                .Select(static part => FaultOfWord(part, "Build meta data", "build meta data")))
-            .FirstOrDefault(static fault => fault is not null);
-        return fault is null
+                .Select(static part => ValidateWord(part, "Build meta data", "build meta data")))
+            .FirstOrDefault(static error => error is not null);
+        return error is null
             ? new CelSemver(
                 [.. numbers.Select(static part => ulong.Parse(part, CultureInfo.InvariantCulture))], prerelease)
-            : new CelError(fault);
+            : new CelError(error);
     }
 
-    private static string? FaultOfNumber(string part, string name) =>
+    private static string? ValidateNumber(string part, string name) =>
         !IsNumber(part) ? $"Invalid character(s) found in {name} number {GoStrings.Quote(part)}"
         : part is ['0', _, ..]
             ? $"{char.ToUpperInvariant(name[0])}{name[1..]} number must not contain leading zeroes \"{part}\""
         : ulong.TryParse(part, CultureInfo.InvariantCulture, out _) ? null
         : $"strconv.ParseUint: parsing \"{part}\": {(part.Length == 0 ? "invalid syntax" : "value out of range")}";
 
-    private static string? FaultOfPrerelease(string part) =>
-        part.Length == 0 || !IsNumber(part) ? FaultOfWord(part, "Prerelease", "prerelease")
+    private static string? ValidatePrerelease(string part) =>
+        part.Length == 0 || !IsNumber(part) ? ValidateWord(part, "Prerelease", "prerelease")
         : part is ['0', _, ..] ? $"Numeric PreRelease version must not contain leading zeroes \"{part}\""
-        : FaultOfNumber(part, "prerelease");
+        : ValidateNumber(part, "prerelease");
 
-    private static string? FaultOfWord(string part, string title, string name) => part.Length == 0 ? $"{title} is empty"
+    private static string? ValidateWord(string part, string title, string name) => part.Length == 0
+            ? $"{title} is empty"
         : part.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '-') ? null
         : $"Invalid character(s) found in {name} {GoStrings.Quote(part)}";
 
@@ -103,9 +104,9 @@ internal sealed class CelSemver(ulong[] numbers, string[] prerelease) : CelValue
         _ => string.CompareOrdinal(left, right),
     };
 
-    private int CompareTo(CelSemver other, Meter meter)
+    private int CompareTo(CelSemver other, CostTracker tracker)
     {
-        meter.Work(prerelease.Concat(other.Prerelease).Sum(static part => 1L + part.Length));
+        tracker.Work(prerelease.Concat(other.Prerelease).Sum(static part => 1L + part.Length));
         int lengths = prerelease.Length - other.Prerelease.Length;
         return Math.Sign(numbers.Zip(other.Numbers, static (left, right) => left.CompareTo(right))
             .Concat(prerelease.Zip(other.Prerelease, CompareParts))

@@ -31,10 +31,10 @@ internal sealed class CelUrl : CelValue
 
     public static IEnumerable<Overload> Functions() =>
     [
-        Global("url", [T.String, Self], static x => Convert(x.Text(0)), KubernetesPrices.Rewrite),
+        Global("url", [T.String, Self], static x => Convert(x.Text(0)), KubernetesCosts.Rewrite),
         Global("isURL", [T.String, T.Bool], static x =>
         {
-            x.Meter.Work(x[0].Size);
+            x.Tracker.Work(x[0].Size);
             return CelBool.Of(Parse(x.Text(0), isRequest: true) is CelUrl);
         }),
         Part("getScheme", static url => url._scheme),
@@ -43,7 +43,7 @@ internal sealed class CelUrl : CelValue
             ? inner : name),
         Part("getPort", static url => url._host[PortAt(url._host)..].TrimStart(':')),
         Part("getEscapedPath", static url => url.EscapedPath()),
-        Member("getQuery", [Self, T.MapOf(T.String, Library.Texts)], static x => x.As<CelUrl>(0).Query(x.Meter)),
+        Member("getQuery", [Self, T.MapOf(T.String, Library.Texts)], static x => x.As<CelUrl>(0).Query(x.Tracker)),
     ];
 
     /// <param name="text">Any text.</param>
@@ -52,14 +52,14 @@ internal sealed class CelUrl : CelValue
     {
         string[] parts = isRequest ? [text] : text.Split('#', 2);
         var url = new CelUrl(text);
-        return (url.Read(parts[0], isRequest) ?? (parts.Length > 1 ? FaultOfEscapes(parts[1]) : null)) is { } fault
-            ? new CelError($"parse {GoStrings.Quote(text)}: {fault}")
+        return (url.Read(parts[0], isRequest) ?? (parts.Length > 1 ? ValidateEscapes(parts[1]) : null)) is { } error
+            ? new CelError($"parse {GoStrings.Quote(text)}: {error}")
             : url;
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
-        meter.Read(_text.Length);
+        tracker.Read(_text.Length);
         return other is CelUrl url && url._scheme == _scheme
             && url._text.AsSpan(_scheme.Length).SequenceEqual(_text.AsSpan(_scheme.Length));
     }
@@ -71,7 +71,7 @@ internal sealed class CelUrl : CelValue
 
     private static Overload Part(string function, Func<CelUrl, string> part) => Member(function, [Self, T.String], x =>
     {
-        x.Meter.Work(x.As<CelUrl>(0)._text.Length);
+        x.Tracker.Work(x.As<CelUrl>(0)._text.Length);
         return new CelString(part(x.As<CelUrl>(0)));
     });
 
@@ -86,7 +86,7 @@ internal sealed class CelUrl : CelValue
 
     /// <param name="text">A part of a URL.</param>
     /// <param name="isHost">Only bytes outside ASCII, and the percent sign, may be escaped.</param>
-    private static string? FaultOfEscapes(string text, bool isHost = false)
+    private static string? ValidateEscapes(string text, bool isHost = false)
     {
         for (int index = 0; index < text.Length; index++)
         {
@@ -149,7 +149,7 @@ internal sealed class CelUrl : CelValue
             && (_scheme.Length > 0 || (!isRequest && rest is not [_, _, '/', ..]));
         int path = !hasAuthority ? 0 : rest.IndexOf('/', 2) is >= 0 and var slash ? slash : rest.Length;
         _path = rest[path..];
-        return (hasAuthority ? ReadAuthority(rest[2..path]) : null) ?? FaultOfEscapes(_path);
+        return (hasAuthority ? ReadAuthority(rest[2..path]) : null) ?? ValidateEscapes(_path);
     }
 
     private string? ReadAuthority(string authority)
@@ -158,25 +158,25 @@ internal sealed class CelUrl : CelValue
         (string user, string host) = (authority[..Math.Max(at, 0)], authority[(at + 1)..]);
         int end = host.StartsWith('[') ? host.LastIndexOf(']') + 1 : host.LastIndexOf(':') is >= 0 and var colon ? colon
             : host.Length;
-        string? fault = host.StartsWith('[') && end == 0 ? "missing ']' in host"
+        string? error = host.StartsWith('[') && end == 0 ? "missing ']' in host"
             : !IsPort(host[end..]) ? $"invalid port {GoStrings.Quote(host[end..])} after host"
-            : FaultOfEscapes(host, isHost: true)
+            : ValidateEscapes(host, isHost: true)
                 ?? (user.All(static letter => IsOf(letter, InUser))
-                    ? FaultOfEscapes(user)
+                    ? ValidateEscapes(user)
                     : "net/url: invalid userinfo");
-        _host = fault is null ? UnescapeText(host) : "";
-        return fault;
+        _host = error is null ? UnescapeText(host) : "";
+        return error;
     }
 
     /// <summary>As it was written, if that needs no further escapes.</summary>
     private string EscapedPath() => _path.All(static letter => IsOf(letter, AllowedInPath)) ? _path : string.Concat(
         Unescape(_path).Select(static code => IsOf((char)code, UnescapedInPath) ? $"{(char)code}" : $"%{code:X2}"));
 
-    private CelMap Query(Meter meter)
+    private CelMap Query(CostTracker tracker)
     {
-        meter.AllocateValues(_query.Length);
+        tracker.AllocateValues(_query.Length);
         return CelMap.Of(_query.Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries)
-            .Where(static pair => !pair.Contains(';', StringComparison.Ordinal) && FaultOfEscapes(pair) is null)
+            .Where(static pair => !pair.Contains(';', StringComparison.Ordinal) && ValidateEscapes(pair) is null)
             .Select(static pair => pair.Split('=', 2))
             .GroupBy(static pair => UnescapeText(pair[0]), static pair => pair.Length > 1 ? UnescapeText(pair[1]) : "")
             .Select(static values => KeyValuePair.Create(values.Key, (CelValue)CelList.Of(values))));

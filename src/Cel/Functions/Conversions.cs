@@ -17,12 +17,12 @@ internal static class Conversions
         Global("dyn", [Library.A, T.Dyn], static x => x[0]),
         .. From("bool", ToBool, T.Bool, T.String),
         .. From("bytes", static value => value, T.Bytes),
-        Global("bytes", [T.String, T.Bytes], ToBytes, Prices.ToBytes),
+        Global("bytes", [T.String, T.Bytes], ToBytes, CallCosts.ToBytes),
         .. From("double", ToDouble, T.Double, T.Int, T.String, T.Uint),
         .. From("duration", ToDuration, T.Duration, T.Int, T.String),
         .. From("int", ToInt, T.Int, T.Double, T.Duration, T.String, T.Timestamp, T.Uint),
         .. From("string", ToText, T.String, T.Bool),
-        Global("string", [T.Bytes, T.String], FromBytes, Prices.FromBytes),
+        Global("string", [T.Bytes, T.String], FromBytes, CallCosts.FromBytes),
         .. From("string", ToText, T.String, T.Double, T.Duration, T.Int, T.Timestamp, T.Uint).Skip(1),
         .. From("timestamp", ToTimestamp, T.Timestamp, T.Int, T.String),
         .. From("uint", ToUint, T.Uint, T.Double, T.Int, T.String),
@@ -56,7 +56,7 @@ internal static class Conversions
     private static IEnumerable<Overload> From(string function, Func<CelValue, CelValue> convert, params T[] types) =>
         types.Select(type => Global(function, [type, types[0]], x =>
         {
-            x.Meter.Work(type == types[0] ? 0 : x[0].Size / 4);
+            x.Tracker.Work(type == types[0] ? 0 : x[0].Size / 4);
             return type == types[0] ? x[0] : convert(x[0]);
         }));
 
@@ -65,13 +65,13 @@ internal static class Conversions
 
     private static CelBytes ToBytes(Operands x)
     {
-        x.Meter.AllocateText(x[0].Size);
+        x.Tracker.AllocateText(x[0].Size);
         return new CelBytes(Encoding.UTF8.GetBytes(x.Text(0)));
     }
 
     private static CelValue FromBytes(Operands x)
     {
-        x.Meter.AllocateText(x[0].Size);
+        x.Tracker.AllocateText(x[0].Size);
         return ToText(x[0]);
     }
 

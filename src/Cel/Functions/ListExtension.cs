@@ -11,12 +11,12 @@ internal static class ListExtension
 {
     public static IEnumerable<Overload> All() =>
     [
-        Member("slice", [ListOfA, T.Int, T.Int, ListOfA], Slice, Prices.Slice),
-        Member("flatten", [T.ListOf(ListOfA), ListOfA], Flatten, Prices.Flatten) with { TakesAnything = true },
-        Member("flatten", [T.AnyList, T.Int, T.AnyList], Flatten, Prices.Flatten),
-        Global("lists.range", [T.Int, T.ListOf(T.Int)], Range, Prices.Range),
-        Member("reverse", [ListOfA, ListOfA], static x => CelList.Of(x.List(0).Items.Reverse()), Prices.Reverse),
-        Member("distinct", [ListOfA, ListOfA], Distinct, Prices.Pairs(ofTexts: false)),
+        Member("slice", [ListOfA, T.Int, T.Int, ListOfA], Slice, CallCosts.Slice),
+        Member("flatten", [T.ListOf(ListOfA), ListOfA], Flatten, CallCosts.Flatten) with { TakesAnything = true },
+        Member("flatten", [T.AnyList, T.Int, T.AnyList], Flatten, CallCosts.Flatten),
+        Global("lists.range", [T.Int, T.ListOf(T.Int)], Range, CallCosts.Range),
+        Member("reverse", [ListOfA, ListOfA], static x => CelList.Of(x.List(0).Items.Reverse()), CallCosts.Reverse),
+        Member("distinct", [ListOfA, ListOfA], Distinct, CallCosts.Pairs(ofTexts: false)),
         .. OrderedTypes.Select(static type => Sorting("sort", [T.ListOf(type), T.ListOf(type)], type)),
         .. OrderedTypes.Select(
             static type => Sorting("@sortByAssociatedKeys", [ListOfA, T.ListOf(type), ListOfA], type)),
@@ -24,24 +24,24 @@ internal static class ListExtension
 
     private static Overload Sorting(string function, T[] signature, T key) =>
         Member(function, signature, Sort,
-            Prices.Pairs(key == T.String || key == T.Bytes)) with
+            CallCosts.Pairs(key == T.String || key == T.Bytes)) with
         { TakesAnything = true };
 
     private static CelValue Slice(Operands x)
     {
         (CelList list, long start, long end) = (x.List(0), x.Int(1), x.Int(2));
-        string? fault = start < 0 || end < 0 ? "negative indexes not supported"
+        string? error = start < 0 || end < 0 ? "negative indexes not supported"
             : start > end ? "start index must be less than or equal to end index"
             : end > list.Count ? $"list is length {list.Count}"
             : null;
-        return fault is null
+        return error is null
             ? CelList.Of(list.Items.Take((int)start..(int)end))
-            : new CelError($"cannot slice({start}, {end}), {fault}");
+            : new CelError($"cannot slice({start}, {end}), {error}");
     }
 
     private static CelList Range(Operands x)
     {
-        x.Meter.AllocateValues(Math.Max(x.Int(0), 0));
+        x.Tracker.AllocateValues(Math.Max(x.Int(0), 0));
         return CelList.Of(Enumerable.Range(0, (int)Math.Max(x.Int(0), 0)).Select(static index => new CelInt(index)));
     }
 
@@ -55,19 +55,19 @@ internal static class ListExtension
         }
 
         List<CelValue> flat = [];
-        Flatten(list, levels, flat, x.Meter);
+        Flatten(list, levels, flat, x.Tracker);
         return new CelList.Built(flat);
     }
 
-    private static void Flatten(CelList list, long levels, List<CelValue> flat, Meter meter)
+    private static void Flatten(CelList list, long levels, List<CelValue> flat, CostTracker tracker)
     {
         for (int index = 0; index < list.Count; index++)
         {
             CelValue item = list[index];
-            meter.Descend();
+            tracker.Descend();
             if (item is CelList inner && levels > 0)
             {
-                Flatten(inner, levels - 1, flat, meter);
+                Flatten(inner, levels - 1, flat, tracker);
             }
             else
             {
@@ -82,7 +82,7 @@ internal static class ListExtension
         var distinct = new CelList.Built(items);
         foreach (CelValue item in x.List(0).Items)
         {
-            if (distinct.IndexOf(item, x.Meter) < 0)
+            if (distinct.IndexOf(item, x.Tracker) < 0)
             {
                 items.Add(item);
             }
@@ -99,7 +99,7 @@ internal static class ListExtension
             return Unsupported(x.Count == 1 ? "sort" : "@sortByAssociatedKeys", x[0]);
         }
 
-        x.Meter.Work(keys.Items.Sum(static key => 4 + key.Size / 32) * (1 + BitOperations.Log2((uint)keys.Count)));
+        x.Tracker.Work(keys.Items.Sum(static key => 4 + key.Size / 32) * (1 + BitOperations.Log2((uint)keys.Count)));
         return keys.Count == 0 ? list
             : !ValueOrder.IsOrdered(keys[0]) ? new CelError("list elements must be comparable")
             : keys.Items.Any(key => key.Type != keys[0].Type) ? new CelError("list elements must have the same type")

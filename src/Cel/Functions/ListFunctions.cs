@@ -10,7 +10,7 @@ internal static class ListFunctions
 {
     public static IEnumerable<Overload> All()
     {
-        Price pass = KubernetesPrices.Traversal;
+        CallCost pass = KubernetesCosts.Traversal;
         CelValue[] zeros = [new CelInt(0), new CelUint(0), new CelDouble(0), new CelDuration(0)];
         return
         [
@@ -18,28 +18,30 @@ internal static class ListFunctions
             .. OrderedTypes.Select(type => Member("min", [T.ListOf(type), type], static x => Extreme(x, -1), pass)),
             .. OrderedTypes.Select(type => Member("max", [T.ListOf(type), type], static x => Extreme(x, 1), pass)),
             .. zeros.Select(zero => Member("sum", [T.ListOf(zero.Type), zero.Type], x => Sum(x, zero), pass)),
-            Member("indexOf", [ListOfA, A, T.Int], static x => new CelInt(x.List(0).IndexOf(x[1], x.Meter)), pass),
+            Member("indexOf", [ListOfA, A, T.Int], static x => new CelInt(x.List(0).IndexOf(x[1], x.Tracker)), pass),
             Member("lastIndexOf", [ListOfA, A, T.Int], LastIndexOf, pass),
             Global(
                 "sets.contains", [ListOfA, ListOfA, T.Bool],
-                static x => CelBool.Of(HasAll(x.List(0), x.List(1), x.Meter)), Prices.Sets(1)),
+                static x => CelBool.Of(HasAll(x.List(0), x.List(1), x.Tracker)), CallCosts.Sets(1)),
             Global(
                 "sets.equivalent", [ListOfA, ListOfA, T.Bool],
-                static x => CelBool.Of(HasAll(x.List(0), x.List(1), x.Meter) && HasAll(x.List(1), x.List(0), x.Meter)),
-                Prices.Sets(2)),
+                static x =>
+                    CelBool.Of(HasAll(x.List(0), x.List(1), x.Tracker) && HasAll(x.List(1), x.List(0), x.Tracker)),
+                CallCosts.Sets(2)),
             Global(
                 "sets.intersects", [ListOfA, ListOfA, T.Bool],
-                static x => CelBool.Of(Found(x.List(1), x.List(0), x.Meter).Contains(true)), Prices.Sets(1)),
+                static x => CelBool.Of(Found(x.List(1), x.List(0), x.Tracker).Contains(true)), CallCosts.Sets(1)),
         ];
     }
 
-    private static bool HasAll(CelList list, CelList sought, Meter meter) =>
-        !Found(list, sought, meter).Contains(false);
+    private static bool HasAll(CelList list, CelList sought, CostTracker tracker) =>
+        !Found(list, sought, tracker).Contains(false);
 
-    private static IEnumerable<bool> Found(CelList list, CelList sought, Meter meter) => sought.Items.Select(item =>
+    private static IEnumerable<bool> Found(
+        CelList list, CelList sought, CostTracker tracker) => sought.Items.Select(item =>
     {
-        meter.Work(1);
-        return list.IndexOf(item, meter) >= 0;
+        tracker.Work(1);
+        return list.IndexOf(item, tracker) >= 0;
     });
 
     private static CelValue IsSorted(Operands x)
@@ -78,7 +80,7 @@ internal static class ListFunctions
     {
         for (int index = 0; index < x[0].Size && sum is not CelError; index++)
         {
-            sum = Operators.Add(sum, x.List(0)[index], x.Meter);
+            sum = Operators.Add(sum, x.List(0)[index], x.Tracker);
         }
 
         return sum;
@@ -87,7 +89,7 @@ internal static class ListFunctions
     private static CelInt LastIndexOf(Operands x)
     {
         int index = x.List(0).Count - 1;
-        while (index >= 0 && !x.List(0)[index].IsEqualTo(x[1], x.Meter))
+        while (index >= 0 && !x.List(0)[index].IsEqualTo(x[1], x.Tracker))
         {
             index--;
         }

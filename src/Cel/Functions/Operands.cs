@@ -1,11 +1,11 @@
 namespace Keelson.Cel.Functions;
 
 /// <summary>The arguments of a call. The typed members are for operands whose type the signature guarantees.</summary>
-internal readonly ref struct Operands(ReadOnlySpan<CelValue> values, Meter meter, object? prepared = null)
+internal readonly ref struct Operands(ReadOnlySpan<CelValue> values, CostTracker tracker, object? prepared = null)
 {
     public ReadOnlySpan<CelValue> Values { get; } = values;
 
-    public Meter Meter => meter;
+    public CostTracker Tracker => tracker;
 
     /// <summary>What the planner made of a constant operand.</summary>
     public object? Prepared => prepared;
@@ -18,7 +18,7 @@ internal readonly ref struct Operands(ReadOnlySpan<CelValue> values, Meter meter
     public string Text(int index)
     {
         string text = ((CelString)Values[index]).Value;
-        meter.Read(text.Length);
+        tracker.Read(text.Length);
         return text;
     }
 

@@ -18,19 +18,20 @@ internal static class Operators
         Operator("_[_]", [MapOfAB, A, B], Special),
         Operator("!_", [T.Bool, T.Bool], static x => x[0] is CelBool b ? CelBool.Of(!b.Value) : CelError.NoOverload),
         Operator(
-            "_==_", [A, A, T.Bool], static x => CelBool.Of(x[0].IsEqualTo(x[1], x.Meter)), KubernetesPrices.Equality),
-        Operator("_!=_", [A, A, T.Bool], static x => CelBool.Of(!x[0].IsEqualTo(x[1], x.Meter)), Prices.Comparison),
-        Operator("@in", [A, ListOfA, T.Bool], In, Prices.InList),
+            "_==_", [A, A, T.Bool], static x => CelBool.Of(x[0].IsEqualTo(x[1], x.Tracker)), KubernetesCosts.Equality),
+        Operator(
+            "_!=_", [A, A, T.Bool], static x => CelBool.Of(!x[0].IsEqualTo(x[1], x.Tracker)), CallCosts.Comparison),
+        Operator("@in", [A, ListOfA, T.Bool], In, CallCosts.InList),
         Operator("@in", [A, MapOfAB, T.Bool], In),
         Operator("-_", [T.Double, T.Double], Negate),
         Operator("-_", [T.Int, T.Int], Negate),
-        Operator("_+_", [T.Bytes, T.Bytes, T.Bytes], Add, Prices.JoinTexts),
+        Operator("_+_", [T.Bytes, T.Bytes, T.Bytes], Add, CallCosts.JoinTexts),
         .. Closed("_+_", Add, T.Double, T.Duration),
         Operator("_+_", [T.Duration, T.Timestamp, T.Timestamp], Add),
         Operator("_+_", [T.Timestamp, T.Duration, T.Timestamp], Add),
         .. Closed("_+_", Add, T.Int),
-        Operator("_+_", [ListOfA, ListOfA, ListOfA], Add, Prices.JoinLists),
-        Operator("_+_", [T.String, T.String, T.String], Add, Prices.JoinTexts),
+        Operator("_+_", [ListOfA, ListOfA, ListOfA], Add, CallCosts.JoinLists),
+        Operator("_+_", [T.String, T.String, T.String], Add, CallCosts.JoinTexts),
         .. Closed("_+_", Add, T.Uint),
         .. Closed("_-_", Subtract, T.Double, T.Duration, T.Int, T.Uint),
         Operator("_-_", [T.Timestamp, T.Duration, T.Timestamp], Subtract),
@@ -45,17 +46,17 @@ internal static class Operators
         .. new[] { T.Bytes, ListOfA, MapOfAB, T.String }.Select(static type => Operator("size", [type, T.Int], Size))
             .SelectMany(static size => new[] { size, size with { IsMember = true } }),
         Global("cel.@mapInsert", [MapOfAB, A, B, MapOfAB],
-            static x => Insert(x.As<CelMap.Built>(0), x[1], x[2], x.Meter)),
+            static x => Insert(x.As<CelMap.Built>(0), x[1], x[2], x.Tracker)),
         Global("cel.@mapInsert", [MapOfAB, MapOfAB, MapOfAB], InsertAll),
     ];
 
-    public static CelValue Add(CelValue left, CelValue right, Meter meter)
+    public static CelValue Add(CelValue left, CelValue right, CostTracker tracker)
     {
-        meter.AllocateText(left is CelString or CelBytes ? left.Size + right.Size : 0);
+        tracker.AllocateText(left is CelString or CelBytes ? left.Size + right.Size : 0);
         return (left, right) switch
         {
             (CelInt a, CelInt b) => CelInt.Checked((Int128)a.Value + b.Value),
-            (CelList a, CelList b) => a.Concat(b, meter),
+            (CelList a, CelList b) => a.Concat(b, tracker),
             (CelString a, CelString b) => new CelString(a.Value + b.Value),
             (CelUint a, CelUint b) => CelUint.Checked((Int128)a.Value + b.Value),
             (CelDouble a, CelDouble b) => new CelDouble(a.Value + b.Value),
@@ -78,14 +79,14 @@ internal static class Operators
         [
             .. OrderedTypes.Select(type => Operator(
                 function, [type, type, T.Bool], Compare,
-                type == T.String || type == T.Bytes ? Prices.Comparison : null)),
+                type == T.String || type == T.Bytes ? CallCosts.Comparison : null)),
             .. numbers.SelectMany(left => numbers.Where(right => right != left)
                 .Select(right => Operator(function, [left, right, T.Bool], Compare))),
         ];
 
         CelValue Compare(Operands x)
         {
-            x.Meter.Read(Math.Min(x[0].Size, x[1].Size));
+            x.Tracker.Read(Math.Min(x[0].Size, x[1].Size));
             return ValueOrder.Compare(x[0], x[1]) is { } order ? CelBool.Of(holds(order))
                 : x[0] is CelDouble { Value: double.NaN } || (IsNumber(x[0]) && IsNumber(x[1]))
                     ? new CelError("NaN values cannot be ordered")
@@ -103,10 +104,10 @@ internal static class Operators
 
     private static CelValue In(Operands x)
     {
-        x.Meter.Read(x[0].Size);
+        x.Tracker.Read(x[0].Size);
         return x[1] switch
         {
-            CelList list => CelBool.Of(list.IndexOf(x[0], x.Meter) >= 0),
+            CelList list => CelBool.Of(list.IndexOf(x[0], x.Tracker) >= 0),
             CelMap map => map.Find(x[0]) is var found && found is CelError ? found : CelBool.Of(found is not null),
             _ => CelError.NoOverload,
         };
@@ -121,7 +122,7 @@ internal static class Operators
         var other => Unsupported("-_", other),
     };
 
-    private static CelValue Add(Operands x) => Add(x[0], x[1], x.Meter);
+    private static CelValue Add(Operands x) => Add(x[0], x[1], x.Tracker);
 
     private static CelValue Subtract(Operands x) => (x[0], x[1]) switch
     {
@@ -162,10 +163,10 @@ internal static class Operators
     };
 
     /// <summary>Only macros can call it, and they do so with their accumulator.</summary>
-    private static CelValue Insert(CelMap.Built map, CelValue key, CelValue value, Meter meter)
+    private static CelValue Insert(CelMap.Built map, CelValue key, CelValue value, CostTracker tracker)
     {
-        meter.AllocateValues(1);
-        meter.Read(key.Size);
+        tracker.AllocateValues(1);
+        tracker.Read(key.Size);
         return map.Entries.TryAdd(key, value) ? map : new CelError($"insert failed: key {key} already exists");
     }
 
@@ -174,7 +175,7 @@ internal static class Operators
         CelMap more = x.As<CelMap>(1);
         foreach (CelValue key in more.Keys)
         {
-            if (Insert(x.As<CelMap.Built>(0), key, more.Find(key) ?? CelNull.Instance, x.Meter) is CelError error)
+            if (Insert(x.As<CelMap.Built>(0), key, more.Find(key) ?? CelNull.Instance, x.Tracker) is CelError error)
             {
                 return error;
             }

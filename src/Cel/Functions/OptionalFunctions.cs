@@ -37,7 +37,7 @@ internal static class OptionalFunctions
 
     private static CelValue Unwrap(Operands x)
     {
-        x.Meter.AllocateItems(x[0].Size);
+        x.Tracker.AllocateItems(x[0].Size);
         return x.List(0).Items.FirstOrDefault(static item => item is not CelOptional) is { } other
             ? new CelError($"value {other} is not optional")
             : CelList.Of(x.List(0).Items.Select(static item => ((CelOptional)item).Value).OfType<CelValue>());

@@ -7,22 +7,22 @@ namespace Keelson.Cel.Functions;
 /// <param name="IsMember">It is called as a method of its first operand.</param>
 /// <param name="Signature">The types of the operands, and last that of the result.</param>
 /// <param name="Run">The body; never called with an error as operand.</param>
-/// <param name="Price">What a call costs.</param>
-internal sealed record Overload(string Function, bool IsMember, CelType[] Signature, Overload.Body Run, Price Price)
+/// <param name="Cost">What a call costs.</param>
+internal sealed record Overload(string Function, bool IsMember, CelType[] Signature, Overload.Body Run, CallCost Cost)
 {
     public delegate CelValue Body(Operands operands);
 
     /// <summary>All overloads of the function share this body, which checks the types of its operands itself.</summary>
     public bool TakesAnything { get; init; }
 
-    public static Overload Global(string function, CelType[] signature, Body run, Price? price = null) =>
-        new(function, false, signature, run, price ?? Prices.Unit);
+    public static Overload Global(string function, CelType[] signature, Body run, CallCost? cost = null) =>
+        new(function, false, signature, run, cost ?? CallCosts.Unit);
 
-    public static Overload Member(string function, CelType[] signature, Body run, Price? price = null) =>
-        new(function, true, signature, run, price ?? Prices.Unit);
+    public static Overload Member(string function, CelType[] signature, Body run, CallCost? cost = null) =>
+        new(function, true, signature, run, cost ?? CallCosts.Unit);
 
-    public static Overload Operator(string function, CelType[] signature, Body run, Price? price = null) =>
-        Global(function, signature, run, price) with { TakesAnything = true };
+    public static Overload Operator(string function, CelType[] signature, Body run, CallCost? cost = null) =>
+        Global(function, signature, run, cost) with { TakesAnything = true };
 
     /// <summary>A placeholder body for functions that the evaluator implements itself.</summary>
     public static CelValue Special(Operands operands) => CelError.NoOverload;

@@ -17,17 +17,17 @@ internal static class RegexFunctions
     public static IEnumerable<Overload> All() =>
     [
         Operator("matches", [T.String, T.String, T.Bool], Matches),
-        Operator("matches", [T.String, T.String, T.Bool], Matches, Prices.Matches) with { IsMember = true },
-        Member("find", [T.String, T.String, T.String], Find, KubernetesPrices.Find),
-        Member("findAll", [T.String, T.String, Library.Texts], FindAll, KubernetesPrices.Find),
-        Member("findAll", [T.String, T.String, T.Int, Library.Texts], FindAll, KubernetesPrices.Find),
+        Operator("matches", [T.String, T.String, T.Bool], Matches, CallCosts.Matches) with { IsMember = true },
+        Member("find", [T.String, T.String, T.String], Find, KubernetesCosts.Find),
+        Member("findAll", [T.String, T.String, Library.Texts], FindAll, KubernetesCosts.Find),
+        Member("findAll", [T.String, T.String, T.Int, Library.Texts], FindAll, KubernetesCosts.Find),
     ];
 
-    private static Re2? PatternOf(Operands x, out string fault)
+    private static Re2? PatternOf(Operands x, out string error)
     {
-        fault = "";
-        x.Meter.Work(x.Prepared is null ? x[1].Size * ParseWork : 0);
-        return x.Prepared as Re2 ?? (Re2.TryParse(x.Text(1), out Re2? pattern, out fault) ? pattern : null);
+        error = "";
+        x.Tracker.Work(x.Prepared is null ? x[1].Size * ParseWork : 0);
+        return x.Prepared as Re2 ?? (Re2.TryParse(x.Text(1), out Re2? pattern, out error) ? pattern : null);
     }
 
     private static CelValue Matches(Operands x)
@@ -37,14 +37,14 @@ internal static class RegexFunctions
             return x.Prepared is null ? Unsupported("matches", x[0]) : CelError.NoOverload;
         }
 
-        if (PatternOf(x, out string fault) is not { } pattern)
+        if (PatternOf(x, out string error) is not { } pattern)
         {
-            return new CelError(fault);
+            return new CelError(error);
         }
 
-        long steps = StepsLeft(x.Meter);
+        long steps = StepsLeft(x.Tracker);
         bool isMatch = pattern.IsMatch(text.Value, ref steps);
-        ChargeSteps(x.Meter, steps);
+        ChargeSteps(x.Tracker, steps);
         return CelBool.Of(isMatch);
     }
 
@@ -59,18 +59,18 @@ internal static class RegexFunctions
     /// <summary>An empty match right after another match does not count.</summary>
     private static CelValue FindAll(Operands x, long limit)
     {
-        if (PatternOf(x, out string fault) is not { } pattern)
+        if (PatternOf(x, out string error) is not { } pattern)
         {
-            return new CelError($"Illegal regex: {fault}");
+            return new CelError($"Illegal regex: {error}");
         }
 
         string text = x.Text(0);
         List<CelValue> matches = [];
         for (int offset = 0, lastEnd = -1; offset <= text.Length && matches.Count != limit;)
         {
-            long steps = StepsLeft(x.Meter);
+            long steps = StepsLeft(x.Tracker);
             Range? found = pattern.Find(text, offset, ref steps);
-            ChargeSteps(x.Meter, steps);
+            ChargeSteps(x.Tracker, steps);
             if (found is not { End.Value: var end } match)
             {
                 break;
@@ -78,7 +78,7 @@ internal static class RegexFunctions
 
             if (end > lastEnd)
             {
-                x.Meter.AllocateValues(1);
+                x.Tracker.AllocateValues(1);
                 matches.Add(new CelString(text[match]));
             }
 
@@ -89,8 +89,8 @@ internal static class RegexFunctions
         return new CelList.Built(matches);
     }
 
-    private static long StepsLeft(Meter meter) => meter.WorkLeft * StepsPerUnit;
+    private static long StepsLeft(CostTracker tracker) => tracker.WorkLeft * StepsPerUnit;
 
-    private static void ChargeSteps(Meter meter, long stepsLeft) =>
-        meter.Work(meter.WorkLeft - (stepsLeft < 0 ? -1 : stepsLeft / StepsPerUnit));
+    private static void ChargeSteps(CostTracker tracker, long stepsLeft) =>
+        tracker.Work(tracker.WorkLeft - (stepsLeft < 0 ? -1 : stepsLeft / StepsPerUnit));
 }

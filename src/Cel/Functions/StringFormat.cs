@@ -12,11 +12,11 @@ internal static class StringFormat
 
     public static CelValue Run(Operands x)
     {
-        (CelList arguments, Meter meter) = (x.List(1), x.Meter);
+        (CelList arguments, CostTracker tracker) = (x.List(1), x.Tracker);
         return Expand(x.Text(0), arguments.Count, (clause, index) =>
         {
-            CelValue text = Write(clause, arguments[index], meter);
-            meter.AllocateText(2 * text.Size);
+            CelValue text = Write(clause, arguments[index], tracker);
+            tracker.AllocateText(2 * text.Size);
             return text;
         });
     }
@@ -43,9 +43,9 @@ internal static class StringFormat
                 return new CelError(format.IsEmpty ? "unexpected end of string" : $"index {index} out of range");
             }
 
-            if (ReadClause(ref format, out Clause clause) is { } fault)
+            if (ReadClause(ref format, out Clause clause) is { } error)
             {
-                return new CelError($"could not parse formatting clause: {fault}");
+                return new CelError($"could not parse formatting clause: {error}");
             }
 
             CelValue text = write(clause, index++);
@@ -109,10 +109,10 @@ internal static class StringFormat
             : $"unrecognized formatting clause \"{clause.Letter}\"";
     }
 
-    private static CelValue Write(Clause clause, CelValue value, Meter meter) => (clause.Letter, value) switch
+    private static CelValue Write(Clause clause, CelValue value, CostTracker tracker) => (clause.Letter, value) switch
     {
         _ when !Takes(clause.Letter, value.Type.Kind) => TypeError(clause.Letter, value.Type),
-        ('s', CelList or CelMap) => WritePart(value, meter),
+        ('s', CelList or CelMap) => WritePart(value, tracker),
         ('s' or 'd', _) => Conversions.ToText(value),
         ('f' or 'e', CelDouble or CelString { Value: "NaN" or "Infinity" or "-Infinity" }) =>
             new CelString(WriteNumber(clause, (value as CelDouble ?? (CelDouble)Conversions.ToDouble(value)).Value)),
@@ -151,16 +151,16 @@ internal static class StringFormat
     }
 
     /// <summary>Parts of lists and maps are written as literals.</summary>
-    private static CelValue WritePart(CelValue value, Meter meter)
+    private static CelValue WritePart(CelValue value, CostTracker tracker)
     {
-        meter.Descend();
+        tracker.Descend();
         CelValue text = value switch
         {
-            CelList list => Enclose("[", list.Items.Select(item => WritePart(item, meter)), "]"),
+            CelList list => Enclose("[", list.Items.Select(item => WritePart(item, tracker)), "]"),
             CelMap map =>
-                Enclose("{", map.Keys.Select(key => (Text: WritePart(key, meter), Value: map.Find(key) ?? key))
+                Enclose("{", map.Keys.Select(key => (Text: WritePart(key, tracker), Value: map.Find(key) ?? key))
                 .OrderBy(static entry => entry.Text.ToString(), StringComparer.Ordinal)
-                .Select(entry => Enclose($"{entry.Text}:", [WritePart(entry.Value, meter)], "")), "}"),
+                .Select(entry => Enclose($"{entry.Text}:", [WritePart(entry.Value, tracker)], "")), "}"),
             CelString => new CelString(Quoted()),
             CelBytes => Conversions.ToText(value) as CelError ?? (CelValue)new CelString($"b{Quoted()}"),
             CelDuration or CelTimestamp => new CelString($"{value.Type}({Quoted()})"),
@@ -170,7 +170,7 @@ internal static class StringFormat
                 ? Conversions.ToText(value)
                 : new CelError($"no formatting function for {value.Type.Name}"),
         };
-        meter.AllocateText(128 + text.Size);
+        tracker.AllocateText(128 + text.Size);
         return text;
 
         string Quoted() => GoStrings.Quote(value.ToString() ?? "");

@@ -1,7 +1,7 @@
 using System.Text;
 using Keelson.Cel.Costs;
 using static Keelson.Cel.Functions.Overload;
-using K = Keelson.Cel.Costs.KubernetesPrices;
+using K = Keelson.Cel.Costs.KubernetesCosts;
 using T = Keelson.Cel.Types.CelType;
 
 namespace Keelson.Cel.Functions;
@@ -13,9 +13,9 @@ internal static class StringFunctions
 
     public static IEnumerable<Overload> All() =>
     [
-        Test("contains", static (text, part, meter) => Search(text, part, 0, meter) >= 0, Prices.Contains),
-        Test("startsWith", static (text, part, _) => text.StartsWith(part, Ordinal), Prices.Affix),
-        Test("endsWith", static (text, part, _) => text.EndsWith(part, Ordinal), Prices.Affix),
+        Test("contains", static (text, part, tracker) => Search(text, part, 0, tracker) >= 0, CallCosts.Contains),
+        Test("startsWith", static (text, part, _) => text.StartsWith(part, Ordinal), CallCosts.Affix),
+        Test("endsWith", static (text, part, _) => text.EndsWith(part, Ordinal), CallCosts.Affix),
         Member("charAt", [T.String, T.Int, T.String], CharAt),
         Member("indexOf", [T.String, T.String, T.Int], IndexOf, K.Traversal),
         Member("indexOf", [T.String, T.String, T.Int, T.Int], IndexOf, K.Traversal),
@@ -30,30 +30,30 @@ internal static class StringFunctions
         Member("substring", [T.String, T.Int, T.String], Substring, K.Rewrite),
         Member("substring", [T.String, T.Int, T.Int, T.String], Substring, K.Rewrite),
         Member("trim", [T.String, T.String], static x => new CelString(x.Text(0).Trim()), K.Rewrite),
-        Member("format", [T.String, T.AnyList, T.String], StringFormat.Run, Prices.Format),
-        Global("strings.quote", [T.String, T.String], Quote, Prices.Quote),
+        Member("format", [T.String, T.AnyList, T.String], StringFormat.Run, CallCosts.Format),
+        Global("strings.quote", [T.String, T.String], Quote, CallCosts.Quote),
         Member("join", [Library.Texts, T.String], Join, K.Join),
         Member("join", [Library.Texts, T.String, T.String], Join, K.Join),
     ];
 
-    private static Overload Test(string function, Func<string, string, Meter, bool> holds, Price price)
+    private static Overload Test(string function, Func<string, string, CostTracker, bool> holds, CallCost cost)
     {
-        return Member(function, [T.String, T.String, T.Bool], Run, price) with { TakesAnything = true };
+        return Member(function, [T.String, T.String, T.Bool], Run, cost) with { TakesAnything = true };
 
         CelValue Run(Operands x) => x.Values is [CelString text, CelString]
-            ? CelBool.Of(holds(text.Value, x.Text(1), x.Meter))
+            ? CelBool.Of(holds(text.Value, x.Text(1), x.Tracker))
             : CelError.NoOverload;
     }
 
     /// <summary>In the worst case a search compares the whole substring at each position.</summary>
-    private static int Search(string text, string part, int start, Meter meter)
+    private static int Search(string text, string part, int start, CostTracker tracker)
     {
         int found = -1;
         for (int offset = start; found < 0 && offset <= text.Length - part.Length; offset += 256)
         {
             int length = Math.Min(text.Length - offset, part.Length + 255);
             found = text.IndexOf(part, offset, length, Ordinal);
-            meter.Read(((found < 0 ? length - part.Length : found - offset) + 1L) * (1 + part.Length / 16));
+            tracker.Read(((found < 0 ? length - part.Length : found - offset) + 1L) * (1 + part.Length / 16));
         }
 
         return found;
@@ -70,7 +70,7 @@ internal static class StringFunctions
     private static CelValue CharAt(Operands x)
     {
         (CelString text, long index) = (x.As<CelString>(0), x.Int(1));
-        x.Meter.Work(text.Size == text.Value.Length ? 0 : text.Size / 2);
+        x.Tracker.Work(text.Size == text.Value.Length ? 0 : text.Size / 2);
         return index < 0 || index > text.Size ? OutOfRange(index) : Cut(text, index, Math.Min(index + 1, text.Size));
     }
 
@@ -89,7 +89,8 @@ internal static class StringFunctions
         (CelString text, string part, long start) = (x.As<CelString>(0), x.Text(1), x.Count == 3 ? x.Int(2) : 0);
         return part.Length == 0 ? new CelInt(start)
             : start < 0 ? OutOfRange(start)
-            : PositionOf(text.Value, start >= text.Size ? -1 : Search(text.Value, part, text.OffsetOf(start), x.Meter));
+            : PositionOf(
+                text.Value, start >= text.Size ? -1 : Search(text.Value, part, text.OffsetOf(start), x.Tracker));
     }
 
     private static CelValue LastIndexOf(Operands x)
@@ -101,7 +102,7 @@ internal static class StringFunctions
             return part.Length == 0 ? new CelInt(last) : last < 0 ? OutOfRange(last) : new CelInt(-1);
         }
 
-        x.Meter.Read(text.Size * (1 + part.Length / 16));
+        x.Tracker.Read(text.Size * (1 + part.Length / 16));
         int end = Math.Min(text.OffsetOf(last) + part.Length, text.Value.Length);
         return PositionOf(text.Value, text.Value.AsSpan(0, end).LastIndexOf(part));
     }
@@ -112,10 +113,10 @@ internal static class StringFunctions
     /// <summary>
     /// The positions of a separator, up to the limit; an empty one matches before and after each code point.
     /// </summary>
-    private static IEnumerable<int> OffsetsOf(string text, string separator, long limit, Meter meter)
+    private static IEnumerable<int> OffsetsOf(string text, string separator, long limit, CostTracker tracker)
     {
         int offset = 0;
-        for (long count = 0; count != limit && (offset = Search(text, separator, offset, meter)) >= 0; count++)
+        for (long count = 0; count != limit && (offset = Search(text, separator, offset, tracker)) >= 0; count++)
         {
             yield return offset;
             offset += separator.Length > 0
@@ -129,9 +130,9 @@ internal static class StringFunctions
         (string text, string old, string next) = (x.Text(0), x.Text(1), x.Text(2));
         var result = new StringBuilder();
         int done = 0;
-        foreach (int match in OffsetsOf(text, old, x.Count == 4 ? x.Int(3) : -1, x.Meter))
+        foreach (int match in OffsetsOf(text, old, x.Count == 4 ? x.Int(3) : -1, x.Tracker))
         {
-            x.Meter.AllocateText(2L * next.Length);
+            x.Tracker.AllocateText(2L * next.Length);
             result.Append(text, done, match - done).Append(next);
             done = match + old.Length;
         }
@@ -149,7 +150,7 @@ internal static class StringFunctions
         }
 
         int done = 0;
-        foreach (int match in OffsetsOf(text, separator, -1, x.Meter))
+        foreach (int match in OffsetsOf(text, separator, -1, x.Tracker))
         {
             if (parts.Count + 1 == limit || match == text.Length)
             {
@@ -158,7 +159,7 @@ internal static class StringFunctions
 
             if (match + separator.Length > 0)
             {
-                x.Meter.AllocateValues(1);
+                x.Tracker.AllocateValues(1);
                 parts.Add(new CelString(text[done..match]));
                 done = match + separator.Length;
             }
@@ -175,7 +176,7 @@ internal static class StringFunctions
 
     private static CelString Quote(Operands x)
     {
-        x.Meter.AllocateText(2 * x[0].Size);
+        x.Tracker.AllocateText(2 * x[0].Size);
         var quoted = new StringBuilder("\"");
         foreach (char letter in x.Text(0))
         {

@@ -39,7 +39,7 @@ internal static class TimeFunctions
         CelValue Run(Operands x)
         {
             CelTimestamp time = x.As<CelTimestamp>(0);
-            CelValue offset = OffsetSeconds(x.Count == 1 ? "" : x.Text(1), time, x.Meter);
+            CelValue offset = OffsetSeconds(x.Count == 1 ? "" : x.Text(1), time, x.Tracker);
             if (offset is not CelInt seconds)
             {
                 return offset;
@@ -51,7 +51,7 @@ internal static class TimeFunctions
     }
 
     /// <summary>Of "+05:30" or "Europe/Paris".</summary>
-    private static CelValue OffsetSeconds(string zone, CelTimestamp time, Meter meter)
+    private static CelValue OffsetSeconds(string zone, CelTimestamp time, CostTracker tracker)
     {
         if (zone is "" or "UTC")
         {
@@ -65,7 +65,7 @@ internal static class TimeFunctions
                 : NotANumber(Number(hours) is null ? hours : minutes);
         }
 
-        meter.Work(ZoneWork);
+        tracker.Work(ZoneWork);
         return zone.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '_' or '-' or '+')
             && zone[0] != '/' && TimeZoneInfo.TryFindSystemTimeZoneById(zone, out TimeZoneInfo? found)
             ? new CelInt((long)found.GetUtcOffset(DateTimeOffset.FromUnixTimeSeconds(time.Seconds)).TotalSeconds)

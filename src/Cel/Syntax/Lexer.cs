@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Keelson.Cel.Syntax;
 
 /// <summary>Splits a source into the tokens of CEL's grammar. Invalid input is reported and skipped.</summary>
-internal sealed class Lexer(string source, SourceFaults faults)
+internal sealed class Lexer(string source, SourceErrors errors)
 {
     private const string Digits = "0123456789";
     private const string NameLetters = Digits + "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_";
@@ -40,7 +40,7 @@ internal sealed class Lexer(string source, SourceFaults faults)
             {
                 // The offending character is skipped too.
                 _offset += Rest.IsEmpty ? 0 : char.IsHighSurrogate(Rest[0]) && Rest.Length > 1 ? 2 : 1;
-                faults.Add(start, $"Syntax error: token recognition error at: '{source[start.._offset]}'");
+                errors.Add(start, $"Syntax error: token recognition error at: '{source[start.._offset]}'");
             }
         }
 

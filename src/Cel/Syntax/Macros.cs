@@ -4,7 +4,7 @@ namespace Keelson.Cel.Syntax;
 /// Expands macros to the trees that cel-go makes of them (parser/macro.go, ext/comprehensions.go), since costs are
 /// counted by their nodes.
 /// </summary>
-internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
+internal sealed class Macros(SourceErrors errors, Macros.Extras extras)
 {
     /// <summary>No source can name it.</summary>
     public const string Accumulator = "@result";
@@ -69,7 +69,7 @@ internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
             return new Expr.Selection(_offset, selection.Operand, selection.Field.Value, isTest: true);
         }
 
-        faults.Add(tested.Offset, "invalid argument to has() macro");
+        errors.Add(tested.Offset, "invalid argument to has() macro");
         return tested;
     }
 
@@ -90,7 +90,7 @@ internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
     {
         if (arguments[0] is not Expr.Identifier)
         {
-            faults.Add(arguments[0].Offset, $"{function}() variable name must be a simple identifier");
+            errors.Add(arguments[0].Offset, $"{function}() variable name must be a simple identifier");
         }
 
         Expr mapped = Bind(NameOf(arguments[0]), new Expr.Call(_offset, "value", true, target), arguments[1]);
@@ -104,7 +104,7 @@ internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
         const string Input = "@__sortBy_input__";
         if (target is Expr.Literal or Expr.MapLiteral or Expr.Message)
         {
-            faults.Add(
+            errors.Add(
                 target.Offset,
                 "sortBy can only be applied to a list, identifier, comprehension, call or select expression");
         }
@@ -120,15 +120,15 @@ internal sealed class Macros(SourceFaults faults, Macros.Extras extras)
         string[] names = [.. variables.Select(NameOf)];
         if (Array.IndexOf(names, "") is >= 0 and var nameless)
         {
-            faults.Add(variables[nameless].Offset, noName);
+            errors.Add(variables[nameless].Offset, noName);
         }
         else if (names is [var first, var second] && first == second)
         {
-            faults.Add(variables[1].Offset, $"duplicate variable name: {first}");
+            errors.Add(variables[1].Offset, $"duplicate variable name: {first}");
         }
         else if (Array.IndexOf(names, "__result__") is >= 0 and var clash)
         {
-            faults.Add(variables[clash].Offset, "iteration variable overwrites accumulator variable");
+            errors.Add(variables[clash].Offset, "iteration variable overwrites accumulator variable");
         }
 
         return names;

@@ -27,7 +27,7 @@ internal sealed partial class Parser
         CelValue value = ReadLiteral();
         if (value is CelError error)
         {
-            _faults.Add(first.Offset, error.Message);
+            _errors.Add(first.Offset, error.Message);
         }
 
         return new Expr.Literal(first.Offset, value);
@@ -52,7 +52,7 @@ internal sealed partial class Parser
         _position++;
         if (ReservedWords.Contains(name.Text))
         {
-            _faults.Add(first.Offset, $"reserved identifier: {name.Text}");
+            _errors.Add(first.Offset, $"reserved identifier: {name.Text}");
         }
 
         return Next.Is("(")

@@ -18,7 +18,7 @@ internal sealed partial class Parser
 
     private readonly string _source;
     private readonly List<Token> _tokens;
-    private readonly SourceFaults _faults;
+    private readonly SourceErrors _errors;
     private readonly Macros _macros;
 
     /// <summary>What the open brackets and conditionals wait for, innermost last.</summary>
@@ -29,18 +29,18 @@ internal sealed partial class Parser
     /// <summary>The longest chain of operators, selections and member calls in what was read last.</summary>
     private int _height;
 
-    private Parser(string source, SourceFaults faults, Macros.Extras extras)
+    private Parser(string source, SourceErrors errors, Macros.Extras extras)
     {
         _source = source;
-        _tokens = new Lexer(source, faults).ReadAll();
-        _faults = faults;
-        _macros = new Macros(faults, extras);
+        _tokens = new Lexer(source, errors).ReadAll();
+        _errors = errors;
+        _macros = new Macros(errors, extras);
     }
 
     private Token Next => _tokens[_position];
 
     /// <exception cref="CompilationStoppedException">A syntax error, or a limit is exceeded.</exception>
-    public static Expr Parse(string source, SourceFaults faults, Macros.Extras extras)
+    public static Expr Parse(string source, SourceErrors errors, Macros.Extras extras)
     {
         int size = CelString.CountCodePoints(source);
         if (size > CodePointsMax)
@@ -48,14 +48,14 @@ internal sealed partial class Parser
             throw Limit($"expression code point size exceeds limit: size: {size}, limit {CodePointsMax}");
         }
 
-        var parser = new Parser(source, faults, extras);
+        var parser = new Parser(source, errors, extras);
         Expr root = parser.ReadExpression();
         return parser.Next.Kind == TokenKind.End
             ? root
             : throw parser.Unexpected("<EOF>", parser.Ahead(1).Kind == TokenKind.End);
     }
 
-    private static CompilationStoppedException Limit(string message) => new(SourceFaults.NoOffset, message);
+    private static CompilationStoppedException Limit(string message) => new(SourceErrors.NoOffset, message);
 
     /// <summary>A tree of the least height, so that a long chain of || or &amp;&amp; needs little stack.</summary>
     private static Expr Balance(string function, ReadOnlySpan<Expr> terms, ReadOnlySpan<int> offsets)
@@ -170,7 +170,7 @@ internal sealed partial class Parser
         Token name = Next.Kind is TokenKind.Name or TokenKind.QuotedName ? _tokens[_position++] : throw NoField(dot);
         if (name.Kind == TokenKind.QuotedName)
         {
-            _faults.Add(name.Offset, "unsupported syntax: '`'");
+            _errors.Add(name.Offset, "unsupported syntax: '`'");
         }
         else if (!isOptional && Next.Is("("))
         {

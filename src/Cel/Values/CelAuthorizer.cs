@@ -2,9 +2,10 @@ namespace Keelson.Cel.Values;
 
 /// <summary>The variable authorizer, or a partly built authorization check.</summary>
 /// <param name="type">The stage that the check has reached.</param>
-/// <param name="question">The attributes set so far.</param>
-/// <param name="answers">Gives null for a question whose answer is not known yet.</param>
-internal sealed class CelAuthorizer(CelType type, AccessQuestion question, Func<AccessQuestion, CelDecision?> answers)
+/// <param name="query">The attributes set so far.</param>
+/// <param name="responses">Gives null for a question whose answer is not known yet.</param>
+internal sealed class CelAuthorizer(
+    CelType type, AuthorizationQuery query, Func<AuthorizationQuery, CelDecision?> responses)
     : CelValue
 {
     public static readonly CelType AuthorizerType = CelType.Object("kubernetes.authorization.Authorizer");
@@ -12,25 +13,25 @@ internal sealed class CelAuthorizer(CelType type, AccessQuestion question, Func<
     public static readonly CelType GroupCheckType = CelType.Object("kubernetes.authorization.GroupCheck");
     public static readonly CelType ResourceCheckType = CelType.Object("kubernetes.authorization.ResourceCheck");
 
-    public AccessQuestion Question => question;
+    public AuthorizationQuery Query => query;
 
     public override CelType Type => type;
 
     /// <summary>For the variable authorizer.</summary>
-    public static CelAuthorizer Of(Func<AccessQuestion, CelDecision?> answers) =>
-        new(AuthorizerType, new AccessQuestion(), answers);
+    public static CelAuthorizer Of(Func<AuthorizationQuery, CelDecision?> responses) =>
+        new(AuthorizerType, new AuthorizationQuery(), responses);
 
     /// <summary>For the variable authorizer.requestResource.</summary>
-    public CelAuthorizer ForResource(AccessQuestion resource) => With(ResourceCheckType, resource);
+    public CelAuthorizer ForResource(AuthorizationQuery resource) => With(ResourceCheckType, resource);
 
-    public CelAuthorizer With(CelType next, AccessQuestion more) => new(next, more, answers);
+    public CelAuthorizer With(CelType next, AuthorizationQuery more) => new(next, more, responses);
 
     /// <exception cref="EvaluationStoppedException">The answer is not known yet.</exception>
     public CelDecision Check(string verb)
     {
-        AccessQuestion whole = question with { Verb = verb };
-        return answers(whole) ?? throw new EvaluationStoppedException(whole);
+        AuthorizationQuery whole = query with { Verb = verb };
+        return responses(whole) ?? throw new EvaluationStoppedException(whole);
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other == this;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => other == this;
 }

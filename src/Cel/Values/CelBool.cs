@@ -16,7 +16,7 @@ internal sealed class CelBool : CelValue
 
     public static CelBool Of(bool value) => value ? True : False;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other == this;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => other == this;
 
     public override string ToString() => Value ? "true" : "false";
 }

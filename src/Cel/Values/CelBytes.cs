@@ -10,9 +10,9 @@ internal sealed class CelBytes(byte[] value) : CelValue
 
     public override bool IsZero => value.Length == 0;
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
-        meter.Read(Math.Min(value.Length, other is CelBytes ? other.Size : 0));
+        tracker.Read(Math.Min(value.Length, other is CelBytes ? other.Size : 0));
         return other is CelBytes bytes && value.AsSpan().SequenceEqual(bytes.Value);
     }
 

@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Values;
 
-/// <summary>The answer to an <see cref="AccessQuestion"/>.</summary>
+/// <summary>The answer to an <see cref="AuthorizationQuery"/>.</summary>
 internal sealed class CelDecision(bool isAllowed, string reason = "", string? error = null) : CelValue
 {
     public static readonly CelType DecisionType = CelType.Object("kubernetes.authorization.Decision");
@@ -13,5 +13,5 @@ internal sealed class CelDecision(bool isAllowed, string reason = "", string? er
 
     public override CelType Type => DecisionType;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other == this;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => other == this;
 }

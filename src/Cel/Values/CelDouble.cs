@@ -29,7 +29,7 @@ internal sealed class CelDouble(double value) : CelValue
             : digits.Insert(exponent + 1, "."));
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => ValueOrder.CompareNumbers(this, other) == 0;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => ValueOrder.CompareNumbers(this, other) == 0;
 
     /// <summary>As Go's %g.</summary>
     public override string ToString()

@@ -27,7 +27,7 @@ internal sealed class CelDuration(long nanoseconds) : CelValue
         return total is { } sum ? Checked(sum * sign) as CelDuration : null;
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
         other is CelDuration duration && duration.Nanoseconds == nanoseconds;
 
     public override string ToString() =>

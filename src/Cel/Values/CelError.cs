@@ -13,7 +13,7 @@ internal sealed class CelError(string message) : CelValue
     /// <summary>For a value of a type that cannot be used: itself if it is an error.</summary>
     public static CelError For(CelValue value) => value as CelError ?? NoOverload;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => false;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => false;
 
     public override string ToString() => message;
 }

@@ -11,7 +11,7 @@ internal sealed class CelInt(long value) : CelValue
     public static CelValue Checked(Int128 value) =>
         value < long.MinValue || value > long.MaxValue ? CelError.IntegerOverflow : new CelInt((long)value);
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => ValueOrder.CompareNumbers(this, other) == 0;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => ValueOrder.CompareNumbers(this, other) == 0;
 
     public override string ToString() => value.ToString(CultureInfo.InvariantCulture);
 }

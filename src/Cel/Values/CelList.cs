@@ -19,19 +19,19 @@ internal abstract class CelList : CelValue
     public static CelList Of(IEnumerable<string> texts) => Of(texts.Select(static text => new CelString(text)));
 
     /// <summary>CEL's +.</summary>
-    public virtual CelList Concat(CelList other, Meter meter)
+    public virtual CelList Concat(CelList other, CostTracker tracker)
     {
-        meter.AllocateItems((long)Count + other.Count);
+        tracker.AllocateItems((long)Count + other.Count);
         return Of(Items.Concat(other.Items));
     }
 
     /// <returns>-1 if no item is equal to the value.</returns>
-    public int IndexOf(CelValue value, Meter meter)
+    public int IndexOf(CelValue value, CostTracker tracker)
     {
         for (int index = 0; index < Count; index++)
         {
-            meter.Work(1);
-            if (this[index].IsEqualTo(value, meter))
+            tracker.Work(1);
+            if (this[index].IsEqualTo(value, tracker))
             {
                 return index;
             }
@@ -40,7 +40,7 @@ internal abstract class CelList : CelValue
         return -1;
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
         if (other is not CelList list || list.Count != Count)
         {
@@ -49,8 +49,8 @@ internal abstract class CelList : CelValue
 
         for (int index = 0; index < Count; index++)
         {
-            meter.Descend();
-            if (!this[index].IsEqualTo(list[index], meter))
+            tracker.Descend();
+            if (!this[index].IsEqualTo(list[index], tracker))
             {
                 return false;
             }
@@ -72,11 +72,11 @@ internal abstract class CelList : CelValue
 
         public override CelValue this[int index] => items[index];
 
-        public override CelList Concat(CelList other, Meter meter)
+        public override CelList Concat(CelList other, CostTracker tracker)
         {
             if (!IsGrowing)
             {
-                return base.Concat(other, meter);
+                return base.Concat(other, tracker);
             }
 
             for (int index = 0; index < other.Count; index++)

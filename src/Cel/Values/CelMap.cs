@@ -27,7 +27,7 @@ internal abstract class CelMap : CelValue
     /// <returns>Null if the key is missing.</returns>
     public abstract CelValue? Find(CelValue key);
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
         if (other is not CelMap map || map.Count != Count)
         {
@@ -36,9 +36,9 @@ internal abstract class CelMap : CelValue
 
         foreach (CelValue key in Keys)
         {
-            meter.Descend();
-            meter.Read(key.Size);
-            if (Find(key) is not { } mine || map.Find(key) is not { } theirs || !mine.IsEqualTo(theirs, meter))
+            tracker.Descend();
+            tracker.Read(key.Size);
+            if (Find(key) is not { } mine || map.Find(key) is not { } theirs || !mine.IsEqualTo(theirs, tracker))
             {
                 return false;
             }

@@ -12,7 +12,7 @@ internal sealed class CelNull : CelValue
 
     public override bool IsZero => true;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => other is CelNull;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => other is CelNull;
 
     public override string ToString() => "null";
 }

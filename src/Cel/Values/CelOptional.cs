@@ -13,13 +13,13 @@ internal sealed class CelOptional(CelValue? value) : CelValue
 
     public override long Size => Innermost.Size;
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
-        meter.Descend();
+        tracker.Descend();
         return other is CelOptional optional
             && (value is null || optional.Value is null
                 ? value == optional.Value
-                : value.IsEqualTo(optional.Value, meter));
+                : value.IsEqualTo(optional.Value, tracker));
     }
 
     public override string ToString() => value is null ? "optional.none()" : "optional(...)";

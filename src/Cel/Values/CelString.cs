@@ -44,14 +44,14 @@ internal sealed class CelString(string value) : CelValue
         return offset;
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
         if (other is not CelString text || text.Value.Length != value.Length)
         {
             return false;
         }
 
-        meter.Read(value.Length);
+        tracker.Read(value.Length);
         return text.Value == value;
     }
 

@@ -67,7 +67,7 @@ internal sealed class CelTimestamp(Int128 nanoseconds, int offsetMinutes) : CelV
         return (clock.Year + (cycles - 1) * CycleYears, clock);
     }
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
         other is CelTimestamp time && time.Nanoseconds == nanoseconds;
 
     public override string ToString()

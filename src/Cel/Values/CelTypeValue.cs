@@ -7,7 +7,7 @@ internal sealed class CelTypeValue(CelType value) : CelValue
 
     public override CelType Type => CelType.Type;
 
-    public override bool IsEqualTo(CelValue other, Meter meter) =>
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) =>
         other is CelTypeValue type && type.Value.Name == value.Name;
 
     public override string ToString() => value.Name;

@@ -11,7 +11,7 @@ internal sealed class CelUint(ulong value) : CelValue
     public static CelValue Checked(Int128 value) =>
         value < 0 || value > ulong.MaxValue ? CelError.UnsignedOverflow : new CelUint((ulong)value);
 
-    public override bool IsEqualTo(CelValue other, Meter meter) => ValueOrder.CompareNumbers(this, other) == 0;
+    public override bool IsEqualTo(CelValue other, CostTracker tracker) => ValueOrder.CompareNumbers(this, other) == 0;
 
     public override string ToString() => value.ToString(CultureInfo.InvariantCulture);
 }

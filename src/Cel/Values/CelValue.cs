@@ -13,5 +13,5 @@ internal abstract class CelValue
     public virtual bool IsZero => false;
 
     /// <summary>CEL's ==: numbers of different types can be equal, other values cannot.</summary>
-    public abstract bool IsEqualTo(CelValue other, Meter meter);
+    public abstract bool IsEqualTo(CelValue other, CostTracker tracker);
 }

@@ -29,7 +29,7 @@ internal static class ReconnectCommand
     {
         MachineFile machine = MachineDirectory.Read(directory)
             ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
-        if (Array.Find(masters, static one => !IPText.TryParseEndPoint(one, out _)) is { } name)
+        if (Array.Find(masters, static master => !IPText.TryParseEndPoint(master, out _)) is { } name)
         {
             throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
         }

@@ -37,7 +37,9 @@ internal static class StatusCommand
                 mayRepeat: flags.GetResult(timeout) is { Implicit: true });
             await Console.Out.WriteLineAsync(
                 $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}");
-            return findings.All(static one => one.Severity == FindingSeverity.Ok) ? ExitCode.Success : ExitCode.Failure;
+            return findings.All(static finding => finding.Severity == FindingSeverity.Ok)
+                ? ExitCode.Success
+                : ExitCode.Failure;
         }));
         return command.WithExamples("""
             # Check the cluster from this machine

@@ -75,9 +75,9 @@ internal static class StoreCommand
 
     private static async Task ReportAsync(OptionsReading.Refuse refuse)
     {
-        foreach (string fault in refuse.Faults)
+        foreach (string error in refuse.Faults)
         {
-            await Console.Error.WriteLineAsync(fault);
+            await Console.Error.WriteLineAsync(error);
         }
 
         if (refuse.ShowUsage)

@@ -69,9 +69,9 @@ internal static class AccessFlags
                     : null;
             if ((Conflict(Authentication, OidcFlags.All) ?? Conflict(Authorization, ofModes)
                 ?? OidcFlags.Validate(flags) ?? RequestHeaderFlags.Validate(flags)
-                ?? ServiceAccountFlags.Validate(flags)) is { } fault)
+                ?? ServiceAccountFlags.Validate(flags)) is { } error)
             {
-                flags.AddError(fault);
+                flags.AddError(error);
             }
         });
     }

@@ -51,7 +51,8 @@ internal static class ApiAddressFlags
             .Shared(FlagSharing.Masters);
         option.Validators.Add(result =>
         {
-            if (result.Tokens.SelectMany(static one => Split(one.Value)).FirstOrDefault(one => !IsName(one)) is { } bad)
+            if (result.Tokens.SelectMany(static token => Split(token.Value))
+                .FirstOrDefault(item => !IsName(item)) is { } bad)
             {
                 result.AddError($"{option.Name} takes DNS names and IP addresses, not \"{bad}\"");
             }

@@ -26,8 +26,8 @@ internal static class BalancerRangeFlag
 
     /// <summary>Null unless the pool has an address that a pod or a cluster IP could have.</summary>
     public static string? FindOverlap(BalancerAddresses? pool, IEnumerable<IPNetwork> others) =>
-        others.Where(one => pool?.Overlaps(one) == true).Select(one =>
-            $"{Name} {pool} overlaps {one}, which is for pods or cluster IPs: use disjoint ranges")
+        others.Where(network => pool?.Overlaps(network) == true).Select(network =>
+            $"{Name} {pool} overlaps {network}, which is for pods or cluster IPs: use disjoint ranges")
         .FirstOrDefault();
 
     private static BalancerAddresses? Read(ArgumentResult given)

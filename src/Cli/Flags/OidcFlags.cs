@@ -49,7 +49,7 @@ internal static class OidcFlags
     public static string? Validate(CommandResult flags) =>
         flags.FindGiven(All) is { } given && (flags.FindGiven(Issuer) is null || flags.FindGiven(Client) is null)
             ? $"with {given.Name}, both {Issuer.Name} and {Client.Name} are needed"
-        : flags.GetResult(Required)?.Tokens.FirstOrDefault(static one => one.Value.Split('=') is [_] or ["", ..])
+        : flags.GetResult(Required)?.Tokens.FirstOrDefault(static token => token.Value.Split('=') is [_] or ["", ..])
             is { } bad ? $"{Required.Name} takes CLAIM=VALUE, not \"{bad.Value}\""
         : null;
 

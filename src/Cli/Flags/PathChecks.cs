@@ -73,9 +73,9 @@ internal static class PathChecks
     /// <summary>A path that does not lead to what its option needs; null if there is none.</summary>
     public static string? FindUnusable(ParseResult flags) =>
         (from path in PathsOf(flags)
-         let fault = path.Value.Length > 0 ? RuleOf(path.Name, flags)?.Invoke(path.Value) : null
-         where fault is not null
-         select $"{path.Name} takes {fault}").FirstOrDefault();
+         let error = path.Value.Length > 0 ? RuleOf(path.Name, flags)?.Invoke(path.Value) : null
+         where error is not null
+         select $"{path.Name} takes {error}").FirstOrDefault();
 
     /// <summary>A node with a token writes its kubeconfig itself.</summary>
     private static Func<string, string?>? RuleOf(string name, ParseResult flags) =>

@@ -33,9 +33,9 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
         command.AddFlags(HelpGroup.Store, _caFile, _certificate, _key);
         command.Validators.Add(result =>
         {
-            if (ValidateTls(result) is { } fault)
+            if (ValidateTls(result) is { } error)
             {
-                result.AddError(fault);
+                result.AddError(error);
             }
         });
     }

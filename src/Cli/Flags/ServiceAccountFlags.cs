@@ -47,7 +47,7 @@ internal static class ServiceAccountFlags
 
     public static string? Validate(CommandResult flags) =>
         Array.Find([Issuers, KeyFiles], option =>
-            flags.GetResult(option)?.Tokens.Any(static one => one.Value.Trim().Length == 0) == true) is { } empty
+            flags.GetResult(option)?.Tokens.Any(static token => token.Value.Trim().Length == 0) == true) is { } empty
             ? $"{empty.Name} got an empty value: is a variable not set?"
             : null;
 

@@ -77,7 +77,7 @@ internal static class UnitFile
     {
         // /var/run leads to /run.
         string? known = ContainerRuntimes.DefaultSockets.Zip(Runtimes)
-            .FirstOrDefault(one => plan.Runtime == one.First || plan.Runtime == $"/var{one.First}").Second;
+            .FirstOrDefault(entry => plan.Runtime == entry.First || plan.Runtime == $"/var{entry.First}").Second;
         string[] wanted = known is null ? ["network-online.target"] : ["network-online.target", known];
         // After= alone has no effect for units that are not installed.
         string[] before = plan.Role switch

@@ -127,15 +127,15 @@ internal sealed class UnitPlanner(Command root)
     private ParseResult Parse(string[] words)
     {
         ParseResult line = root.Parse(words);
-        string? fault = line.Errors.Count > 0
+        string? failure = line.Errors.Count > 0
             ? string.Join('\n', line.Errors.Select(static error => error.Message))
                 + $"\n`keelson {words[0]} --help` lists the flags"
             : Find(line, "--force-new-cluster") is { Implicit: false }
                 ? OnlyOnce
             : PathChecks.FindEmpty(line);
-        if (fault is not null)
+        if (failure is not null)
         {
-            throw new FormatException(fault);
+            throw new FormatException(failure);
         }
 
         Unusable ??= PathChecks.FindUnusable(line);

@@ -15,7 +15,7 @@ internal sealed class UnitValue
     /// <exception cref="FormatException">No unit can hold it.</exception>
     public static UnitValue Word(string word) => new(ShellLine.IsPlain(word)
         ? word
-        : $"\"{string.Concat(word.Select(static one => one is '\\' or '"' ? $"\\{one}" : $"{one}"))}\"");
+        : $"\"{string.Concat(word.Select(static c => c is '\\' or '"' ? $"\\{c}" : $"{c}"))}\"");
 
     /// <summary>
     /// A path that is a whole setting, which takes no quotes. A slash protects a directory's last character: a space

@@ -42,9 +42,9 @@ internal sealed class ChangeDetector<T>
     /// <exception cref="InvariantException">Somebody changed a cached object.</exception>
     public void ThrowIfFound()
     {
-        if (_found is { } fault)
+        if (_found is { } error)
         {
-            Invariant.Fail(fault);
+            Invariant.Fail(error);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class AccessHeaders(ServerAccess access, HttpMessageHandler inne
                 request.Version = HttpVersion.Version11;
             }
 
-            HeaderValue.Set(request.Headers, name, [.. values.Select(static one => HeaderValue.Of(one.Trim(' ')))]);
+            HeaderValue.Set(request.Headers, name, [.. values.Select(static item => HeaderValue.Of(item.Trim(' ')))]);
         }
 
         return base.SendAsync(request, cancellationToken);

@@ -19,18 +19,18 @@ internal static class ClusterEntry
         {
             Server = ReadServer(cluster, isWebhook),
             IsWebhook = isWebhook,
-            Authorities = cluster.ReadPem("certificate-authority"),
+            CABundle = cluster.ReadPem("certificate-authority"),
             SkipsVerification = cluster["insecure-skip-tls-verify"].IsTrue,
             ServerName = cluster["tls-server-name"].Text,
             Proxy = ReadProxy(cluster),
         };
         if (access.ServerName.Length > 0 && Uri.CheckHostName(access.ServerName) == UriHostNameType.Unknown)
         {
-            throw cluster.Fault($"tls-server-name takes a host's name, not \"{access.ServerName}\"");
+            throw cluster.Error($"tls-server-name takes a host's name, not \"{access.ServerName}\"");
         }
 
-        return access is { SkipsVerification: true, Authorities.Text.Length: > 0 }
-            ? throw cluster.Fault("with insecure-skip-tls-verify the certificate-authority would not be asked: "
+        return access is { SkipsVerification: true, CABundle.Text.Length: > 0 }
+            ? throw cluster.Error("with insecure-skip-tls-verify the certificate-authority would not be asked: "
                 + "remove one of them")
             : access;
     }
@@ -51,9 +51,9 @@ internal static class ClusterEntry
             json.WriteBoolean(name, true);
         }
 
-        if (access.Authorities.Text.Length > 0)
+        if (access.CABundle.Text.Length > 0)
         {
-            json.WriteBase64String("certificate-authority-data", Encoding.UTF8.GetBytes(access.Authorities.Text));
+            json.WriteBase64String("certificate-authority-data", Encoding.UTF8.GetBytes(access.CABundle.Text));
         }
 
         if (cluster["extensions"].Items.FirstOrDefault(static item => item["name"].Text == PluginExtension) is { } own)
@@ -81,11 +81,11 @@ internal static class ClusterEntry
 
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? server) || server.Scheme is not ("https" or "http"))
         {
-            throw cluster.Fault($"server takes an address such as https://host:6443, not \"{address}\"");
+            throw cluster.Error($"server takes an address such as https://host:6443, not \"{address}\"");
         }
 
         return server.UserInfo.Length > 0 && !isWebhook
-            ? throw cluster.Fault("the server's address has a user: move that to username and password of a user")
+            ? throw cluster.Error("the server's address has a user: move that to username and password of a user")
             : RequireDecimal(cluster, "server", server);
     }
 
@@ -100,7 +100,7 @@ internal static class ClusterEntry
         // The error leaves the address out, since it may have a password.
         return Uri.TryCreate(address, UriKind.Absolute, out Uri? proxy) && proxy.Scheme is "http" or "https" or "socks5"
             ? RequireDecimal(cluster, "proxy-url", proxy)
-            : throw cluster.Fault("proxy-url takes an address that begins with http://, https:// or socks5://");
+            : throw cluster.Error("proxy-url takes an address that begins with http://, https:// or socks5://");
     }
 
     /// <summary>
@@ -111,6 +111,6 @@ internal static class ClusterEntry
         url.HostNameType == UriHostNameType.IPv4
         && url.OriginalString.Trim().Split('/', '\\', '?', '#')[2].Split('@')[^1].Split(':')[0] is var host
         && host != url.Host
-            ? throw cluster.Fault($"{field} takes four decimal numbers without leading zeros, not \"{host}\"")
+            ? throw cluster.Error($"{field} takes four decimal numbers without leading zeros, not \"{host}\"")
             : url;
 }

@@ -23,12 +23,12 @@ internal sealed record ConfigEntry(string Title, ConfigNode Node, string Folder)
         {
             return System.Buffers.Text.Base64.IsValid(data)
                 ? new PemSource(Encoding.UTF8.GetString(Convert.FromBase64String(data)))
-                : throw Fault($"{name}-data is no base64: encode the file's content, or name the file in {name}");
+                : throw Error($"{name}-data is no base64: encode the file's content, or name the file in {name}");
         }
 
         string path = Locate(Node[name].Text);
         return path.Length == 0 ? PemSource.None : PemSource.Read(path);
     }
 
-    public FormatException Fault(string what) => new($"invalid configuration of {Title}: {what}");
+    public FormatException Error(string what) => new($"invalid configuration of {Title}: {what}");
 }

@@ -73,7 +73,7 @@ internal static class ConfigurationFiles
         {
             Server = new UriBuilder(Uri.UriSchemeHttps, host, int.Parse(port, CultureInfo.InvariantCulture)).Uri,
             Namespace = File.Exists(namespaceFile) ? File.ReadAllText(namespaceFile).Trim() : "",
-            Authorities = PemSource.Read(Path.Combine(folder, "ca.crt")),
+            CABundle = PemSource.Read(Path.Combine(folder, "ca.crt")),
             TokenFile = Path.Combine(folder, "token"),
         };
     }

@@ -29,7 +29,8 @@ internal sealed class HeaderValue
         headers.Remove(name);
         if (values.Count > 0)
         {
-            headers.TryAddWithoutValidation(name, string.Join($"\r\n{name}: ", values.Select(static one => one._text)));
+            headers.TryAddWithoutValidation(
+                name, string.Join($"\r\n{name}: ", values.Select(static candidate => candidate._text)));
         }
     }
 }

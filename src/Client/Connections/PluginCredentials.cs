@@ -66,16 +66,16 @@ internal sealed class PluginCredentials(CredentialPlugin plugin, TimeProvider ti
         }
     }
 
-    private Credentials Read(JsonElement answer)
+    private Credentials Read(JsonElement response)
     {
-        string version = TextOf(answer, "apiVersion");
+        string version = TextOf(response, "apiVersion");
         if (version.Length > 0 && version != plugin.ApiVersion)
         {
             throw new FormatException(
                 $"exec plugin is configured to use API version {plugin.ApiVersion}, plugin returned version {version}");
         }
 
-        JsonElement status = answer.GetProperty("status");
+        JsonElement status = response.GetProperty("status");
         string token = TextOf(status, "token");
         string certificate = TextOf(status, "clientCertificateData");
         string key = TextOf(status, "clientKeyData");

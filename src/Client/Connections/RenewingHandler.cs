@@ -35,7 +35,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
         _plugin = plugin;
         _time = time;
         _connect = connect;
-        _files = new TlsIdentity(access.Authorities.Text, access.Certificate.Text, access.Key.Text);
+        _files = new TlsIdentity(access.CABundle.Text, access.Certificate.Text, access.Key.Text);
         _pool = new Pool(_files, connect(_files));
     }
 
@@ -71,7 +71,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
             {
                 Renew();
             }
-            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or FormatException)
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
             {
                 // Certificate and key are replaced one after the other. The old pair is probably good for a while.
             }
@@ -88,7 +88,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
         {
             _readAt = _time.GetTimestamp();
             files = new TlsIdentity(
-                _access.Authorities.ReadAgain(), _access.Certificate.ReadAgain(), _access.Key.ReadAgain());
+                _access.CABundle.ReadAgain(), _access.Certificate.ReadAgain(), _access.Key.ReadAgain());
         }
 
         TlsIdentity wanted = _plugin?.Identity is var (certificate, key)

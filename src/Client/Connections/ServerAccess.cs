@@ -9,7 +9,7 @@ internal sealed record ServerAccess
     public string Namespace { get; init; } = "";
 
     /// <summary>The CAs of the server's certificate; empty for the system's roots.</summary>
-    public PemSource Authorities { get; init; } = PemSource.None;
+    public PemSource CABundle { get; init; } = PemSource.None;
 
     /// <summary>Any server certificate is accepted.</summary>
     public bool SkipsVerification { get; init; }

@@ -31,12 +31,12 @@ internal static class ServerConnector
         ServerAccess access, TimeProvider time, TimeSpan? keepAlive = null)
     {
         IUserCredentials credentials = CredentialsOf(access, time);
-        return one =>
+        return access =>
         {
             var renewing = new RenewingHandler(
-                one, credentials as PluginCredentials, time,
-                tls => CreatePool(one, tls, keepAlive ?? DefaultKeepAlive));
-            return new CredentialHandler(credentials, new AccessHeaders(one, new DialingHandler(renewing)));
+                access, credentials as PluginCredentials, time,
+                tls => CreatePool(access, tls, keepAlive ?? DefaultKeepAlive));
+            return new CredentialHandler(credentials, new AccessHeaders(access, new DialingHandler(renewing)));
         };
     }
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Client.Connections;
 
 /// <summary>The trusted CAs, client certificate and key of a connection. Each is PEM, or empty for none.</summary>
-internal sealed record TlsIdentity(string Authorities, string Certificate, string Key)
+internal sealed record TlsIdentity(string CABundle, string Certificate, string Key)
 {
     /// <exception cref="FormatException">They are no certificate and its key.</exception>
     public static X509Certificate2 ReadCertificate(string certificate, string key)
@@ -24,7 +24,7 @@ internal sealed record TlsIdentity(string Authorities, string Certificate, strin
     /// <exception cref="FormatException">A part is not what it should be.</exception>
     public SslClientAuthenticationOptions CreateOptions() => new()
     {
-        CertificateChainPolicy = Authorities.Length > 0 ? Trust(ReadAll(Authorities, "certificate authority")) : null,
+        CertificateChainPolicy = CABundle.Length > 0 ? Trust(ReadAll(CABundle, "certificate authority")) : null,
         // Includes the intermediate certificates, which the server needs to build the chain to its CA.
         ClientCertificateContext = Certificate.Length > 0
             ? SslStreamCertificateContext.Create(
@@ -32,14 +32,14 @@ internal sealed record TlsIdentity(string Authorities, string Certificate, strin
             : null,
     };
 
-    private static X509ChainPolicy Trust(X509Certificate2Collection authorities)
+    private static X509ChainPolicy Trust(X509Certificate2Collection caBundle)
     {
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
         };
-        policy.CustomTrustStore.AddRange(authorities);
+        policy.CustomTrustStore.AddRange(caBundle);
         return policy;
     }
 

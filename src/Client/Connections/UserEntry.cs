@@ -19,10 +19,10 @@ internal static class UserEntry
             Plugin = user["exec"].IsMissing ? null : ReadPlugin(user, cluster, access),
             Impersonation = ReadImpersonation(user),
         };
-        return FindFault(access, user) is { } fault ? throw user.Fault(fault) : access;
+        return FindError(access, user) is { } error ? throw user.Error(error) : access;
     }
 
-    private static string? FindFault(ServerAccess access, ConfigEntry user)
+    private static string? FindError(ServerAccess access, ConfigEntry user)
     {
         if (!user["auth-provider"].IsMissing)
         {
@@ -60,13 +60,13 @@ internal static class UserEntry
         headers.RemoveAll(static header => header.Values.Length == 0);
         if (headers.Count > 0 && user["as"].Text.Length == 0)
         {
-            throw user.Fault("as-uid, as-groups and as-user-extra need the name of a user in \"as\"");
+            throw user.Error("as-uid, as-groups and as-user-extra need the name of a user in \"as\"");
         }
 
         // Servers trim header values, and with a blank name they would grant the real user's full rights.
         return headers.SelectMany(static header => header.Values).Any(static value => value.Any(char.IsControl))
             || (headers.Count > 0 && string.IsNullOrWhiteSpace(user["as"].Text))
-            ? throw user.Fault("as, as-uid, as-groups and as-user-extra take names of one line")
+            ? throw user.Error("as, as-uid, as-groups and as-user-extra take names of one line")
             : headers;
     }
 
@@ -84,10 +84,10 @@ internal static class UserEntry
             InteractiveMode = node["interactiveMode"].Text is { Length: > 0 } mode ? mode : "IfAvailable",
             Cluster = node["provideClusterInfo"].IsTrue ? ClusterEntry.Describe(cluster, access) : "",
         };
-        return FindFault(plugin) is { } fault ? throw user.Fault(fault) : plugin;
+        return FindError(plugin) is { } error ? throw user.Error(error) : plugin;
     }
 
-    private static string? FindFault(CredentialPlugin plugin) => plugin switch
+    private static string? FindError(CredentialPlugin plugin) => plugin switch
     {
         { Command: "" } => "exec needs a command",
         { ApiVersion: not ($"{PluginGroup}/v1" or $"{PluginGroup}/v1beta1") } =>

@@ -40,11 +40,11 @@ public sealed record LeaderElectionOptions
         Require(Identity.Length > 0, "Lock identity is empty");
     }
 
-    private static void Require(bool condition, string fault)
+    private static void Require(bool condition, string error)
     {
         if (!condition)
         {
-            throw new ArgumentException(fault);
+            throw new ArgumentException(error);
         }
     }
 }

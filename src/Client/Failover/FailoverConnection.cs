@@ -24,7 +24,8 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
     {
         Func<ServerAccess, HttpMessageHandler> handlerOf = ServerConnector.PrepareHandlers(candidates.First, time);
         return new FailoverConnection(
-            new ServerChoice(candidates, one => ServerLink.Over(one.Server, handlerOf(one), time), time, logger));
+            new ServerChoice(
+                candidates, access => ServerLink.Over(access.Server, handlerOf(access), time), time, logger));
     }
 
     public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) => CallAsync(
@@ -70,13 +71,13 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
     }
 
     /// <summary>Whether another server might do better.</summary>
-    private static bool IsOfServer(Exception fault, ServerLink link) =>
-        fault is HttpRequestException or IOException or ApiException { Code: >= 500 } || WasAbandoned(fault, link);
+    private static bool IsOfServer(Exception error, ServerLink link) =>
+        error is HttpRequestException or IOException or ApiException { Code: >= 500 } || WasAbandoned(error, link);
 
-    private static bool WasAbandoned(Exception fault, ServerLink link) =>
-        fault is OperationCanceledException or ObjectDisposedException && link.Left.IsCancellationRequested;
+    private static bool WasAbandoned(Exception error, ServerLink link) =>
+        error is OperationCanceledException or ObjectDisposedException && link.Left.IsCancellationRequested;
 
-    private static bool WasNotSent(Exception fault) => fault is HttpRequestException
+    private static bool WasNotSent(Exception error) => error is HttpRequestException
     {
         HttpRequestError: HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError
             or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError,
@@ -94,20 +95,20 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
             {
                 return await call(link.Connection, either.Token);
             }
-            catch (Exception fault) when (IsOfServer(fault, link) && !cancellation.IsCancellationRequested)
+            catch (Exception error) when (IsOfServer(error, link) && !cancellation.IsCancellationRequested)
             {
                 // Also for a write that is not repeated: the caller's next request finds a server that is ready.
                 ServerLink? next = await choice.CheckAsync(link).WaitAsync(cancellation);
-                bool mayHelp = next is not null && (next != link || fault is not ApiException);
-                if (mayHelp && (isRead || WasNotSent(fault)) && tries < TriesMax)
+                bool mayHelp = next is not null && (next != link || error is not ApiException);
+                if (mayHelp && (isRead || WasNotSent(error)) && tries < TriesMax)
                 {
                     continue;
                 }
 
-                if (WasAbandoned(fault, link))
+                if (WasAbandoned(error, link))
                 {
                     throw new HttpRequestException(
-                        $"{link.Server.Authority} has not answered, and may have carried out the request", fault);
+                        $"{link.Server.Authority} has not answered, and may have carried out the request", error);
                 }
 
                 throw;
@@ -130,7 +131,7 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
         {
             return await events.MoveNextAsync();
         }
-        catch (Exception fault) when (IsOfServer(fault, link) && !cancellation.IsCancellationRequested)
+        catch (Exception error) when (IsOfServer(error, link) && !cancellation.IsCancellationRequested)
         {
             if (await choice.CheckAsync(link).WaitAsync(cancellation) == link)
             {
@@ -138,7 +139,7 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
             }
 
             await choice.WaitAsync(WaitMax, cancellation);
-            return mayResume ? null : throw new IOException($"the watch at {link.Server.Authority} broke", fault);
+            return mayResume ? null : throw new IOException($"the watch at {link.Server.Authority} broke", error);
         }
     }
 }

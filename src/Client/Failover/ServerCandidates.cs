@@ -29,7 +29,7 @@ internal sealed class ServerCandidates(ServerAccess access, ApiServers servers)
 
     /// <summary>One task for each entry, so that a slow name server holds up no address that is known.</summary>
     public IEnumerable<Task<ServerAccess[]>> Find(CancellationToken cancellation) =>
-        Listed.Select(one => ResolveAsync(one, cancellation));
+        Listed.Select(access => ResolveAsync(access, cancellation));
 
     private async Task<ServerAccess[]> ResolveAsync(ServerAccess named, CancellationToken cancellation)
     {

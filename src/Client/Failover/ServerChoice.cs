@@ -116,11 +116,11 @@ internal sealed class ServerChoice(
     {
         await Task.Yield();
         ServerLink old = _current;
-        string? fault = null;
+        string? error = null;
         if (!isFirst && _outage is null)
         {
             using var timeout = new CancellationTokenSource(Period, time);
-            if ((fault = await old.ProbeAsync(timeout.Token)) is null)
+            if ((error = await old.ProbeAsync(timeout.Token)) is null)
             {
                 return old;
             }
@@ -129,7 +129,7 @@ internal sealed class ServerChoice(
         var search = new ServerSearch(old, connect);
         if (await search.RunAsync(candidates, SearchMax, time) is not { } found)
         {
-            BeginOutage(search.Faults);
+            BeginOutage(search.Errors);
             return null;
         }
 
@@ -137,21 +137,21 @@ internal sealed class ServerChoice(
         {
             logger.ServerFound(found.Server.Authority);
         }
-        else if (fault is not null && found != old)
+        else if (error is not null && found != old)
         {
-            logger.ServerChanged(found.Server.Authority, $"{old.Server.Authority}: {fault}");
+            logger.ServerChanged(found.Server.Authority, $"{old.Server.Authority}: {error}");
         }
 
         Use(found);
         return found;
     }
 
-    private void BeginOutage(string faults)
+    private void BeginOutage(string errors)
     {
         if (_outage is null)
         {
             _outage = new TaskCompletionSource();
-            logger.NoServerReady(faults);
+            logger.NoServerReady(errors);
         }
     }
 

@@ -9,11 +9,11 @@ namespace Keelson.Client.Failover;
 internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, ServerLink> connect)
 {
     private readonly TaskCompletionSource<ServerLink?> _found = new();
-    private readonly ConcurrentDictionary<Uri, string> _faults = new();
+    private readonly ConcurrentDictionary<Uri, string> _errors = new();
 
     /// <summary>What is wrong with each, when none was found.</summary>
-    public string Faults => string.Join(
-        "; ", _faults.Select(static one => $"{one.Key.Authority}: {one.Value}").Order(StringComparer.Ordinal));
+    public string Errors => string.Join(
+        "; ", _errors.Select(static pair => $"{pair.Key.Authority}: {pair.Value}").Order(StringComparer.Ordinal));
 
     /// <returns>Null if none is ready in time.</returns>
     public async Task<ServerLink?> RunAsync(ServerCandidates candidates, TimeSpan limit, TimeProvider time)
@@ -21,7 +21,7 @@ internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, Server
         using var timeout = new CancellationTokenSource(limit, time);
         CancellationToken deadline = timeout.Token;
         Task all = Task.WhenAll(candidates.Find(deadline).Select(
-            async entry => await Task.WhenAll((await entry).Select(one => ProbeAsync(one, deadline)))));
+            async entry => await Task.WhenAll((await entry).Select(access => ProbeAsync(access, deadline)))));
         await Task.WhenAny(_found.Task, all);
         _found.TrySetResult(null);
         timeout.Cancel();
@@ -31,13 +31,13 @@ internal sealed class ServerSearch(ServerLink current, Func<ServerAccess, Server
     private async Task ProbeAsync(ServerAccess candidate, CancellationToken timeout)
     {
         ServerLink link = candidate.Server == current.Server ? current : connect(candidate);
-        string? fault = await link.ProbeAsync(timeout);
-        if (fault is not null)
+        string? error = await link.ProbeAsync(timeout);
+        if (error is not null)
         {
-            _faults[link.Server] = fault;
+            _errors[link.Server] = error;
         }
 
-        if ((fault is not null || !_found.TrySetResult(link)) && link != current)
+        if ((error is not null || !_found.TrySetResult(link)) && link != current)
         {
             link.Dispose();
         }

@@ -28,19 +28,19 @@ internal static class AttachPlan
         Moment now)
     {
         List<Write> writes = [];
-        List<Report> reports = [];
-        List<string> holders = [.. attachments.Select(static one => one.Spec.NodeName)];
+        List<PlannedEvent> events = [];
+        List<string> holders = [.. attachments.Select(static attachment => attachment.Spec.NodeName)];
         TimeSpan? again = null;
         // The pod that has waited longest comes first.
-        foreach (VolumeUse use in uses.OrderBy(static one => one.Pod.Metadata.CreationTimestamp)
-            .ThenBy(static one => one.Node, StringComparer.Ordinal))
+        foreach (VolumeUse use in uses.OrderBy(static use => use.Pod.Metadata.CreationTimestamp)
+            .ThenBy(static use => use.Node, StringComparer.Ordinal))
         {
-            if (attachments.FirstOrDefault(one => one.Spec.NodeName == use.Node) is { } attachment)
+            if (attachments.FirstOrDefault(attachment => attachment.Spec.NodeName == use.Node) is { } attachment)
             {
                 TimeSpan left = attachment.Status.Attached ? TimeSpan.Zero
                     : WarningDelay - now.Since(attachment.Metadata.CreationTimestamp ?? now);
                 again = left > TimeSpan.Zero && !(again < left) ? left : again;
-                reports.AddRange(ProgressOf(use, attachment, isLate: left <= TimeSpan.Zero));
+                events.AddRange(ProgressOf(use, attachment, isLate: left <= TimeSpan.Zero));
             }
             else if (holders.Contains(use.Node))
             {
@@ -52,25 +52,27 @@ internal static class AttachPlan
                 writes.Add(new Write.Create(AttachmentFor(use))
                 {
                     Group = use.Node,
-                    Refused = Failure(use, Report.Detail),
+                    Refused = Failure(use, PlannedEvent.Detail),
                 });
             }
             else
             {
-                reports.Add(Conflict(use, [.. uses.Where(one => holders.Contains(one.Node))]));
+                events.Add(Conflict(use, [.. uses.Where(use => holders.Contains(use.Node))]));
             }
         }
 
-        Report[] all = [.. reports.DistinctBy(static one => one.Subject.Metadata.Uid)];
-        Report[] unreported =
-            Array.FindAll(all, one => reported.GetValueOrDefault(one.Subject.Metadata.Uid) != one.Message);
+        PlannedEvent[] all = [.. events.DistinctBy(static report => report.Subject.Metadata.Uid)];
+        PlannedEvent[] unreported =
+            Array.FindAll(
+                all, candidate => reported.GetValueOrDefault(candidate.Subject.Metadata.Uid) != candidate.Message);
         return (
-            new Plan { Writes = writes, Reports = unreported, RequeueAfter = again },
-            all.ToDictionary(static one => one.Subject.Metadata.Uid, static one => one.Message));
+            new Plan { Writes = writes, Events = unreported, RequeueAfter = again },
+            all.ToDictionary(
+                static candidate => candidate.Subject.Metadata.Uid, static candidate => candidate.Message));
     }
 
     private static bool IsForManyNodes(PersistentVolume volume) =>
-        volume.Spec.AccessModes?.Exists(static one => one is "ReadWriteMany" or "ReadOnlyMany") != false;
+        volume.Spec.AccessModes?.Exists(static mode => mode is "ReadWriteMany" or "ReadOnlyMany") != false;
 
     private static VolumeAttachment AttachmentFor(VolumeUse use) => new()
     {
@@ -84,13 +86,14 @@ internal static class AttachPlan
     };
 
     /// <summary>Running pods have already had their event, possibly from an earlier controller.</summary>
-    private static Report[] ProgressOf(VolumeUse use, VolumeAttachment attachment, bool isLate) => attachment switch
+    private static PlannedEvent[] ProgressOf(
+        VolumeUse use, VolumeAttachment attachment, bool isLate) => attachment switch
     {
         _ when use.Pod.Status.Phase == "Running" => [],
         { Metadata.DeletionTimestamp: not null } => [Failure(use, "volume attachment is being deleted")],
         { Status.Attached: true } =>
         [
-            Report.Normal(
+            PlannedEvent.Normal(
                 use.Pod,
                 "SuccessfulAttachVolume",
                 $"AttachVolume.Attach succeeded for volume \"{use.Volume.Metadata.Name}\" "),
@@ -104,16 +107,16 @@ internal static class AttachPlan
         _ => [],
     };
 
-    private static Report Failure(VolumeUse use, string why) => Report.Warning(
+    private static PlannedEvent Failure(VolumeUse use, string why) => PlannedEvent.Warning(
         use.Pod, Failed, $"AttachVolume.Attach failed for volume \"{use.Volume.Metadata.Name}\" : {why}");
 
     /// <summary>Does not reveal the names of pods in other namespaces to this pod's owner.</summary>
-    private static Report Conflict(VolumeUse use, VolumeUse[] others)
+    private static PlannedEvent Conflict(VolumeUse use, VolumeUse[] others)
     {
         string[] near =
         [
-            .. others.Where(one => one.Pod.Metadata.Namespace == use.Pod.Metadata.Namespace)
-                .Select(static one => one.Pod.Metadata.Name).Order(StringComparer.Ordinal),
+            .. others.Where(other => other.Pod.Metadata.Namespace == use.Pod.Metadata.Namespace)
+                .Select(static use => use.Pod.Metadata.Name).Order(StringComparer.Ordinal),
         ];
         int far = others.Length - near.Length;
         string[] users =
@@ -123,6 +126,7 @@ internal static class AttachPlan
         ];
         string why = users.Length > 0 ? $"Volume is already used by {string.Join(" and ", users)}"
             : "Volume is already exclusively attached to one node and can't be attached to another";
-        return Report.Warning(use.Pod, Failed, $"Multi-Attach error for volume \"{use.Volume.Metadata.Name}\" {why}");
+        return PlannedEvent.Warning(
+            use.Pod, Failed, $"Multi-Attach error for volume \"{use.Volume.Metadata.Name}\" {why}");
     }
 }

@@ -102,7 +102,8 @@ internal sealed class AttachmentController : IController
         VolumeAttachment[] attachments =
         [
             .. volumes.SelectMany(volume => _attachments.ByIndex(ByVolume, volume.Metadata.Name))
-                .Where(one => one.Metadata.Name == VolumeUse.AttachmentOf(name, one.Spec.NodeName)),
+                .Where(
+                    attachment => attachment.Metadata.Name == VolumeUse.AttachmentOf(name, attachment.Spec.NodeName)),
         ];
         VolumeUse[] uses = [.. volumes.SelectMany(UsesOf)];
         (Plan plan, Dictionary<string, string> reported) =
@@ -117,15 +118,15 @@ internal sealed class AttachmentController : IController
         Node? node = _nodes.Find("", name);
         Dictionary<string, VolumeAttachment> attachments = new(StringComparer.Ordinal);
         Dictionary<string, Pod[]> earlier = _users.GetValueOrDefault(name) ?? [];
-        foreach (VolumeAttachment one in _attachments.ByIndex(ByNode, name))
+        foreach (VolumeAttachment attachment in _attachments.ByIndex(ByNode, name))
         {
             // The persistent volume may be gone.
-            string? volume = NamesOf(VolumeOf(one)).Concat(earlier.Keys).Concat(node?.Status.VolumesInUse ?? [])
+            string? volume = NamesOf(VolumeOf(attachment)).Concat(earlier.Keys).Concat(node?.Status.VolumesInUse ?? [])
                 .Concat((node?.Status.VolumesAttached ?? []).Select(static listed => listed.Name))
-                .FirstOrDefault(known => VolumeUse.AttachmentOf(known, name) == one.Metadata.Name);
+                .FirstOrDefault(known => VolumeUse.AttachmentOf(known, name) == attachment.Metadata.Name);
             if (volume is not null)
             {
-                attachments[volume] = one;
+                attachments[volume] = attachment;
             }
         }
 
@@ -176,6 +177,7 @@ internal sealed class AttachmentController : IController
     /// <summary>The volume, and the nodes that it is attached to.</summary>
     private IEnumerable<ObjectKey> KeysOf(PersistentVolume? volume) => VolumeUse.NameOf(volume) is not { } name ? []
         : _volumes.ByIndex(ByVolume, name).Append(volume!)
-            .SelectMany(one => _attachments.ByIndex(ByVolume, one.Metadata.Name))
-            .Select(static one => new ObjectKey("", one.Spec.NodeName)).Append(new ObjectKey(OfVolume, name));
+            .SelectMany(volume => _attachments.ByIndex(ByVolume, volume.Metadata.Name))
+            .Select(static attachment => new ObjectKey("", attachment.Spec.NodeName))
+            .Append(new ObjectKey(OfVolume, name));
 }

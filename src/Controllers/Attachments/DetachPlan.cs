@@ -30,8 +30,8 @@ internal static class DetachPlan
         List<Write> detaches = [];
         TimeSpan? again = null;
         foreach ((string name, VolumeAttachment attachment) in volumes.Attachments
-            .Where(static one => one.Value.Metadata.DeletionTimestamp is null)
-            .OrderBy(static one => one.Key, StringComparer.Ordinal))
+            .Where(static pair => pair.Value.Metadata.DeletionTimestamp is null)
+            .OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
             if (!volumes.Needed.Contains(name))
             {
@@ -56,9 +56,10 @@ internal static class DetachPlan
     private static TimeSpan? WaitOf(Node? node, string volume) =>
         node is null ? UnmountWait
         : node.Status.VolumesInUse?.Contains(volume) != true
-            || node.Spec.Taints?.Exists(static one => one.Key == "node.kubernetes.io/out-of-service") == true
+            || node.Spec.Taints?.Exists(static taint => taint.Key == "node.kubernetes.io/out-of-service") == true
             ? TimeSpan.Zero
-        : node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true ? null
+        : node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true
+            ? null
         : UnmountWait;
 
     /// <summary>Entries for non-CSI volumes belong to other controllers.</summary>
@@ -66,8 +67,8 @@ internal static class DetachPlan
     {
         List<AttachedVolume> listed = node?.Status.VolumesAttached ?? [];
         List<AttachedVolume> others =
-            listed.FindAll(static one => !one.Name.StartsWith(CsiNames.Prefix, StringComparison.Ordinal));
-        if (node is null || listed.Except(others).Select(static one => one.Name).ToHashSet().SetEquals(attached))
+            listed.FindAll(static volume => !volume.Name.StartsWith(CsiNames.Prefix, StringComparison.Ordinal));
+        if (node is null || listed.Except(others).Select(static volume => volume.Name).ToHashSet().SetEquals(attached))
         {
             return [];
         }

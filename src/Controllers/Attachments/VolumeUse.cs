@@ -47,10 +47,10 @@ internal sealed record VolumeUse(Pod Pod, PersistentVolume Volume)
         || (pod.Metadata.DeletionTimestamp is not null
             && (pod.Status.InitContainerStatuses ?? []).Concat(pod.Status.ContainerStatuses ?? [])
                 .Concat(pod.Status.EphemeralContainerStatuses ?? [])
-                .All(static one => one.State is { Terminated: not null } or { Waiting: not null }));
+                .All(static status => status.State is { Terminated: not null } or { Waiting: not null }));
 
     /// <summary>The claim of an ephemeral volume must be the pod's own.</summary>
     private static bool MayHave(Pod pod, PersistentVolumeClaim claim) =>
-        pod.Spec.Volumes!.Exists(one => one.PersistentVolumeClaim?.ClaimName == claim.Metadata.Name)
-        || Owners.ControllerOf(claim)?.Uid == pod.Metadata.Uid;
+        pod.Spec.Volumes!.Exists(volume => volume.PersistentVolumeClaim?.ClaimName == claim.Metadata.Name)
+        || OwnerReferences.ControllerOf(claim)?.Uid == pod.Metadata.Uid;
 }

@@ -84,7 +84,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
     }
 
     private static bool Selects(IReadOnlyList<LabelRequirement> selector, Pod pod) =>
-        selector.All(one => one.Matches(pod.Metadata.Labels));
+        selector.All(requirement => requirement.Matches(pod.Metadata.Labels));
 
     private TimeSpan Wait(SyncState last) =>
         TimeSpan.FromTicks(Math.Max(0, (last.Delay - time.GetElapsedTime(last.At)).Ticks));

@@ -21,7 +21,7 @@ internal sealed class AutoscalerPlan
     private readonly HorizontalPodAutoscaler _after;
     private readonly AutoscalerOptions _options;
     private readonly Moment _now;
-    private readonly List<Report> _reports = [];
+    private readonly List<PlannedEvent> _events = [];
 
     public AutoscalerPlan(
         HorizontalPodAutoscaler autoscaler, ScaleHistory history, AutoscalerOptions options, Moment now)
@@ -52,9 +52,9 @@ internal sealed class AutoscalerPlan
     {
         if (measured.Scale is not { } scale)
         {
-            Warn("FailedGetScale", measured.Fault);
+            Warn("FailedGetScale", measured.Error);
             Set(new(ScaleCondition.Able, false, "FailedGetScale",
-                $"the HPA controller was unable to get the target's current scale: {measured.Fault}"));
+                $"the HPA controller was unable to get the target's current scale: {measured.Error}"));
             return Finish([]);
         }
 
@@ -127,14 +127,14 @@ internal sealed class AutoscalerPlan
 
         string all = string.Join(' ', (pods?.Overlapping ?? []).Append(ObjectKey.Of(_before))
             .Select(static key => key.ToString()).Order(StringComparer.Ordinal));
-        (string reason, string fault) = selector.Length == 0 ? ("SelectorRequired", "selector is required")
+        (string reason, string error) = selector.Length == 0 ? ("SelectorRequired", "selector is required")
             : pods is null ? ("InvalidSelector", $"couldn't read the selector {selector}")
             : ("AmbiguousSelector", $"pods by selector {selector} are controlled by multiple HPAs: [{all}]");
-        Warn(reason, fault);
-        Warn("FailedComputeMetricsReplicas", fault);
+        Warn(reason, error);
+        Warn("FailedComputeMetricsReplicas", error);
         Set(selector.Length == 0
             ? new(ScaleCondition.Active, false, "InvalidSelector", "the HPA target's scale is missing a selector")
-            : new(ScaleCondition.Active, false, reason, fault));
+            : new(ScaleCondition.Active, false, reason, error));
         return false;
     }
 
@@ -146,17 +146,17 @@ internal sealed class AutoscalerPlan
         var calculator = new ReplicaCalculator(pods, _options.Tolerance, _now);
         MetricResult[] all =
             [.. (Spec.Metrics ?? []).Zip(readings, (spec, reading) => MetricResult.Of(spec, reading, calculator))];
-        MetricResult[] failed = Array.FindAll(all, static one => one.Proposal.Fault is not null);
-        MetricResult? highest = all.Except(failed).MaxBy(static one => one.Proposal.Replicas);
-        _after.Status.CurrentMetrics = [.. all.Select(static one => one.Status)];
-        Array.ForEach(failed, one => Warn(one.Reason, one.Proposal.Fault!));
+        MetricResult[] failed = Array.FindAll(all, static result => result.Proposal.Error is not null);
+        MetricResult? highest = all.Except(failed).MaxBy(static result => result.Proposal.Replicas);
+        _after.Status.CurrentMetrics = [.. all.Select(static result => result.Status)];
+        Array.ForEach(failed, result => Warn(result.Reason, result.Proposal.Error!));
         if (failed is [var first, ..] && !(highest?.Proposal.Replicas >= pods.Scale.Spec.Replicas))
         {
-            string fault = first.Proposal.Fault!;
+            string error = first.Proposal.Error!;
             Set(new(ScaleCondition.Active, false, first.Reason,
-                $"the HPA was unable to compute the replica count: {fault}"));
+                $"the HPA was unable to compute the replica count: {error}"));
             Warn("FailedComputeMetricsReplicas", $"invalid metrics ({failed.Length} invalid out of {all.Length}), "
-                + $"first error is: failed to get {first.Subject} metric value: {fault}");
+                + $"first error is: failed to get {first.Subject} metric value: {error}");
             return null;
         }
 
@@ -175,8 +175,8 @@ internal sealed class AutoscalerPlan
         string told = $"New size: {desired}; reason: {why}";
         var write = new Write.Scale(target, desired)
         {
-            Done = Report.Normal(_before, "SuccessfulRescale", told),
-            Refused = Report.Warning(_before, "FailedRescale", $"{told}; error: {Report.Detail}"),
+            Done = PlannedEvent.Normal(_before, "SuccessfulRescale", told),
+            Refused = PlannedEvent.Warning(_before, "FailedRescale", $"{told}; error: {PlannedEvent.Detail}"),
         };
         return Finish([write]) with
         {
@@ -194,18 +194,18 @@ internal sealed class AutoscalerPlan
     private Plan Finish(Write[] writes) => new()
     {
         Writes = [.. writes, .. StatusWrites(_after)],
-        Reports = _reports,
+        Events = _events,
         RequeueAfter = Pause ?? _options.Interval,
     };
 
     private Write[] StatusWrites(HorizontalPodAutoscaler after)
     {
         // A condition that was set twice in this plan has not changed if it ends as it began.
-        foreach (HorizontalPodAutoscalerCondition one in after.Status.Conditions ?? [])
+        foreach (HorizontalPodAutoscalerCondition condition in after.Status.Conditions ?? [])
         {
-            one.LastTransitionTime = _before.Status.Conditions
-                ?.Find(old => old.Type == one.Type && old.Status == one.Status)?.LastTransitionTime
-                ?? one.LastTransitionTime;
+            condition.LastTransitionTime = _before.Status.Conditions
+                ?.Find(old => old.Type == condition.Type && old.Status == condition.Status)?.LastTransitionTime
+                ?? condition.LastTransitionTime;
         }
 
         return after.DeepEquals(_before) ? [] : [new Write.UpdateStatus(after)];
@@ -213,5 +213,5 @@ internal sealed class AutoscalerPlan
 
     private void Set(ScaleCondition condition) => condition.SetIn(_after.Status, _now);
 
-    private void Warn(string reason, string message) => _reports.Add(Report.Warning(_before, reason, message));
+    private void Warn(string reason, string message) => _events.Add(PlannedEvent.Warning(_before, reason, message));
 }

@@ -5,8 +5,8 @@ namespace Keelson.Controllers.Autoscalers;
 /// <summary>What the API server said about the target of an autoscaler, and about its metrics.</summary>
 /// <param name="Target">Its identity; null if there is a fault.</param>
 /// <param name="Scale">Null if there is a fault.</param>
-/// <param name="Fault">Why the scale could not be read.</param>
-internal sealed record Measurement(KubernetesObject? Target, Scale? Scale, string Fault = "")
+/// <param name="Error">Why the scale could not be read.</param>
+internal sealed record Measurement(KubernetesObject? Target, Scale? Scale, string Error = "")
 {
     /// <summary>One for each metric of the spec; empty where they do not matter.</summary>
     public IReadOnlyList<MetricReading> Metrics { get; init; } = [];

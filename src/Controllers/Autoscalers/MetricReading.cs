@@ -10,7 +10,7 @@ internal sealed record MetricReading
     public long Milli { get; init; }
 
     /// <summary>Why there is no value; else null.</summary>
-    public string? Fault { get; init; }
+    public string? Error { get; init; }
 
-    public static MetricReading Failed(string why) => new() { Fault = why };
+    public static MetricReading Failed(string why) => new() { Error = why };
 }

@@ -28,7 +28,7 @@ internal sealed record MetricResult(ReplicaProposal Proposal, string Name, strin
             _ => new(ReplicaProposal.Failed($"unknown metric source type \"{spec.Type}\""), "", "unknown", new()),
         };
         result.Status.Type = spec.Type;
-        return result.Proposal.Fault is null
+        return result.Proposal.Error is null
             ? result
             : result with { Status = new MetricStatus(), Reason = $"FailedGet{spec.Type}Metric" };
     }
@@ -126,5 +126,5 @@ internal sealed record MetricResult(ReplicaProposal Proposal, string Name, strin
             $"invalid {type} metric source: neither a value target nor an average value target was set");
 
     private static ReplicaProposal? ReadFailure(MetricReading reading, string what) =>
-        reading.Fault is { } fault ? ReplicaProposal.Failed($"{what}: {fault}") : null;
+        reading.Error is { } error ? ReplicaProposal.Failed($"{what}: {error}") : null;
 }

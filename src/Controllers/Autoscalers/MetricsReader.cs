@@ -57,7 +57,7 @@ internal sealed class MetricsReader(
             AutoscalerPlan.NeedsMetrics(spec, scale) && selector.Length > 0 ? spec.Metrics ?? [] : [];
         return new Measurement(KindKeys.Identity(kind, new ObjectKey(ns, named.Name), ""), scale)
         {
-            Metrics = await Task.WhenAll(needed.Select(one => ReadAsync(one, selector, cancellation))),
+            Metrics = await Task.WhenAll(needed.Select(spec => ReadAsync(spec, selector, cancellation))),
         };
     }
 
@@ -81,10 +81,10 @@ internal sealed class MetricsReader(
         foreach (PodMetrics pod in all)
         {
             List<ContainerMetrics> counted =
-                pod.Containers?.FindAll(one => container.Length == 0 || one.Name == container) ?? [];
-            if (counted.Count > 0 && counted.TrueForAll(one => one.Usage?.ContainsKey(resource) == true))
+                pod.Containers?.FindAll(metrics => container.Length == 0 || metrics.Name == container) ?? [];
+            if (counted.Count > 0 && counted.TrueForAll(metrics => metrics.Usage?.ContainsKey(resource) == true))
             {
-                double milli = counted.Sum(one => (double)one.Usage![resource].MilliValue);
+                double milli = counted.Sum(metrics => (double)metrics.Usage![resource].MilliValue);
                 TimeSpan end = pod.Timestamp.GetValueOrDefault() - DateTimeOffset.MinValue;
                 TimeSpan window = pod.Window.ToTimeSpan();
                 samples[pod.Metadata.Name] = new PodSample(
@@ -162,8 +162,9 @@ internal sealed class MetricsReader(
         return all is not [var first, ..] ? Empty("custom") : new()
         {
             Milli = first.Value.MilliValue,
-            Pods = all.DistinctBy(static one => one.DescribedObject.Name).ToDictionary(
-                static one => one.DescribedObject.Name, static one => new PodSample(one.Value.MilliValue)),
+            Pods = all.DistinctBy(static candidate => candidate.DescribedObject.Name).ToDictionary(
+                static candidate => candidate.DescribedObject.Name,
+                static candidate => new PodSample(candidate.Value.MilliValue)),
         };
     }
 
@@ -172,7 +173,7 @@ internal sealed class MetricsReader(
         try
         {
             APIGroup group = await GetAsync<APIGroup>($"/apis/{CustomGroup}", cancellation);
-            return group.Versions?.Find(static one => one.Version is "v1beta1" or "v1beta2")?.Version
+            return group.Versions?.Find(static discovery => discovery.Version is "v1beta1" or "v1beta2")?.Version
                 ?? throw new IOException("no known available metric versions found");
         }
         catch (ApiException refusal) when (refusal.Code == 404)
@@ -186,7 +187,7 @@ internal sealed class MetricsReader(
         string path = $"/apis/external.metrics.k8s.io/v1beta1/namespaces/{ns}/{Escape(metric.Name)}"
             + $"?labelSelector={TextOf(metric.Selector)}";
         return (await GetAsync<ExternalMetricValueList>(path, cancellation)).Items is { Count: > 0 } all
-            ? new() { Milli = all.Select(static one => one.Value).Aggregate(Quantity.Add).MilliValue }
+            ? new() { Milli = all.Select(static candidate => candidate.Value).Aggregate(Quantity.Add).MilliValue }
             : Empty("external");
     }
 

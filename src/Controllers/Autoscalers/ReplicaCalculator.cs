@@ -35,12 +35,12 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     {
         Groups groups = Sort(reading, resource);
         Dictionary<string, long> requests = [];
-        if ((groups.Fault ?? RequestedAmounts.Read(pods.All, resource, container, requests)) is { } fault)
+        if ((groups.Error ?? RequestedAmounts.Read(pods.All, resource, container, requests)) is { } error)
         {
-            return ReplicaProposal.Failed(fault);
+            return ReplicaProposal.Failed(error);
         }
 
-        Dictionary<string, long> known = groups.Values.Where(one => requests.ContainsKey(one.Key)).ToDictionary();
+        Dictionary<string, long> known = groups.Values.Where(pair => requests.ContainsKey(pair.Key)).ToDictionary();
         if (known.Keys.All(name => requests[name] == 0))
         {
             return ReplicaProposal.Failed("no metrics returned matched known pods");
@@ -66,7 +66,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     public ReplicaProposal ByAverage(MetricReading reading, Quantity target, string resource)
     {
         Groups groups = Sort(reading, resource);
-        return groups.Fault is { } fault ? ReplicaProposal.Failed(fault) : new ReplicaProposal(
+        return groups.Error is { } error ? ReplicaProposal.Failed(error) : new ReplicaProposal(
             Decide(groups, values => (double)Average(values) / target.MilliValue, _ => target.MilliValue),
             new MetricValueStatus { AverageValue = AmountOf(Average(groups.Values), resource) });
     }
@@ -133,7 +133,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     private Groups Sort(MetricReading reading, string resource)
     {
         var groups =
-            new Groups(reading.Pods.ToDictionary(static one => one.Key, static one => one.Value.Milli), [], []);
+            new Groups(reading.Pods.ToDictionary(static pair => pair.Key, static pair => pair.Value.Milli), [], []);
         int ready = 0;
         foreach (Pod pod in pods.All)
         {
@@ -161,7 +161,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
         return groups with
         {
             Ready = ready,
-            Fault = pods.All.Count == 0 ? NoPods
+            Error = pods.All.Count == 0 ? NoPods
                 : groups.Values.Count == 0 ? "did not receive metrics for targeted pods (pods might be unready)"
                 : null,
         };
@@ -170,7 +170,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     /// <summary>Many programs are busy while they start, which says nothing about their load.</summary>
     private bool IsWarmingUp(Pod pod, PodSample sample)
     {
-        if (pod.Status.Conditions?.Find(static one => one.Type == "Ready") is not { } ready
+        if (pod.Status.Conditions?.Find(static condition => condition.Type == "Ready") is not { } ready
             || pod.Status.StartTime is not { } start)
         {
             return true;
@@ -188,6 +188,6 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     {
         public int Ready { get; init; }
 
-        public string? Fault { get; init; }
+        public string? Error { get; init; }
     }
 }

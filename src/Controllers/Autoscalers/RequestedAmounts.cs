@@ -28,8 +28,9 @@ internal static class RequestedAmounts
             }
 
             Container[] counted =
-                [.. LongRunning(pod.Spec).Where(one => container.Length == 0 || one.Name == container)];
-            if (Array.Find(counted, one => one.Resources.Requests?.ContainsKey(resource) != true) is { } lacking)
+                [.. LongRunning(pod.Spec).Where(candidate => container.Length == 0 || candidate.Name == container)];
+            if (Array.Find(counted, container => container.Resources.Requests?.ContainsKey(resource) != true)
+                is { } lacking)
             {
                 return $"missing request for {resource} in container {lacking.Name} of Pod {name}";
             }
@@ -42,5 +43,6 @@ internal static class RequestedAmounts
     }
 
     private static IEnumerable<Container> LongRunning(PodSpec spec) =>
-        (spec.Containers ?? []).Concat((spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"));
+        (spec.Containers ?? [])
+            .Concat((spec.InitContainers ?? []).Where(static container => container.RestartPolicy == "Always"));
 }

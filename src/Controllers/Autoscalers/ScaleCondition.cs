@@ -41,7 +41,7 @@ internal sealed record ScaleCondition(string Type, bool IsTrue, string Reason, s
 
     public void SetIn(HorizontalPodAutoscalerStatus status, DateTimeOffset now)
     {
-        if (status.Conditions?.Find(one => one.Type == Type) is not { } condition)
+        if (status.Conditions?.Find(condition => condition.Type == Type) is not { } condition)
         {
             (status.Conditions ??= []).Add(condition = new HorizontalPodAutoscalerCondition { Type = Type });
         }

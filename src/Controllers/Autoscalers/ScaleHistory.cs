@@ -27,7 +27,7 @@ internal sealed record ScaleHistory
     {
         Proposals = Proposals.Count == 0 ? [(now, replicas)] : Proposals,
         Changes = Planned is var (at, from, to) && replicas != from
-            ? [.. Changes.Where(one => now - one.At < AgeMax), (at, to - from)]
+            ? [.. Changes.Where(change => now - change.At < AgeMax), (at, to - from)]
             : Changes,
         Planned = null,
     };
@@ -36,15 +36,15 @@ internal sealed record ScaleHistory
     /// <param name="now">The current time.</param>
     /// <param name="window">Older proposals are dropped.</param>
     public ScaleHistory WithProposal(int replicas, TimeSpan now, TimeSpan window) =>
-        this with { Proposals = [.. Proposals.Where(one => now - one.At < window), (now, replicas)] };
+        this with { Proposals = [.. Proposals.Where(proposal => now - proposal.At < window), (now, replicas)] };
 
     public ScaleHistory WithPlanned(int from, int to, TimeSpan now) => this with { Planned = (now, from, to) };
 
     /// <summary>The number of pods at the beginning of the last period.</summary>
     public long ReplicasBefore(TimeSpan period, TimeSpan now, int present) =>
-        present - Changes.Where(one => now - one.At < period).Sum(static one => (long)one.Replicas);
+        present - Changes.Where(change => now - change.At < period).Sum(static entry => (long)entry.Replicas);
 
     /// <summary>The proposals within the window, including the current one.</summary>
     public IEnumerable<int> ProposalsWithin(TimeSpan window, TimeSpan now, int present) =>
-        Proposals.Where(one => now - one.At < window).Select(static one => one.Replicas).Append(present);
+        Proposals.Where(proposal => now - proposal.At < window).Select(static entry => entry.Replicas).Append(present);
 }

@@ -13,7 +13,7 @@ namespace Keelson.Controllers.Balancers;
 internal sealed class BalancerPlan
 {
     private readonly BalancerAddresses _pool;
-    private readonly List<Report> _reports = [];
+    private readonly List<PlannedEvent> _events = [];
 
     /// <summary>
     /// Includes addresses that this plan revokes: that write may fail, so only the next plan reassigns them.
@@ -41,12 +41,12 @@ internal sealed class BalancerPlan
 
         HashSet<IPAddress> named =
         [
-            .. services.SelectMany(static one =>
-                BalancerStatus.ParseAll([one.Spec.LoadBalancerIP, .. one.Spec.ExternalIPs ?? []])),
+            .. services.SelectMany(static service =>
+                BalancerStatus.ParseAll([service.Spec.LoadBalancerIP, .. service.Spec.ExternalIPs ?? []])),
         ];
         foreach (AddressFamily family in (AddressFamily[])[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6])
         {
-            _free[family] = new(pool.Of(family).Where(one => !_taken.Contains(one) && !named.Contains(one))
+            _free[family] = new(pool.Of(family).Where(address => !_taken.Contains(address) && !named.Contains(address))
                 .Distinct().Take(services.Length));
         }
     }
@@ -63,16 +63,17 @@ internal sealed class BalancerPlan
     {
         Service[] concerned =
         [
-            .. services.Where(AppliesTo).OrderBy(static one => one.Metadata.CreationTimestamp)
-                .ThenBy(static one => $"{one.Metadata.Namespace}/{one.Metadata.Name}", StringComparer.Ordinal),
+            .. services.Where(AppliesTo).OrderBy(static service => service.Metadata.CreationTimestamp)
+                .ThenBy(
+                    static service => $"{service.Metadata.Namespace}/{service.Metadata.Name}", StringComparer.Ordinal),
         ];
         var plan = new BalancerPlan(pool, concerned);
-        Write[] writes = [.. concerned.Select(one => plan.Reconcile(one, now)).OfType<Write>()];
-        return new Plan { Writes = writes, Reports = plan._reports };
+        Write[] writes = [.. concerned.Select(service => plan.Reconcile(service, now)).OfType<Write>()];
+        return new Plan { Writes = writes, Events = plan._events };
     }
 
     private static IEnumerable<AddressFamily> FamiliesOf(Service service) => (service.Spec.IpFamilies ?? ["IPv4"])
-        .Select(static one => one == "IPv6" ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
+        .Select(static item => item == "IPv6" ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
 
     private static string NameOf(AddressFamily family) => family == AddressFamily.InterNetwork ? "IPv4" : "IPv6";
 
@@ -100,7 +101,8 @@ internal sealed class BalancerPlan
             {
                 Done = wanted.Length == 0
                     ? null
-                    : Report.Normal(service, "IPAllocated", $"Assigned {string.Join(" and ", wanted.AsEnumerable())}"),
+                    : PlannedEvent.Normal(
+                        service, "IPAllocated", $"Assigned {string.Join(" and ", wanted.AsEnumerable())}"),
             };
     }
 
@@ -108,9 +110,9 @@ internal sealed class BalancerPlan
     {
         AddressFamily[] families = [.. FamiliesOf(service)];
         IPAddress? requested = BalancerStatus.ParseAll([service.Spec.LoadBalancerIP]).FirstOrDefault();
-        if (service.Spec.LoadBalancerIP.Length > 0 && FaultOf(service, requested) is { } fault)
+        if (service.Spec.LoadBalancerIP.Length > 0 && Validate(service, requested) is { } error)
         {
-            Refuse(service, $"spec.loadBalancerIP {service.Spec.LoadBalancerIP} {fault}");
+            Refuse(service, $"spec.loadBalancerIP {service.Spec.LoadBalancerIP} {error}");
             return [];
         }
 
@@ -124,7 +126,7 @@ internal sealed class BalancerPlan
         ];
     }
 
-    private string? FaultOf(Service service, IPAddress? requested) =>
+    private string? Validate(Service service, IPAddress? requested) =>
         requested is null || !_pool.Contains(requested) ? $"is not in the pool {_pool}"
         : !FamiliesOf(service).Contains(requested.AddressFamily) ? "is of no family in spec.ipFamilies"
         : _taken.Contains(requested) && !ReferenceEquals(_holders.GetValueOrDefault(requested), service)
@@ -140,7 +142,8 @@ internal sealed class BalancerPlan
     private IPAddress? Choose(Service service, AddressFamily family)
     {
         IPAddress? held = BalancerStatus.AddressesOf(service).FirstOrDefault(
-            one => one.AddressFamily == family && _pool.Contains(one) && ReferenceEquals(_holders[one], service));
+            address => address.AddressFamily == family && _pool.Contains(address)
+                && ReferenceEquals(_holders[address], service));
         if (held is null && !_free[family].TryDequeue(out held))
         {
             Refuse(service, $"no {NameOf(family)} address is free in the pool {_pool}; "
@@ -150,5 +153,6 @@ internal sealed class BalancerPlan
         return held;
     }
 
-    private void Refuse(Service service, string why) => _reports.Add(Report.Warning(service, "AllocationFailed", why));
+    private void Refuse(Service service, string why) =>
+        _events.Add(PlannedEvent.Warning(service, "AllocationFailed", why));
 }

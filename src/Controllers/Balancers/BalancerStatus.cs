@@ -15,13 +15,13 @@ internal static class BalancerStatus
     public const string ConditionType = "AddressFromPool";
 
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
-        ParseAll(service.Status.LoadBalancer.Ingress?.Select(static one => one.Ip));
+        ParseAll(service.Status.LoadBalancer.Ingress?.Select(static ingress => ingress.Ip));
 
     public static IEnumerable<IPAddress> GivenTo(Service service) =>
         ParseAll(ConditionOf(service)?.Message.Split(','));
 
     public static Condition? ConditionOf(Service service) =>
-        service.Status.Conditions?.Find(static one => one.Type == ConditionType);
+        service.Status.Conditions?.Find(static condition => condition.Type == ConditionType);
 
     public static IEnumerable<IPAddress> ParseAll(IEnumerable<string>? texts) =>
         (texts ?? []).Select(static text => IPText.TryParse(text, out IPAddress? one) ? one : null)
@@ -39,9 +39,9 @@ internal static class BalancerStatus
         copy.Status.LoadBalancer.Ingress =
         [
             .. copy.Status.LoadBalancer.Ingress?.FindAll(isForeign) ?? [],
-            .. addresses.Select(static one => new LoadBalancerIngress { Ip = one.ToString(), IpMode = "VIP" }),
+            .. addresses.Select(static address => new LoadBalancerIngress { Ip = address.ToString(), IpMode = "VIP" }),
         ];
-        copy.Status.Conditions?.RemoveAll(static one => one.Type == ConditionType);
+        copy.Status.Conditions?.RemoveAll(static condition => condition.Type == ConditionType);
         if (addresses.Count > 0)
         {
             (copy.Status.Conditions ??= []).Add(new Condition

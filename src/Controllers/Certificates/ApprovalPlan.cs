@@ -16,9 +16,9 @@ internal static class ApprovalPlan
     public static Plan Of(CertificateSigningRequest value, Moment now)
     {
         if (value.Spec.SignerName != SignerPolicy.NodeClient || value.Status.Certificate is { Length: > 0 }
-            || value.Status.Conditions?.Exists(static one => one.Type is "Approved" or "Denied") == true
+            || value.Status.Conditions?.Exists(static condition => condition.Type is "Approved" or "Denied") == true
             || SigningRequest.Read(value.Spec.Request) is not { } request
-            || SignerPolicy.FindFault(value.Spec, request) is not null)
+            || SignerPolicy.FindError(value.Spec, request) is not null)
         {
             return Plan.Nothing;
         }

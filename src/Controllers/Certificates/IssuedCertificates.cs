@@ -43,22 +43,22 @@ internal static class IssuedCertificates
 
     /// <summary>In PEM form. Never a CA certificate.</summary>
     public static byte[] Sign(
-        SigningRequest requested, List<string> usages, X509Certificate2 authority,
+        SigningRequest requested, List<string> usages, X509Certificate2 ca,
         DateTimeOffset from, DateTimeOffset to)
     {
         var request = new CertificateRequest(requested.WriteSubject(), requested.Key, HashAlgorithmName.SHA256);
-        foreach (X509Extension extension in ExtensionsOf(requested, usages, authority).OfType<X509Extension>())
+        foreach (X509Extension extension in ExtensionsOf(requested, usages, ca).OfType<X509Extension>())
         {
             request.CertificateExtensions.Add(extension);
         }
 
-        using RSA? rsa = authority.GetRSAPrivateKey();
-        using ECDsa? curve = authority.GetECDsaPrivateKey();
+        using RSA? rsa = ca.GetRSAPrivateKey();
+        using ECDsa? curve = ca.GetECDsaPrivateKey();
         X509SignatureGenerator generator = rsa is null
             ? X509SignatureGenerator.CreateForECDsa(curve!)
             : X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1);
         using X509Certificate2 signed =
-            request.Create(authority.SubjectName, generator, from, to, RandomNumberGenerator.GetBytes(16));
+            request.Create(ca.SubjectName, generator, from, to, RandomNumberGenerator.GetBytes(16));
         return Encoding.ASCII.GetBytes(signed.ExportCertificatePem() + "\n");
     }
 
@@ -77,7 +77,7 @@ internal static class IssuedCertificates
     }
 
     private static X509Extension?[] ExtensionsOf(
-        SigningRequest requested, List<string> usages, X509Certificate2 authority)
+        SigningRequest requested, List<string> usages, X509Certificate2 ca)
     {
         X509KeyUsageFlags flags =
             usages.Aggregate(X509KeyUsageFlags.None, static (all, one) => all | KeyUsages.GetValueOrDefault(one));
@@ -88,7 +88,7 @@ internal static class IssuedCertificates
             flags == X509KeyUsageFlags.None ? null : new X509KeyUsageExtension(flags, critical: true),
             purposes.Count == 0 ? null : new X509EnhancedKeyUsageExtension(purposes, critical: false),
             new X509BasicConstraintsExtension(false, false, 0, critical: true),
-            authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>()
+            ca.Extensions.OfType<X509SubjectKeyIdentifierExtension>()
                 .Select(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier).FirstOrDefault(),
             requested.WriteNames(),
         ];

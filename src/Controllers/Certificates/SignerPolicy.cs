@@ -18,7 +18,7 @@ internal static class SignerPolicy
     private const string Encipherment = "key encipherment";
 
     /// <summary>Null if the signer accepts the request.</summary>
-    public static string? FindFault(CertificateSigningRequestSpec spec, SigningRequest request) =>
+    public static string? FindError(CertificateSigningRequestSpec spec, SigningRequest request) =>
         spec.SignerName switch
         {
             ApiServerClient => OfClient(spec.Usages ?? []),

@@ -13,39 +13,39 @@ internal static class SigningPlan
     /// <summary>For lifetimes shorter than this, backdating does not count against the lifetime.</summary>
     private static readonly TimeSpan ShortLifetime = TimeSpan.FromHours(8);
 
-    public static Plan Of(CertificateSigningRequest value, SigningAuthorities authorities, DateTimeOffset now)
+    public static Plan Of(CertificateSigningRequest value, SigningAuthorities cas, DateTimeOffset now)
     {
         List<CertificateSigningRequestCondition> conditions = value.Status.Conditions ?? [];
-        if (value.Status.Certificate is { Length: > 0 } || authorities.Find(value.Spec.SignerName) is not { } authority
-            || !conditions.Exists(static one => one.Type == "Approved")
-            || conditions.Exists(static one => one.Type is "Denied" or "Failed"))
+        if (value.Status.Certificate is { Length: > 0 } || cas.Find(value.Spec.SignerName) is not { } ca
+            || !conditions.Exists(static condition => condition.Type == "Approved")
+            || conditions.Exists(static condition => condition.Type is "Denied" or "Failed"))
         {
             return Plan.Nothing;
         }
 
-        var end = new DateTimeOffset(authority.NotAfter);
+        var end = new DateTimeOffset(ca.NotAfter);
         if (end <= now)
         {
             string message = $"the authority of {value.Spec.SignerName} has expired: give the controllers a new one";
-            return new Plan { Reports = [Report.Warning(value, "SignerExpired", message)] };
+            return new Plan { Events = [PlannedEvent.Warning(value, "SignerExpired", message)] };
         }
 
         CertificateSigningRequest next = value.Clone();
         SigningRequest? request = SigningRequest.Read(value.Spec.Request);
-        string? fault = request is null
+        string? error = request is null
             ? "spec.request is no certificate request in PEM form"
-            : SignerPolicy.FindFault(value.Spec, request) ?? request.FindSignatureFault();
-        if (fault is null)
+            : SignerPolicy.FindError(value.Spec, request) ?? request.FindSignatureError();
+        if (error is null)
         {
-            TimeSpan lifetime = LifetimeOf(value.Spec, authorities.Lifetime);
+            TimeSpan lifetime = LifetimeOf(value.Spec, cas.Lifetime);
             next.Status.Certificate = IssuedCertificates.Sign(
-                request!, value.Spec.Usages ?? [], authority, now - Backdating,
+                request!, value.Spec.Usages ?? [], ca, now - Backdating,
                 lifetime < end - now ? now + lifetime : end);
         }
         else
         {
             next.Status.Conditions!.Add(
-                new() { Type = "Failed", Status = "True", Reason = "SignerValidationFailure", Message = fault });
+                new() { Type = "Failed", Status = "True", Reason = "SignerValidationFailure", Message = error });
         }
 
         return new Plan { Writes = [new Write.UpdateStatus(next)] };

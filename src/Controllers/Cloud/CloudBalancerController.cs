@@ -55,11 +55,11 @@ internal sealed class CloudBalancerController : IController
         Node[] nodes =
         [
             .. _nodes.List().Where(CloudBalancerPlan.IsBackend)
-                .OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal),
+                .OrderBy(static node => node.Metadata.Name, StringComparer.Ordinal),
         ];
         var next = new BalancerCall(service, [.. nodes.Select(Describe)], null);
         _calls[key] = !CloudBalancerPlan.MayHave(service) ? next
-            : last.Result is { } known && last.IsLike(next) && (known.Fault is null || Wait(last) > TimeSpan.Zero)
+            : last.Result is { } known && last.IsLike(next) && (known.Error is null || Wait(last) > TimeSpan.Zero)
                 ? last with { Service = service }
             : await CallAsync(next with { Failures = last.Failures }, nodes, cancellation);
     }
@@ -70,7 +70,8 @@ internal sealed class CloudBalancerController : IController
     /// <summary>What a balancer knows of a node.</summary>
     private static string Describe(Node node) => string.Join(
         ' ',
-        [node.Metadata.Name, node.Spec.ProviderID, .. (node.Status.Addresses ?? []).Select(static one => one.Address)]);
+        [node.Metadata.Name, node.Spec.ProviderID, .. (node.Status.Addresses ?? [])
+            .Select(static address => address.Address)]);
 
     private async Task<BalancerCall> CallAsync(BalancerCall call, Node[] nodes, CancellationToken cancellation)
     {
@@ -84,7 +85,7 @@ internal sealed class CloudBalancerController : IController
         {
             Result = result,
             At = _time.GetTimestamp(),
-            Failures = result.Fault is null ? 0 : call.Failures + 1,
+            Failures = result.Error is null ? 0 : call.Failures + 1,
         };
     }
 

@@ -20,7 +20,7 @@ internal static class CloudBalancerPlan
     /// <summary>Whether the node is ready does not matter: balancers check that themselves.</summary>
     public static bool IsBackend(Node node) => node.Metadata.DeletionTimestamp is null
         && node.Metadata.Labels?.ContainsKey("node.kubernetes.io/exclude-from-external-load-balancers") != true
-        && node.Spec.Taints?.Exists(static one => one.Key == "ToBeDeletedByClusterAutoscaler") != true;
+        && node.Spec.Taints?.Exists(static taint => taint.Key == "ToBeDeletedByClusterAutoscaler") != true;
 
     /// <param name="service">As it was when the cloud was called.</param>
     /// <param name="result">Of creating or deleting its balancer; null if it cannot have one yet.</param>
@@ -31,32 +31,33 @@ internal static class CloudBalancerPlan
         {
             (copy.Metadata.Finalizers ??= []).Add(Finalizer);
             return Wants(service)
-                ? Save(copy, Report.Normal(service, "EnsuringLoadBalancer", "Ensuring load balancer"))
+                ? Save(copy, PlannedEvent.Normal(service, "EnsuringLoadBalancer", "Ensuring load balancer"))
                 : Plan.Nothing;
         }
 
-        if (result.Fault is { } fault)
+        if (result.Error is { } error)
         {
             return new Plan
             {
-                Reports = [Report.Warning(service, "SyncLoadBalancerFailed", $"Error syncing load balancer: {fault}")],
+                Events =
+                    [PlannedEvent.Warning(service, "SyncLoadBalancerFailed", $"Error syncing load balancer: {error}")],
             };
         }
 
-        copy.Status.LoadBalancer.Ingress = [.. result.Value!.Select(static one => one.Clone())];
+        copy.Status.LoadBalancer.Ingress = [.. result.Value!.Select(static ingress => ingress.Clone())];
         ObjectDefaults.Apply(copy);
         if (Wants(service))
         {
             return copy.Status.DeepEquals(service.Status)
                 ? Plan.Nothing
-                : Save(copy, Report.Normal(service, "EnsuredLoadBalancer", "Ensured load balancer"));
+                : Save(copy, PlannedEvent.Normal(service, "EnsuredLoadBalancer", "Ensured load balancer"));
         }
 
         copy.Metadata.Finalizers!.Remove(Finalizer);
-        return Save(copy, Report.Normal(service, "DeletedLoadBalancer", "Deleted load balancer"));
+        return Save(copy, PlannedEvent.Normal(service, "DeletedLoadBalancer", "Deleted load balancer"));
     }
 
     /// <summary>The controller's role may write only the status subresource, which also updates the metadata.</summary>
-    private static Plan Save(Service service, Report done) =>
+    private static Plan Save(Service service, PlannedEvent done) =>
         new() { Writes = [new Write.UpdateStatus(service) { Done = done }] };
 }

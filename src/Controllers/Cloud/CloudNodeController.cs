@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Cloud;
 internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud, TimeProvider time) : IController
 {
     private readonly ILister<Node> _nodes = watches.Follow<Node>(node => cloud is null ? [] : [ObjectKey.Of(node)]);
-    private readonly ConcurrentDictionary<ObjectKey, (string Uid, long At, CloudResult<CloudMachine?> Answer)> _known =
+    private readonly ConcurrentDictionary<ObjectKey, (string Uid, long At, CloudResult<CloudMachine?> Result)> _known =
         [];
 
     public string EventSource => "cloud-node-controller";
@@ -33,6 +33,6 @@ internal sealed class CloudNodeController(Watches watches, ICloudProvider? cloud
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _nodes.Find("", key.Name) is { } node && _known.TryGetValue(key, out var last) && last.Uid == node.Metadata.Uid
-            ? CloudNodePlan.Of(node, last.Answer)
+            ? CloudNodePlan.Of(node, last.Result)
             : Plan.Nothing;
 }

@@ -16,17 +16,18 @@ internal static class CloudNodePlan
 
     public static Plan Of(Node node, CloudResult<CloudMachine?> result)
     {
-        bool isReady = node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
-        bool isNew = node.Spec.Taints?.Exists(static one => one.Key == CloudNames.Uninitialized) == true;
+        bool isReady =
+            node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
+        bool isNew = node.Spec.Taints?.Exists(static taint => taint.Key == CloudNames.Uninitialized) == true;
         var plan = new Plan
         {
-            RequeueAfter = isReady && !isNew && result.Fault is null ? Refresh : RetryDelays.AfterLastingFailure,
+            RequeueAfter = isReady && !isNew && result.Error is null ? Refresh : RetryDelays.AfterLastingFailure,
         };
         if (result.Value is not { } machine)
         {
-            string why = result.Fault ?? "the cloud has no such machine";
-            return isNew ? plan with { Reports = [Report.Warning(node, "FailedToSync", why)] }
-                : isReady || result.Fault is not null || node.Spec.ProviderID.Length == 0 ? plan
+            string why = result.Error ?? "the cloud has no such machine";
+            return isNew ? plan with { Events = [PlannedEvent.Warning(node, "FailedToSync", why)] }
+                : isReady || result.Error is not null || node.Spec.ProviderID.Length == 0 ? plan
                 : plan with { Writes = [Delete(node)] };
         }
 
@@ -34,9 +35,9 @@ internal static class CloudNodePlan
         if (isNew || node.Spec.ProviderID.Length > 0)
         {
             Node addressed = node.Clone();
-            if (SetAddresses(addressed, machine) is { } fault)
+            if (SetAddresses(addressed, machine) is { } error)
             {
-                return plan with { Reports = [Report.Warning(node, "FailedToSync", fault)] };
+                return plan with { Events = [PlannedEvent.Warning(node, "FailedToSync", error)] };
             }
 
             if (!addressed.DeepEquals(node))
@@ -46,14 +47,14 @@ internal static class CloudNodePlan
         }
 
         Node described = Describe(node.Clone(), machine, isNew, isOff: !isReady && machine.IsOff);
-        Report? done = isNew ? Report.Normal(node, "Synced", "Node synced successfully") : null;
+        PlannedEvent? done = isNew ? PlannedEvent.Normal(node, "Synced", "Node synced successfully") : null;
         return described.DeepEquals(node) ? plan : plan with { Writes = [new Write.Update(described) { Done = done }] };
     }
 
     private static Write.Delete Delete(Node node) => new(node)
     {
         IsOfThisVersion = true,
-        Done = Report.Normal(
+        Done = PlannedEvent.Normal(
             node,
             "DeletingNode",
             $"Deleting node {node.Metadata.Name} because it does not exist in the cloud provider"),
@@ -68,16 +69,16 @@ internal static class CloudNodePlan
             return null;
         }
 
-        if (Array.Find(own, address => machine.Addresses.All(one => one.Address != address)) is { } foreign)
+        if (Array.Find(own, address => machine.Addresses.All(candidate => candidate.Address != address)) is { } foreign)
         {
             return $"provided node ip for node \"{node.Metadata.Name}\" is not valid: the cloud has no {foreign}";
         }
 
-        bool hasName = machine.Addresses.Any(static one => one.Type == "Hostname");
+        bool hasName = machine.Addresses.Any(static address => address.Type == "Hostname");
         node.Status.Addresses =
         [
-            .. machine.Addresses.OrderByDescending(one => own.Contains(one.Address)),
-            .. (node.Status.Addresses ?? []).Where(one => !hasName && one.Type == "Hostname"),
+            .. machine.Addresses.OrderByDescending(address => own.Contains(address.Address)),
+            .. (node.Status.Addresses ?? []).Where(address => !hasName && address.Type == "Hostname"),
         ];
         return null;
     }
@@ -90,15 +91,16 @@ internal static class CloudNodePlan
             (machine.Zone, [WellKnown.ZoneLabel, WellKnown.BetaZoneLabel]),
             (machine.Type, ["node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"]),
         ];
-        foreach ((string value, string[] names) in labels.Where(static one => one.Value.Length > 0))
+        foreach ((string value, string[] names) in labels.Where(static label => label.Value.Length > 0))
         {
             // Volumes and pods are placed by them, so they do not change once they are set.
             Array.ForEach(names, name => (node.Metadata.Labels ??= []).TryAdd(name, value));
         }
 
         node.Spec.ProviderID = isNew && node.Spec.ProviderID.Length == 0 ? machine.Id : node.Spec.ProviderID;
-        node.Spec.Taints?.RemoveAll(one => one.Key == CloudNames.Uninitialized || (one.Key == Shutdown && !isOff));
-        if (isOff && node.Spec.Taints?.Exists(static one => one.Key == Shutdown) != true)
+        node.Spec.Taints?.RemoveAll(
+            taint => taint.Key == CloudNames.Uninitialized || (taint.Key == Shutdown && !isOff));
+        if (isOff && node.Spec.Taints?.Exists(static taint => taint.Key == Shutdown) != true)
         {
             (node.Spec.Taints ??= []).Add(new Taint { Key = Shutdown, Effect = "NoSchedule" });
         }

@@ -2,5 +2,5 @@ namespace Keelson.Controllers.Cloud;
 
 /// <summary>How a call to a cloud ended.</summary>
 /// <param name="Value">The result, if there is no fault.</param>
-/// <param name="Fault">Null on success.</param>
-internal sealed record CloudResult<T>(T? Value, string? Fault = null);
+/// <param name="Error">Null on success.</param>
+internal sealed record CloudResult<T>(T? Value, string? Error = null);

@@ -17,7 +17,7 @@ internal sealed class CloudRouteController : IController
     private readonly ICloudRoutes? _cloud;
     private readonly TimeProvider _time;
     private readonly ILister<Node> _nodes;
-    private (CloudRoute[] Routes, long At, CloudResult<IReadOnlyDictionary<CloudRoute, string>> Answer)? _last;
+    private (CloudRoute[] Routes, long At, CloudResult<IReadOnlyDictionary<CloudRoute, string>> Response)? _last;
 
     public CloudRouteController(Watches watches, ICloudRoutes? cloud, TimeProvider time)
     {
@@ -47,10 +47,11 @@ internal sealed class CloudRouteController : IController
     public Plan PlanFor(ObjectKey key, Moment now)
     {
         (CloudRoute[] routes, _, var result) = _last!.Value;
-        Plan plan = result.Value is { } faults ? CloudRoutePlan.Of(_nodes.List(), routes, faults, now) : new Plan
+        Plan plan = result.Value is { } errors ? CloudRoutePlan.Of(_nodes.List(), routes, errors, now) : new Plan
         {
-            Reports =
-                [.. _nodes.List().Take(1).Select(one => Report.Warning(one, "FailedToCreateRoute", result.Fault!))],
+            Events =
+                [.. _nodes.List().Take(1)
+                    .Select(node => PlannedEvent.Warning(node, "FailedToCreateRoute", result.Error!))],
         };
         return plan with { RequeueAfter = Interval };
     }

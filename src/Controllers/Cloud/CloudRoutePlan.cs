@@ -15,7 +15,7 @@ internal static class CloudRoutePlan
 
     public static CloudRoute[] RoutesOf(IEnumerable<Node> nodes) =>
     [
-        .. from node in nodes.OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal)
+        .. from node in nodes.OrderBy(static node => node.Metadata.Name, StringComparer.Ordinal)
            from range in node.Spec.PodCIDRs ?? []
            let route = RouteOf(node, range)
            where route is not null
@@ -24,20 +24,20 @@ internal static class CloudRoutePlan
 
     /// <param name="nodes">All.</param>
     /// <param name="requested">The routes that were requested from the cloud.</param>
-    /// <param name="faults">Those of them that it could not make.</param>
+    /// <param name="errors">Those of them that it could not make.</param>
     /// <param name="now">The current time.</param>
     public static Plan Of(
-        IEnumerable<Node> nodes, IEnumerable<CloudRoute> requested, IReadOnlyDictionary<CloudRoute, string> faults,
+        IEnumerable<Node> nodes, IEnumerable<CloudRoute> requested, IReadOnlyDictionary<CloudRoute, string> errors,
         Moment now)
     {
-        ILookup<string, CloudRoute> byNode = requested.ToLookup(static one => one.Node);
+        ILookup<string, CloudRoute> byNode = requested.ToLookup(static route => route.Node);
         return new Plan
         {
             Writes =
             [
                 .. nodes.Where(node => byNode.Contains(node.Metadata.Name))
                     .Select(node =>
-                        SetCondition(node, byNode[node.Metadata.Name].FirstOrDefault(faults.ContainsKey), faults, now))
+                        SetCondition(node, byNode[node.Metadata.Name].FirstOrDefault(errors.ContainsKey), errors, now))
                     .OfType<Write>(),
             ],
         };
@@ -45,18 +45,18 @@ internal static class CloudRoutePlan
 
     private static CloudRoute? RouteOf(Node node, string range) =>
         !IPText.TryParseNetwork(range, out IPNetwork pods) ? null
-        : (node.Status.Addresses ?? []).Where(static one => one.Type == "InternalIP")
-            .Select(static one => IPText.TryParse(one.Address, out IPAddress? address) ? address : null)
+        : (node.Status.Addresses ?? []).Where(static address => address.Type == "InternalIP")
+            .Select(static candidate => IPText.TryParse(candidate.Address, out IPAddress? address) ? address : null)
             .Where(address => address?.AddressFamily == pods.BaseAddress.AddressFamily)
             .Select(address => new CloudRoute(node.Metadata.Name, pods, address!)).FirstOrDefault();
 
     private static Write.Patch? SetCondition(
-        Node node, CloudRoute? failed, IReadOnlyDictionary<CloudRoute, string> faults, DateTimeOffset now)
+        Node node, CloudRoute? failed, IReadOnlyDictionary<CloudRoute, string> errors, DateTimeOffset now)
     {
         (string status, string reason, string message) = failed is null
             ? ("False", "RouteCreated", "RouteController created a route")
             : ("True", "NoRouteCreated", "RouteController failed to create a route");
-        if (node.Status.Conditions?.Find(static one => one.Type == ConditionType)?.Status == status)
+        if (node.Status.Conditions?.Find(static condition => condition.Type == ConditionType)?.Status == status)
         {
             return null;
         }
@@ -67,11 +67,11 @@ internal static class CloudRoutePlan
             "message":"{{message}}","lastTransitionTime":"{{time}}","lastHeartbeatTime":"{{time}}"}] } }
             """)
         {
-            Part = "status",
-            Done = failed is null ? null : Report.Warning(
+            Subresource = "status",
+            Done = failed is null ? null : PlannedEvent.Warning(
                 node,
                 "FailedToCreateRoute",
-                $"Could not create route {failed.Pods} for node {failed.Node}: {faults[failed]}"),
+                $"Could not create route {failed.Pods} for node {failed.Node}: {errors[failed]}"),
         };
     }
 }

@@ -17,14 +17,14 @@ internal sealed class CronJobPlan
     private readonly CronJob _cron;
     private readonly Func<string, Job?> _find;
     private readonly DateTimeOffset _now;
-    private readonly List<Report> _reports = [];
+    private readonly List<PlannedEvent> _events = [];
     private readonly List<Write> _writes = [];
     private readonly CronJobStatus _status;
 
     private CronJobPlan(CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, DateTimeOffset now)
     {
         (_cron, _find, _now) = (cron, find, now);
-        _status = CronJobProgress.Of(cron, jobs, find, _reports);
+        _status = CronJobProgress.Of(cron, jobs, find, _events);
     }
 
     /// <param name="cron">What is wanted.</param>
@@ -41,7 +41,7 @@ internal sealed class CronJobPlan
         return new Plan
         {
             Writes = [.. plan._writes, .. plan.WriteStatus(), .. ScheduledJobs.Prune(cron, jobs)],
-            Reports = plan._reports,
+            Events = plan._events,
             RequeueAfter = again > DelayMax ? DelayMax : again,
             // Old jobs may be the reason why a quota refuses the new one.
             WhenRefused = plan._writes.Count > 0 ? _ => new Plan { Writes = cleanup } : null,
@@ -104,9 +104,9 @@ internal sealed class CronJobPlan
         {
             return Schedule.Read(text, zone);
         }
-        catch (FormatException fault)
+        catch (FormatException error)
         {
-            Warn("UnparseableSchedule", $"unparseable schedule: \"{text}\" : {fault.Message}");
+            Warn("UnparseableSchedule", $"unparseable schedule: \"{text}\" : {error.Message}");
             return null;
         }
     }
@@ -120,7 +120,7 @@ internal sealed class CronJobPlan
 
         if (_status.Active is not null && _cron.Spec.ConcurrencyPolicy == "Forbid")
         {
-            _reports.Add(Report.Normal(
+            _events.Add(PlannedEvent.Normal(
                 _cron,
                 "JobAlreadyActive",
                 "Not starting job because prior execution is running and concurrency policy is Forbid"));
@@ -130,7 +130,8 @@ internal sealed class CronJobPlan
         if (_status.Active is { } active && _cron.Spec.ConcurrencyPolicy == "Replace")
         {
             _writes.AddRange(
-                active.Select(one => _find(one.Name)).OfType<Job>().Select(job => ScheduledJobs.Delete(_cron, job)));
+                active.Select(reference => _find(reference.Name)).OfType<Job>()
+                    .Select(job => ScheduledJobs.Delete(_cron, job)));
             _status.Active = null;
         }
 
@@ -146,5 +147,5 @@ internal sealed class CronJobPlan
                 new CronJob { Metadata = _cron.Metadata, Spec = _cron.Spec, Status = _status.Clone() }),
         ];
 
-    private void Warn(string reason, string message) => _reports.Add(Report.Warning(_cron, reason, message));
+    private void Warn(string reason, string message) => _events.Add(PlannedEvent.Warning(_cron, reason, message));
 }

@@ -11,15 +11,16 @@ internal static class CronJobProgress
     /// <param name="cron">With its present status.</param>
     /// <param name="jobs">Its jobs.</param>
     /// <param name="find">Any job in its namespace, by name.</param>
-    /// <param name="reports">Receives the events.</param>
-    public static CronJobStatus Of(CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, List<Report> reports)
+    /// <param name="events">Receives the events.</param>
+    public static CronJobStatus Of(
+        CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, List<PlannedEvent> events)
     {
         CronJobStatus status = cron.Status.Clone();
         List<ObjectReference> active = status.Active ?? [];
         foreach (Job job in jobs)
         {
             string name = job.Metadata.Name;
-            bool isListed = active.Exists(one => one.Uid == job.Metadata.Uid);
+            bool isListed = active.Exists(reference => reference.Uid == job.Metadata.Uid);
             // A job has its uid only after the plan that made it, so it is listed by the next one.
             DateTimeOffset? time = isListed ? null : ScheduledJobs.TimeOf(cron, job);
             bool isNew = time is not null && !(time < cron.Status.LastScheduleTime);
@@ -31,23 +32,25 @@ internal static class CronJobProgress
             }
             else if (end is null && !isListed)
             {
-                reports.Add(Report.Warning(
+                events.Add(PlannedEvent.Warning(
                     cron, "UnexpectedJob", $"Saw a job that the controller did not create or forgot: {name}"));
             }
             else if (end is not null && isListed)
             {
-                active.RemoveAll(one => one.Uid == job.Metadata.Uid);
-                reports.Add(Report.Normal(cron, "SawCompletedJob", $"Saw completed job: {name}, condition: {end}"));
+                active.RemoveAll(reference => reference.Uid == job.Metadata.Uid);
+                events.Add(
+                    PlannedEvent.Normal(cron, "SawCompletedJob", $"Saw completed job: {name}, condition: {end}"));
             }
 
             status.LastSuccessfulTime =
                 Later(status.LastSuccessfulTime, end == "Complete" ? job.Status.CompletionTime : null);
         }
 
-        foreach (ObjectReference gone in active.FindAll(one => find(one.Name)?.Metadata.Uid != one.Uid))
+        foreach (ObjectReference gone in active.FindAll(
+            reference => find(reference.Name)?.Metadata.Uid != reference.Uid))
         {
             active.Remove(gone);
-            reports.Add(Report.Normal(cron, "MissingJob", $"Active job went missing: {gone.Name}"));
+            events.Add(PlannedEvent.Normal(cron, "MissingJob", $"Active job went missing: {gone.Name}"));
         }
 
         status.Active = active.Count > 0 ? active : null;

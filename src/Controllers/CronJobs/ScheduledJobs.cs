@@ -25,7 +25,8 @@ internal static class ScheduledJobs
 
     /// <summary>"Complete" or "Failed"; null while it has not finished.</summary>
     public static string? EndOf(Job job) =>
-        job.Status.Conditions?.Find(static one => one is { Type: "Complete" or "Failed", Status: "True" })?.Type;
+        job.Status.Conditions?.Find(
+            static condition => condition is { Type: "Complete" or "Failed", Status: "True" })?.Type;
 
     /// <param name="cron">With the template.</param>
     /// <param name="time">With the offset of the CronJob's zone.</param>
@@ -40,20 +41,20 @@ internal static class ScheduledJobs
             Namespace = cron.Metadata.Namespace,
             Labels = template.Metadata.Labels,
             Annotations = template.Metadata.Annotations,
-            OwnerReferences = [Owners.ReferenceTo(cron)],
+            OwnerReferences = [OwnerReferences.ReferenceTo(cron)],
         };
         return new Write.Create(new Job { Metadata = metadata, Spec = template.Spec })
         {
-            Done = Report.Normal(cron, "SuccessfulCreate", $"Created job {Report.Detail}"),
-            Refused = Report.Warning(cron, "FailedCreate", $"Error creating job: {Report.Detail}"),
+            Done = PlannedEvent.Normal(cron, "SuccessfulCreate", $"Created job {PlannedEvent.Detail}"),
+            Refused = PlannedEvent.Warning(cron, "FailedCreate", $"Error creating job: {PlannedEvent.Detail}"),
         };
     }
 
     public static Write Delete(CronJob cron, Job job) => new Write.Delete(job)
     {
         Propagation = "Background",
-        Done = Report.Normal(cron, "SuccessfulDelete", $"Deleted job {Report.Detail}"),
-        Refused = Report.Warning(cron, "FailedDelete", $"Deleted job: {Report.Detail}"),
+        Done = PlannedEvent.Normal(cron, "SuccessfulDelete", $"Deleted job {PlannedEvent.Detail}"),
+        Refused = PlannedEvent.Warning(cron, "FailedDelete", $"Deleted job: {PlannedEvent.Detail}"),
     };
 
     /// <summary>Deletes the finished jobs beyond the history limits, those that started first.</summary>

@@ -68,5 +68,6 @@ internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IRea
 
     private static bool HasUntolerated(Node node, string effect, List<Toleration> tolerations) =>
         node.Spec.Taints?.Exists(taint =>
-            taint.Effect == effect && !tolerations.Exists(one => Tolerations.Tolerates(one, taint))) == true;
+            taint.Effect == effect && !tolerations.Exists(toleration => Tolerations.Tolerates(toleration, taint)))
+            == true;
 }

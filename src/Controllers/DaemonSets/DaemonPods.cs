@@ -68,7 +68,8 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
         foreach (string key in keys.Select(static trouble => $"node.kubernetes.io/{trouble}"))
         {
             var endless = new Toleration { Key = key, Operator = "Exists", Effect = effect };
-            int index = all.FindIndex(one => one.Key == key && one.Operator == "Exists" && one.Effect == effect);
+            int index = all.FindIndex(
+                toleration => toleration.Key == key && toleration.Operator == "Exists" && toleration.Effect == effect);
             if (index < 0)
             {
                 all.Add(endless);

@@ -31,7 +31,7 @@ internal static class DaemonSetPlan
             return Plan.Nothing;
         }
 
-        var claims = Claims<Pod>.Of(set, LabelSelectors.Read(set.Spec.Selector!), cluster.Pods);
+        var claims = ControllerRefManager<Pod>.Of(set, LabelSelectors.Read(set.Spec.Selector!), cluster.Pods);
         var template = new DaemonPods(set, HashOf(history.Latest));
         List<DaemonNode> nodes = DaemonNode.AllOf(set, cluster.Nodes, claims.Kept);
         DaemonSetStatus status = StatusOf(set, template, nodes, now);

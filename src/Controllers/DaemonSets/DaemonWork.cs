@@ -22,7 +22,7 @@ internal sealed class DaemonWork
     private DaemonWork(DaemonSet set, DaemonPods template, Moment now) =>
         (_set, _template, _now) = (set, template, now);
 
-    private List<Report> Reports { get; } = [];
+    private List<PlannedEvent> Events { get; } = [];
 
     private List<TimeSpan?> Delays { get; } = [];
 
@@ -58,7 +58,7 @@ internal sealed class DaemonWork
                 .. work._toDelete.Take(ChangesMax).Select(pod => PodWrites.Delete(set, pod)),
                 .. work._toCreate.Take(ChangesMax).Select(node => PodWrites.Create(set, template.For(node))),
             ],
-            Reports = work.Reports,
+            Events = work.Events,
             RequeueAfter = work.Delays.Min(),
         };
     }
@@ -98,9 +98,9 @@ internal sealed class DaemonWork
         }
 
         string which = $"daemon pod {ended.Metadata.Namespace}/{ended.Metadata.Name} on node {node}";
-        Reports.Add(hasFailed
-            ? Report.Warning(_set, "FailedDaemonPod", $"Found failed {which}, will try to kill it")
-            : Report.Normal(_set, "SucceededDaemonPod", $"Found succeeded {which}, will try to delete it"));
+        Events.Add(hasFailed
+            ? PlannedEvent.Warning(_set, "FailedDaemonPod", $"Found failed {which}, will try to kill it")
+            : PlannedEvent.Normal(_set, "SucceededDaemonPod", $"Found succeeded {which}, will try to delete it"));
         _toDelete.Add(ended);
     }
 
@@ -117,7 +117,7 @@ internal sealed class DaemonWork
     private void Replace(List<DaemonNode> nodes, int maxUnavailable)
     {
         int unavailable = nodes.Count(node => node.Staying.ToArray() is not [var only] || !IsAvailable(only));
-        ILookup<bool, Pod> old = Outdated(nodes).Select(static one => one.Pod).ToLookup(IsAvailable);
+        ILookup<bool, Pod> old = Outdated(nodes).Select(static entry => entry.Pod).ToLookup(IsAvailable);
         _toDelete.AddRange(old[false].Concat(old[true].Take(maxUnavailable - unavailable)));
     }
 
@@ -130,11 +130,11 @@ internal sealed class DaemonWork
         int surging = nodes.Count(static node => node.Staying.Skip(1).Any());
         int available = nodes.Count(node => node.Staying.Any(IsAvailable));
         ILookup<(bool IsWanted, bool IsAvailable), (DaemonNode Node, Pod Pod)> old =
-            Outdated(nodes).ToLookup(one => (one.Node.IsWanted, IsAvailable(one.Pod)));
+            Outdated(nodes).ToLookup(entry => (entry.Node.IsWanted, IsAvailable(entry.Pod)));
         _toCreate.AddRange(old[(true, false)].Concat(old[(true, true)].Take(maxSurge - surging))
-            .Select(static one => one.Node.Name));
+            .Select(static entry => entry.Node.Name));
         _toDelete.AddRange(old[(false, false)].Concat(old[(false, true)].Take(available - wanted))
-            .Select(static one => one.Pod));
+            .Select(static entry => entry.Pod));
     }
 
     /// <summary>The nodes whose only pod is an old one.</summary>

@@ -39,7 +39,7 @@ internal sealed class DeploymentController : IController
     /// A Deployment that recreates its pods waits until the last old one is gone, which no ReplicaSet shows.
     /// </summary>
     private IEnumerable<ObjectKey> WaitingFor(Pod pod) =>
-        Ownership.Owners.ControllerOf(pod) is { Kind: "ReplicaSet" } reference
+        Ownership.OwnerReferences.ControllerOf(pod) is { Kind: "ReplicaSet" } reference
         && _allSets.Find(pod.Metadata.Namespace, reference.Name) is { } set
         && _sets.OwnerOf(set) is { Spec.Strategy.Type: "Recreate" } deployment
             ? [ObjectKey.Of(deployment)]

@@ -24,8 +24,9 @@ internal static class DeploymentPlan
         Func<string, bool> isTaken,
         Moment now)
     {
-        Claims<ReplicaSet> claims =
-            Claims<ReplicaSet>.Of(deployment, LabelSelectors.Read(deployment.Spec.Selector ?? new()), sets);
+        ControllerRefManager<ReplicaSet> claims =
+            ControllerRefManager<ReplicaSet>.Of(
+                deployment, LabelSelectors.Read(deployment.Spec.Selector ?? new()), sets);
         Rollout before = Rollout.Of(deployment, claims.Kept);
         if (deployment.Metadata.DeletionTimestamp is not null)
         {

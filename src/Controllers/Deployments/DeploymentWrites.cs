@@ -48,13 +48,13 @@ internal static class DeploymentWrites
         ReplicaSet? old = before.All.FirstOrDefault(old => old.Metadata.Uid == set.Metadata.Uid);
         int from = old is null ? 0 : Rollout.SizeOf(old);
         int to = Rollout.SizeOf(set);
-        Report? scaled = from == to ? null : Report.Normal(
+        PlannedEvent? scaled = from == to ? null : PlannedEvent.Normal(
             deployment, Scaling, $"Scaled {(from < to ? "up" : "down")} replica set {name} from {from} to {to}");
         return old is not null ? new Write.Update(set) { Done = scaled } : new Write.Create(set)
         {
             Done = scaled,
-            Refused = Report.Warning(
-                deployment, Conditions.CreationFailed, RolloutStatus.CreationFailed(name, Report.Detail)),
+            Refused = PlannedEvent.Warning(
+                deployment, Conditions.CreationFailed, RolloutStatus.CreationFailed(name, PlannedEvent.Detail)),
         };
     }
 

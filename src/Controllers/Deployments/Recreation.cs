@@ -23,7 +23,7 @@ internal static class Recreation
 
         string? current = rollout.New?.Metadata.Uid;
         if (rollout.Old.Any(static set => set.Status.Replicas > 0)
-            || pods.Any(pod => !PodStates.HasEnded(pod) && Owners.ControllerOf(pod)?.Uid != current))
+            || pods.Any(pod => !PodStates.HasEnded(pod) && OwnerReferences.ControllerOf(pod)?.Uid != current))
         {
             return rollout;
         }

@@ -38,7 +38,7 @@ internal static class Revisions
             {
                 Name = Templates.NameOf(deployment.Metadata.Name, hash),
                 Namespace = deployment.Metadata.Namespace,
-                OwnerReferences = [Owners.ReferenceTo(deployment)],
+                OwnerReferences = [OwnerReferences.ReferenceTo(deployment)],
                 Annotations = [],
             },
             Spec = new ReplicaSetSpec

@@ -24,7 +24,7 @@ internal sealed class ProvisionController : IController
             RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
                 ? [new ObjectKey(claim.Namespace, claim.Name)]
                 : []);
-        _classes = watches.Follow<StorageClass>(one => !ProvisionPlan.Serves(one.Provisioner) ? [] : _claims
+        _classes = watches.Follow<StorageClass>(candidate => !ProvisionPlan.Serves(candidate.Provisioner) ? [] : _claims
             .List().Where(static claim => claim.Spec.VolumeName.Length == 0).Select(ObjectKey.Of));
         _nodes = watches.Read<Node>().Lister;
     }

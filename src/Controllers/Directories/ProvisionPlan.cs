@@ -42,24 +42,24 @@ internal static class ProvisionPlan
             return Plan.Nothing;
         }
 
-        if (FaultOf(claim, storageClass) is { } fault)
+        if (Validate(claim, storageClass) is { } error)
         {
-            return new Plan { Reports = [Failure(claim, fault)], RequeueAfter = StorageWrites.EventInterval };
+            return new Plan { Events = [Failure(claim, error)], RequeueAfter = StorageWrites.EventInterval };
         }
 
         IEnumerable<Node> capable = nodes
-            .Where(static one => DirectoryRoot.Of(one) is not null)
-            .Where(one => selected is null ? IsEligible(one, storageClass) : one.Metadata.Name == selected);
+            .Where(static node => DirectoryRoot.Of(node) is not null)
+            .Where(node => selected is null ? IsEligible(node, storageClass) : node.Metadata.Name == selected);
         return ClaimChoice.Among(capable, claim) is { } node ? Create(claim, storageClass, node)
             : selected is not null ? Reschedule(claim, selected)
             : new Plan
             {
-                Reports = [Failure(claim, "no node that keeps directories is open to pods")],
+                Events = [Failure(claim, "no node that keeps directories is open to pods")],
                 RequeueAfter = RetryDelays.WithoutEvent,
             };
     }
 
-    private static string? FaultOf(PersistentVolumeClaim claim, StorageClass storageClass) =>
+    private static string? Validate(PersistentVolumeClaim claim, StorageClass storageClass) =>
         claim.Spec.VolumeMode == "Block" ? "a directory is no block device: ask for the volumeMode Filesystem"
         : claim.Spec.Selector is not null ? "a new directory has no labels: remove the selector, or add a volume"
         : claim.Spec is not { DataSource: null, DataSourceRef: null } ? "a new directory is empty: remove dataSource"
@@ -72,7 +72,7 @@ internal static class ProvisionPlan
         !node.Spec.Unschedulable && VolumeMatching.Allows(storageClass, node)
         && node.Spec.Taints?.Exists(static taint => taint.Effect != "PreferNoSchedule") != true;
 
-    private static Report Failure(PersistentVolumeClaim claim, string why) => Report.Warning(
+    private static PlannedEvent Failure(PersistentVolumeClaim claim, string why) => PlannedEvent.Warning(
         claim,
         "ProvisioningFailed",
         $"failed to provision volume with StorageClass \"{VolumeMatching.ClassOf(claim)}\": {why}");
@@ -117,8 +117,8 @@ internal static class ProvisionPlan
         };
         var create = new Write.Create(VolumeMatching.Reserve(volume, claim))
         {
-            Done = Report.Normal(claim, "ProvisioningSucceeded", $"Successfully provisioned volume {name}"),
-            Refused = Failure(claim, Report.Detail),
+            Done = PlannedEvent.Normal(claim, "ProvisioningSucceeded", $"Successfully provisioned volume {name}"),
+            Refused = Failure(claim, PlannedEvent.Detail),
         };
         return new Plan { Writes = [create] };
     }
@@ -150,7 +150,7 @@ internal static class ProvisionPlan
             ? StorageWrites.Change(volume, copy => copy.Spec.Capacity!["storage"] = wanted)
             : StorageWrites.ChangeStatus(claim, copy => copy.Status.Capacity = new(volume.Spec.Capacity!)) with
             {
-                Done = Report.Normal(claim, "VolumeResizeSuccessful", "Resize volume succeeded"),
+                Done = PlannedEvent.Normal(claim, "VolumeResizeSuccessful", "Resize volume succeeded"),
             };
         return new Plan { Writes = [write] };
     }

@@ -19,7 +19,8 @@ internal sealed class RemovalController : IController
         _volumes = watches.ReadBy<PersistentVolume>(Index, NodesOf);
         _nodes = watches.Follow<Node>();
         _claims = watches.Read<PersistentVolumeClaim>().Lister;
-        watches.Follow<PersistentVolume>(static volume => NodesOf(volume).Select(static one => new ObjectKey("", one)));
+        watches.Follow<PersistentVolume>(
+            static volume => NodesOf(volume).Select(static item => new ObjectKey("", item)));
     }
 
     public string EventSource => NodeDirectories.Provisioner;

@@ -26,8 +26,8 @@ internal static class RemovalPlan
 
     /// <summary>Volume names, each with the state of its removal.</summary>
     public static Dictionary<string, string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
-        .Where(static one => one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
-        .ToDictionary(static one => one.Key[NodeDirectories.RemovalPrefix.Length..], static one => one.Value);
+        .Where(static pair => pair.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
+        .ToDictionary(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..], static pair => pair.Value);
 
     /// <param name="name">Of the node.</param>
     /// <param name="node">Null if it does not exist.</param>
@@ -90,10 +90,10 @@ internal static class RemovalPlan
         return new Plan
         {
             Writes = [.. absent, .. Apart([.. kept, .. givenUp])],
-            Reports =
+            Events =
             [
                 .. due.Where(static volume => volume.Metadata.DeletionTimestamp is null)
-                    .Select(volume => Report.Warning(volume, "VolumeFailedDelete", why)),
+                    .Select(volume => PlannedEvent.Warning(volume, "VolumeFailedDelete", why)),
             ],
             RequeueAfter = due.Length > 0 ? StorageWrites.EventInterval : null,
         };
@@ -103,12 +103,12 @@ internal static class RemovalPlan
     {
         HashSet<string> wanted = [.. due.Select(static volume => volume.Metadata.Name)];
         JsonObject changes = [];
-        foreach (string over in requests.Keys.Where(one => !wanted.Contains(one)))
+        foreach (string over in requests.Keys.Where(request => !wanted.Contains(request)))
         {
             changes[NodeDirectories.RemovalPrefix + over] = null;
         }
 
-        foreach (string next in wanted.Where(one => !requests.ContainsKey(one)).Order(StringComparer.Ordinal)
+        foreach (string next in wanted.Where(item => !requests.ContainsKey(item)).Order(StringComparer.Ordinal)
             .Take(RequestsMax - (requests.Count - changes.Count)))
         {
             changes[NodeDirectories.RemovalPrefix + next] = NodeDirectories.Requested;

@@ -26,7 +26,7 @@ internal sealed class BudgetPlan
     private readonly Pod[] _pods;
     private readonly Moment _now;
     private readonly Dictionary<string, DateTimeOffset?> _disrupted = new(StringComparer.Ordinal);
-    private readonly List<Report> _reports = [];
+    private readonly List<PlannedEvent> _events = [];
     private TimeSpan? _again;
 
     private BudgetPlan(PodDisruptionBudget budget, Pod[] pods, Moment now) =>
@@ -46,7 +46,7 @@ internal sealed class BudgetPlan
         plan.FindDisrupted(hasSeenEvictions);
         if (plan._pods.Length == 0)
         {
-            plan._reports.Add(Report.Normal(budget, "NoPods", "No matching pods found"));
+            plan._events.Add(PlannedEvent.Normal(budget, "NoPods", "No matching pods found"));
         }
 
         return budget.Spec switch
@@ -63,7 +63,7 @@ internal sealed class BudgetPlan
     private static Pod[] Select(LabelSelector? selector, IEnumerable<Pod> pods)
     {
         IReadOnlyList<LabelRequirement>? all = selector is null ? null : LabelSelectors.Read(selector);
-        return [.. pods.Where(pod => all?.All(one => one.Matches(pod.Metadata.Labels)) == true)];
+        return [.. pods.Where(pod => all?.All(requirement => requirement.Matches(pod.Metadata.Labels)) == true)];
     }
 
     /// <summary>As Go prints it.</summary>
@@ -72,9 +72,9 @@ internal sealed class BudgetPlan
         IEnumerable<string> labels = (selector.MatchLabels ?? [])
             .OrderBy(static label => label.Key, StringComparer.Ordinal)
             .Select(static label => $"{label.Key}: {label.Value},");
-        IEnumerable<string> expressions = (selector.MatchExpressions ?? []).Select(static one =>
-            $"LabelSelectorRequirement{{Key:{one.Key},Operator:{one.Operator},"
-            + $"Values:[{string.Join(' ', one.Values ?? [])}],}},");
+        IEnumerable<string> expressions = (selector.MatchExpressions ?? []).Select(static requirement =>
+            $"LabelSelectorRequirement{{Key:{requirement.Key},Operator:{requirement.Operator},"
+            + $"Values:[{string.Join(' ', requirement.Values ?? [])}],}},");
         return $"&LabelSelector{{MatchLabels:map[string]string{{{string.Concat(labels)}}},"
             + $"MatchExpressions:[]LabelSelectorRequirement{{{string.Concat(expressions)}}},}}";
     }
@@ -83,7 +83,7 @@ internal sealed class BudgetPlan
     {
         foreach ((string name, DateTimeOffset? evicted) in _budget.Status.DisruptedPods ?? [])
         {
-            Pod? pod = Array.Find(_pods, one => one.Metadata.Name == name && one.Metadata.DeletionTimestamp is null);
+            Pod? pod = Array.Find(_pods, pod => pod.Metadata.Name == name && pod.Metadata.DeletionTimestamp is null);
             TimeSpan left = evicted is { } date ? DeletionMax - _now.Since(date) : TimeSpan.Zero;
             if (left > TimeSpan.Zero && (pod is not null || !hasSeenEvictions))
             {
@@ -92,7 +92,7 @@ internal sealed class BudgetPlan
             }
             else if (pod is not null)
             {
-                _reports.Add(Report.Warning(
+                _events.Add(PlannedEvent.Warning(
                     pod, "NotDeleted", $"Pod was expected by PDB {ObjectKey.Of(_budget)} to be deleted but it wasn't"));
             }
         }
@@ -102,9 +102,9 @@ internal sealed class BudgetPlan
         _pods,
         expected =>
         {
-            if (Array.Exists(_pods, static pod => Owners.ControllerOf(pod) is null))
+            if (Array.Exists(_pods, static pod => OwnerReferences.ControllerOf(pod) is null))
             {
-                _reports.Add(Report.Warning(
+                _events.Add(PlannedEvent.Warning(
                     _budget,
                     "UnmanagedPods",
                     $"Pods selected by this PodDisruptionBudget (selector: {Describe(_budget.Spec.Selector!)}) were "
@@ -129,7 +129,7 @@ internal sealed class BudgetPlan
             && PodStates.IsReady(pod) && !_disrupted.ContainsKey(pod.Metadata.Name));
         status.DisruptionsAllowed = expected > 0 ? Math.Max(0, status.CurrentHealthy - desired) : 0;
         SetCondition(status, status.DisruptionsAllowed > 0 ? "SufficientPods" : "InsufficientPods", "");
-        return new Plan { Writes = WriteStatus(next), Reports = _reports, RequeueAfter = _again };
+        return new Plan { Writes = WriteStatus(next), Events = _events, RequeueAfter = _again };
     }
 
     /// <summary>If the pods cannot be counted, no disruption is allowed.</summary>
@@ -142,13 +142,13 @@ internal sealed class BudgetPlan
         return new Plan
         {
             Writes = WriteStatus(next),
-            Reports = [Report.Warning(_budget, "CalculateExpectedPodCountFailed", message)],
+            Events = [PlannedEvent.Warning(_budget, "CalculateExpectedPodCountFailed", message)],
         };
     }
 
     private void SetCondition(PodDisruptionBudgetStatus status, string reason, string message)
     {
-        Condition? condition = (status.Conditions ??= []).Find(static one => one.Type == Allowed);
+        Condition? condition = (status.Conditions ??= []).Find(static condition => condition.Type == Allowed);
         if (condition is null)
         {
             status.Conditions.Add(condition = new Condition { Type = Allowed });

@@ -26,13 +26,13 @@ internal sealed class OwnerScales(
     {
         Dictionary<string, int> scales = new(StringComparer.Ordinal);
         List<Pod> others = [];
-        foreach (Pod pod in pods.DistinctBy(static pod => Owners.ControllerOf(pod)?.Uid))
+        foreach (Pod pod in pods.DistinctBy(static pod => OwnerReferences.ControllerOf(pod)?.Uid))
         {
             if (FindWorkload(pod) is { } workload)
             {
                 scales[workload.Metadata.Uid] = ReplicasOf(workload) ?? 1;
             }
-            else if (Owners.ControllerOf(pod) is not null)
+            else if (OwnerReferences.ControllerOf(pod) is not null)
             {
                 others.Add(pod);
             }
@@ -56,12 +56,12 @@ internal sealed class OwnerScales(
     /// <summary>The replica sets of a deployment count as the deployment: during a rollout they want more.</summary>
     private KubernetesObject? FindWorkload(Pod pod) => FindOwner(pod) switch
     {
-        ReplicaSet set when Owners.ControllerOf(set)?.Kind == Deployment.Definition.Name => FindOwner(set),
+        ReplicaSet set when OwnerReferences.ControllerOf(set)?.Kind == Deployment.Definition.Name => FindOwner(set),
         var owner => owner,
     };
 
     private KubernetesObject? FindOwner(KubernetesObject value) =>
-        Owners.ControllerOf(value) is { } owner && KindOf(owner, Cached) is { } kind
+        OwnerReferences.ControllerOf(value) is { } owner && KindOf(owner, Cached) is { } kind
         && find(kind, owner.Name) is { } found && found.Metadata.Uid == owner.Uid
             ? found
             : null;
@@ -74,7 +74,7 @@ internal sealed class OwnerScales(
             return then((int)Math.Min(sum, int.MaxValue));
         }
 
-        OwnerReference owner = Owners.ControllerOf(pod)!;
+        OwnerReference owner = OwnerReferences.ControllerOf(pod)!;
         if (KindOf(owner, kinds) is not { } kind)
         {
             return Retry($"no matches for kind \"{owner.Kind}\" in version \"{owner.ApiVersion}\"");

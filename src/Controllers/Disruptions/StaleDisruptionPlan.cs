@@ -15,7 +15,8 @@ internal static class StaleDisruptionPlan
     /// <summary>Ignores the condition if the node set it: a node terminates a pod without deleting it.</summary>
     public static PodCondition? FindMark(Pod pod) => PodStates.IsActive(pod)
         ? pod.Status.Conditions?.Find(
-            static one => one is { Type: "DisruptionTarget", Status: "True", Reason: not "TerminationByKubelet" })
+            static condition =>
+                condition is { Type: "DisruptionTarget", Status: "True", Reason: not "TerminationByKubelet" })
         : null;
 
     public static Plan Of(Pod pod, Moment now)

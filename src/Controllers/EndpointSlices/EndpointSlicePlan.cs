@@ -29,7 +29,7 @@ internal static class EndpointSlicePlan
         DateTimeOffset? trigger)
     {
         ILookup<bool, EndpointSlice> isOwn =
-            slices.Where(IsManaged).ToLookup(slice => Owners.IsControlledBy(slice, service));
+            slices.Where(IsManaged).ToLookup(slice => OwnerReferences.IsControlledBy(slice, service));
         EndpointSlice[] own = [.. isOwn[true]];
         string[] families = service.Spec.Type == "ExternalName" ? []
             : service.Spec.IpFamilies is { Count: > 0 } named ? [.. named]
@@ -70,7 +70,7 @@ internal static class EndpointSlicePlan
         {
             GenerateName = $"{service.Metadata.Name}-",
             Namespace = service.Metadata.Namespace,
-            OwnerReferences = [Owners.ReferenceTo(service)],
+            OwnerReferences = [OwnerReferences.ReferenceTo(service)],
         },
     };
 

@@ -54,9 +54,9 @@ internal static class MirroringPlan
         return new Plan
         {
             Writes = [.. writes, .. left.Select(static slice => new Write.Delete(slice))],
-            Reports = skipped == 0 || writes.Count == 0 ? [] :
+            Events = skipped == 0 || writes.Count == 0 ? [] :
             [
-                Report.Warning(
+                PlannedEvent.Warning(
                     endpoints,
                     "TooManyAddressesToMirror",
                     $"A max of {AddressesMax} addresses can be mirrored to EndpointSlices per Endpoints subset. "
@@ -88,13 +88,13 @@ internal static class MirroringPlan
     {
         ObjectMeta origin = endpoints.Metadata;
         metadata ??= new ObjectMeta { GenerateName = $"{origin.Name}-", Namespace = origin.Namespace };
-        metadata.OwnerReferences = [Owners.ReferenceTo(endpoints)];
+        metadata.OwnerReferences = [OwnerReferences.ReferenceTo(endpoints)];
         metadata.Labels = new Dictionary<string, string>(origin.Labels ?? [])
         {
             [WellKnown.ServiceNameLabel] = origin.Name,
             [EndpointSlicePlan.ManagerLabel] = Manager,
         };
-        metadata.Annotations = origin.Annotations?.ExceptBy(OwnAnnotations, static one => one.Key).ToDictionary();
+        metadata.Annotations = origin.Annotations?.ExceptBy(OwnAnnotations, static pair => pair.Key).ToDictionary();
         return metadata;
     }
 

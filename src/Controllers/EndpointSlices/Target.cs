@@ -26,7 +26,7 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
     }
 
     private static IEnumerable<string> AddressesOf(Pod pod) =>
-        pod.Status.PodIPs is { Count: > 0 } all ? all.Select(static one => one.Ip) : [pod.Status.PodIP];
+        pod.Status.PodIPs is { Count: > 0 } all ? all.Select(static ip => ip.Ip) : [pod.Status.PodIP];
 
     private static EndpointPort? PortOf(ServicePort port, Pod pod) =>
         ServicePorts.Find(port, pod) is not { } number ? null : new EndpointPort

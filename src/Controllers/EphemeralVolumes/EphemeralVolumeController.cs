@@ -43,14 +43,16 @@ internal sealed class EphemeralVolumeController : IController
             }
 
             string name = $"{pod.Metadata.Name}-{volume.Name}";
-            Report Fail(string why) => Report.Warning(pod, "FailedBinding", $"ephemeral volume {volume.Name}: {why}");
+            PlannedEvent Fail(string why) =>
+                PlannedEvent.Warning(pod, "FailedBinding", $"ephemeral volume {volume.Name}: {why}");
             if (find(name) is not { } claim)
             {
-                writes.Add(Create(pod, name, template) with { Refused = Fail($"create PVC {name}: {Report.Detail}") });
+                writes.Add(
+                    Create(pod, name, template) with { Refused = Fail($"create PVC {name}: {PlannedEvent.Detail}") });
             }
-            else if (VolumeMatching.FaultOfEphemeral(pod, claim) is { } fault)
+            else if (VolumeMatching.FaultOfEphemeral(pod, claim) is { } error)
             {
-                return new Plan { Writes = writes, Reports = [Fail(fault)] };
+                return new Plan { Writes = writes, Events = [Fail(error)] };
             }
         }
 
@@ -69,7 +71,7 @@ internal sealed class EphemeralVolumeController : IController
                 Name = name,
                 Labels = template.Metadata.Labels,
                 Annotations = template.Metadata.Annotations,
-                OwnerReferences = [Owners.ReferenceTo(pod)],
+                OwnerReferences = [OwnerReferences.ReferenceTo(pod)],
             },
             Spec = template.Spec,
         }.Clone());

@@ -60,7 +60,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         return item.Metadata.DeletionTimestamp is null && Array.Exists(states, owner => IsElsewhere(item, owner))
             ? plan with
             {
-                Reports = [.. states.Where(owner => IsElsewhere(item, owner)).Select(owner => Explain(item, owner))],
+                Events = [.. states.Where(owner => IsElsewhere(item, owner)).Select(owner => Explain(item, owner))],
             }
             : plan;
     }
@@ -113,7 +113,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     private static IEnumerable<string> OwnersOf(KubernetesObject value) =>
         (value.Metadata.OwnerReferences ?? []).Select(static owner => owner.Uid).Distinct();
 
-    private static Report Explain(KubernetesObject item, OwnerState owner) => Report.Warning(
+    private static PlannedEvent Explain(KubernetesObject item, OwnerState owner) => PlannedEvent.Warning(
         item,
         "OwnerRefInvalidNamespace",
         $"ownerRef [{owner.Reference.ApiVersion}/{owner.Reference.Kind}, namespace: {item.Metadata.Namespace}, "
@@ -156,7 +156,8 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         // The server is asked even if the owner has left the cache, because lists omit what cannot be decoded. It is
         // asked in the reference's version: an owner that cannot be looked up is no reason to delete.
         string version = reference.ApiVersion.Split('/')[^1];
-        if (version.Length == 0 || !version.All(static one => char.IsAsciiLetterOrDigit(one) || one == '-'))
+        if (version.Length == 0
+            || !version.All(static character => char.IsAsciiLetterOrDigit(character) || character == '-'))
         {
             return new OwnerState(reference, OwnerPresence.Unknown, null);
         }

@@ -31,17 +31,19 @@ internal sealed record RevisionHistory(
     public static RevisionHistory Of(
         RevisionOwner owner, IEnumerable<ControllerRevision> candidates, Func<string, ControllerRevision?> find)
     {
-        var claims = Claims<ControllerRevision>.Of(owner.Object, LabelSelectors.Read(owner.Selector), candidates);
+        var claims =
+            ControllerRefManager<ControllerRevision>.Of(owner.Object, LabelSelectors.Read(owner.Selector), candidates);
         List<ControllerRevision> all =
         [
-            .. claims.Kept.OrderBy(static one => one.Revision).ThenBy(static one => one.Metadata.CreationTimestamp)
-                .ThenBy(static one => one.Metadata.Name, StringComparer.Ordinal),
+            .. claims.Kept.OrderBy(static revision => revision.Revision)
+            .ThenBy(static revision => revision.Metadata.CreationTimestamp)
+                .ThenBy(static revision => revision.Metadata.Name, StringComparer.Ordinal),
         ];
         RawJson data = RevisionData.Of(owner.Template);
         // Another program, or another version, may have written the same template in other bytes.
-        ControllerRevision? latest = all.FindLast(one => data.Equals(one.Data))
-            ?? all.FindLast(one => RevisionData.TemplateOf(one)?.DeepEquals(owner.Template) == true);
-        all.RemoveAll(one => ReferenceEquals(one, latest));
+        ControllerRevision? latest = all.FindLast(revision => data.Equals(revision.Data))
+            ?? all.FindLast(revision => RevisionData.TemplateOf(revision)?.DeepEquals(owner.Template) == true);
+        all.RemoveAll(revision => ReferenceEquals(revision, latest));
         long number = all.Count == 0 ? 1 : all[^1].Revision + 1;
         if (latest is null)
         {
@@ -84,7 +86,7 @@ internal sealed record RevisionHistory(
             Namespace = set.Namespace,
             Labels = new(owner.Template.Metadata.Labels ?? []) { [owner.HashLabel] = hash },
             Annotations = set.Annotations is null ? null : new(set.Annotations),
-            OwnerReferences = [Owners.ReferenceTo(owner.Object)],
+            OwnerReferences = [OwnerReferences.ReferenceTo(owner.Object)],
         };
         return (new ControllerRevision { Metadata = metadata, Data = data, Revision = number }, collisions);
     }

@@ -25,7 +25,7 @@ internal sealed class JobController : IController
             LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels));
         _held = watches.ReadBy<Pod>(HeldIndex, static pod => JobsHolding(pod).Select(static job => job.ToString()));
         // A job that is deleted without its pods leaves them behind, perhaps while no controller runs.
-        watches.Follow<Pod>(static pod => Owners.ControllerOf(pod) is null ? JobsHolding(pod) : []);
+        watches.Follow<Pod>(static pod => OwnerReferences.ControllerOf(pod) is null ? JobsHolding(pod) : []);
         _namespaces = watches.Follow<Namespace>(ns =>
             IsEnding(ns) ? _jobs.List(ns.Metadata.Name).Select(ObjectKey.Of) : []);
     }
@@ -39,7 +39,7 @@ internal sealed class JobController : IController
         }
 
         Job? job = _jobs.Find(key.Namespace, key.Name);
-        Pod[] left = [.. held.Where(pod => job is null || !Owners.IsControlledBy(pod, job))];
+        Pod[] left = [.. held.Where(pod => job is null || !OwnerReferences.IsControlledBy(pod, job))];
         return left.Length > 0 ? JobPlan.Release(left)
             : job is null || !IsOurs(job) ? Plan.Nothing
             : JobPlan.Of(job, _pods.WithOrphans(job), now, IsEnding(_namespaces.Find("", key.Namespace)));
@@ -61,7 +61,7 @@ internal sealed class JobController : IController
     /// them, and adopted pods never had them.
     /// </summary>
     private static IEnumerable<ObjectKey> JobsHolding(Pod pod) => !JobPods.IsHeld(pod) ? []
-        : Owners.ControllerOf(pod) switch
+        : OwnerReferences.ControllerOf(pod) switch
         {
             null => [OrphansIn(pod.Metadata.Namespace)],
             { Kind: "Job", ApiVersion: "batch/v1" } job => [new ObjectKey(pod.Metadata.Namespace, job.Name)],

@@ -18,10 +18,10 @@ internal static class JobPlan
     {
         if (JobProgress.IsFinished(job.Status))
         {
-            return Release(candidates.Where(pod => Owners.IsControlledBy(pod, job)));
+            return Release(candidates.Where(pod => OwnerReferences.IsControlledBy(pod, job)));
         }
 
-        Claims<Pod> claims = Claims<Pod>.Of(
+        ControllerRefManager<Pod> claims = ControllerRefManager<Pod>.Of(
             job, LabelSelectors.Read(job.Spec.Selector ?? new()), candidates, JobPods.Finalizer);
         var pods = new JobPods(job, claims.Kept, isFailing: false, isNamespaceEnding);
         JobOutcome? outcome = JobOutcome.Of(job, pods, now);
@@ -33,7 +33,7 @@ internal static class JobPlan
         // Pods that a job no longer needs do not count as failed, however they end.
         IEnumerable<Pod> spared =
             outcome is { IsSuccess: true } || job.Metadata.DeletionTimestamp is not null ? pods.Undecided : [];
-        (JobStatus status, Report? report) = JobProgress.Of(job, pods, outcome, now);
+        (JobStatus status, PlannedEvent? planned) = JobProgress.Of(job, pods, outcome, now);
         (IEnumerable<Write> changes, TimeSpan? again) =
             job.Metadata.DeletionTimestamp is not null ? ([], null)
             : outcome is not null ? (pods.Active.Select(pod => PodWrites.Delete(job, pod)), null)
@@ -44,7 +44,7 @@ internal static class JobPlan
             // pod is refused (kubernetes, pkg/controller/job/job_controller.go: syncJob).
             Writes =
             [
-                .. claims.Writes, .. WriteStatus(job, status, report), .. spared.Select(JobPods.Release), .. changes,
+                .. claims.Writes, .. WriteStatus(job, status, planned), .. spared.Select(JobPods.Release), .. changes,
                 .. pods.Countable.Select(JobPods.Release),
             ],
             RequeueAfter = outcome is null ? new[] { again, JobOutcome.UntilDeadline(job, now) }.Min() : null,
@@ -55,7 +55,7 @@ internal static class JobPlan
     public static Plan Release(IEnumerable<Pod> pods) =>
         new() { Writes = [.. pods.Where(JobPods.IsHeld).Select(JobPods.Release)] };
 
-    private static IEnumerable<Write> WriteStatus(Job job, JobStatus status, Report? report)
+    private static IEnumerable<Write> WriteStatus(Job job, JobStatus status, PlannedEvent? planned)
     {
         if (status.DeepEquals(job.Status))
         {
@@ -64,6 +64,6 @@ internal static class JobPlan
 
         Job copy = job.Clone();
         copy.Status = status;
-        return [new Write.UpdateStatus(copy) { Done = report }];
+        return [new Write.UpdateStatus(copy) { Done = planned }];
     }
 }

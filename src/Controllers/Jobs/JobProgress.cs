@@ -19,7 +19,8 @@ internal static class JobProgress
     /// <param name="pods">Its pods.</param>
     /// <param name="outcome">Null while it has work to do.</param>
     /// <param name="now">The current time.</param>
-    public static (JobStatus Status, Report? News) Of(Job job, JobPods pods, JobOutcome? outcome, DateTimeOffset now)
+    public static (JobStatus Status, PlannedEvent? News) Of(
+        Job job, JobPods pods, JobOutcome? outcome, DateTimeOffset now)
     {
         JobStatus status = job.Status.Clone();
         status.Active = pods.Active.Count;
@@ -37,7 +38,7 @@ internal static class JobProgress
     /// <summary>
     /// The outcome is recorded first. The job finishes once all its pods have terminated and been counted.
     /// </summary>
-    private static Report? End(
+    private static PlannedEvent? End(
         Job job, JobPods pods, JobStatus status, JobOutcome outcome, DateTimeOffset now)
     {
         (string, string) why = (outcome.Reason, outcome.Message);
@@ -51,16 +52,16 @@ internal static class JobProgress
         Set(status, outcome.IsSuccess ? "Complete" : "Failed", "True", why, now);
         status.CompletionTime = outcome.IsSuccess ? now : null;
         return outcome.IsSuccess
-            ? Report.Normal(job, "Completed", "Job completed")
-            : Report.Warning(job, outcome.Reason, outcome.Message);
+            ? PlannedEvent.Normal(job, "Completed", "Job completed")
+            : PlannedEvent.Warning(job, outcome.Reason, outcome.Message);
     }
 
-    private static Report? Suspend(Job job, JobStatus status, DateTimeOffset now)
+    private static PlannedEvent? Suspend(Job job, JobStatus status, DateTimeOffset now)
     {
         if (job.Spec.Suspend == true && !Has(status, Suspended, "True"))
         {
             Set(status, Suspended, "True", ("JobSuspended", "Job suspended"), now);
-            return Report.Normal(job, Suspended, "Job suspended");
+            return PlannedEvent.Normal(job, Suspended, "Job suspended");
         }
 
         if (job.Spec.Suspend != true && Has(status, Suspended, "True"))
@@ -68,7 +69,7 @@ internal static class JobProgress
             Set(status, Suspended, "False", ("JobResumed", "Job resumed"), now);
             // The deadline counts from here.
             status.StartTime = now;
-            return Report.Normal(job, "Resumed", "Job resumed");
+            return PlannedEvent.Normal(job, "Resumed", "Job resumed");
         }
 
         return null;

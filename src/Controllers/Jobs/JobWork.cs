@@ -71,9 +71,9 @@ internal static class JobWork
                 (index, pods.Failures is { } failures ? failures.DelayBefore(index!.Value, now) : delay)),
         ];
         return (
-            next.Where(static one => one.Pause == TimeSpan.Zero).Select(one =>
-                PodWrites.Create(job, JobPodTemplate.Create(job, one.Index, pods.Failures))),
-            next.Where(static one => one.Pause > TimeSpan.Zero).Min(static one => (TimeSpan?)one.Pause));
+            next.Where(static entry => entry.Pause == TimeSpan.Zero).Select(entry =>
+                PodWrites.Create(job, JobPodTemplate.Create(job, entry.Index, pods.Failures))),
+            next.Where(static entry => entry.Pause > TimeSpan.Zero).Min(static entry => (TimeSpan?)entry.Pause));
     }
 
     private static IEnumerable<int?> IndexesFor(Job job, JobPods pods, int count)

@@ -21,7 +21,8 @@ internal static class PodEnds
     /// </summary>
     public static DateTimeOffset TimeOf(Pod pod) =>
         LastExit(pod)
-        ?? pod.Status.Conditions?.Find(static one => one is { Type: "Ready", Status: "False" })?.LastTransitionTime
+        ?? pod.Status.Conditions?.Find(
+            static condition => condition is { Type: "Ready", Status: "False" })?.LastTransitionTime
         ?? pod.Metadata.DeletionTimestamp - Seconds.ToTimeSpan(pod.Metadata.DeletionGracePeriodSeconds ?? 0)
         ?? pod.Metadata.CreationTimestamp
         ?? DateTimeOffset.MinValue;

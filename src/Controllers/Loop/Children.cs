@@ -27,7 +27,7 @@ internal sealed class Children<TOwner, TChild>(
 
     /// <summary>Null if the object belongs to nobody, or to another kind of owner, or to one that is gone.</summary>
     public TOwner? OwnerOf(TChild child) =>
-        Owners.ControllerOf(child) is { } reference && IsOwnerKind(reference)
+        OwnerReferences.ControllerOf(child) is { } reference && IsOwnerKind(reference)
         && owners.Find(child.Metadata.Namespace, reference.Name) is { } owner && owner.Metadata.Uid == reference.Uid
             ? owner
             : null;
@@ -43,7 +43,7 @@ internal sealed class Children<TOwner, TChild>(
         AddOwner(before);
         AddOwner(after);
         // An object can gain an adopter only by losing its controller or changing its labels.
-        if (Owners.ControllerOf(before) is not null || !HaveSameLabels(before, after))
+        if (OwnerReferences.ControllerOf(before) is not null || !HaveSameLabels(before, after))
         {
             AddAdopters(after);
         }
@@ -62,7 +62,7 @@ internal sealed class Children<TOwner, TChild>(
 
     private void AddOwner(TChild child)
     {
-        if (Owners.ControllerOf(child) is { } reference && IsOwnerKind(reference))
+        if (OwnerReferences.ControllerOf(child) is { } reference && IsOwnerKind(reference))
         {
             queue.Add(new ObjectKey(child.Metadata.Namespace, reference.Name));
         }
@@ -70,7 +70,7 @@ internal sealed class Children<TOwner, TChild>(
 
     private void AddAdopters(TChild child)
     {
-        if (Matches is { } matches && Owners.ControllerOf(child) is null)
+        if (Matches is { } matches && OwnerReferences.ControllerOf(child) is null)
         {
             foreach (TOwner owner in owners.List(child.Metadata.Namespace).Where(owner => matches(owner, child)))
             {

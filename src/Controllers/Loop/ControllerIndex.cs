@@ -8,7 +8,7 @@ internal static class ControllerIndex
     public const string Name = "controller";
 
     public static IEnumerable<string> ValuesOf(KubernetesObject value) =>
-        [Owners.ControllerOf(value)?.Uid ?? OrphansIn(value.Metadata.Namespace)];
+        [OwnerReferences.ControllerOf(value)?.Uid ?? OrphansIn(value.Metadata.Namespace)];
 
     /// <summary>No uid has a slash.</summary>
     public static string OrphansIn(string ns) => $"/{ns}";

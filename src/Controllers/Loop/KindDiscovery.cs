@@ -122,7 +122,8 @@ internal sealed class KindDiscovery(
     private static bool MayHave(APIGroupDiscovery group, KindDescription kind) =>
         group.Metadata.Name == kind.Group
         && group.Versions?.Find(version => version.Version == kind.Version) is { } served
-        && (served.Freshness == "Stale" || served.Resources?.Exists(one => one.Resource == kind.Plural) == true);
+        && (served.Freshness == "Stale"
+            || served.Resources?.Exists(discovery => discovery.Resource == kind.Plural) == true);
 
     /// <summary>Waits a limited time for the caches of new kinds to sync.</summary>
     public async Task SyncAsync(CancellationToken cancellation)

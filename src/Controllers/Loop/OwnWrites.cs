@@ -32,7 +32,7 @@ internal sealed class OwnWrites(Watches caches)
             return true;
         }
 
-        bool haveArrived = written.All(one => HasArrived(one.Write, one.Version));
+        bool haveArrived = written.All(entry => HasArrived(entry.Write, entry.Version));
         if (haveArrived)
         {
             _byKey.TryRemove(key, out _);

@@ -21,7 +21,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     public async Task<Outcome> RunAsync(
         Plan plan, ICollection<(Write Write, long Version)> written, CancellationToken cancellation)
     {
-        foreach (Report next in plan.Reports)
+        foreach (PlannedEvent next in plan.Events)
         {
             RecordEvent(next);
         }
@@ -30,11 +30,11 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         foreach (ArraySegment<Write> all in Batches.Of([.. plan.Writes]).TakeWhile(_ => !progress.HasEnded))
         {
             List<Write> batch = progress.Admit(all);
-            WriteReply[] answers = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
-            foreach ((Write write, WriteReply answer) in batch.Zip(answers))
+            WriteReply[] responses = await Task.WhenAll(batch.Select(write => SendAsync(write, cancellation)));
+            foreach ((Write write, WriteReply response) in batch.Zip(responses))
             {
-                TrackWrite(write, answer, written);
-                progress.Record(write, answer.Outcome, answer.Refusal);
+                TrackWrite(write, response, written);
+                progress.Record(write, response.Outcome, response.Refusal);
             }
         }
 
@@ -56,25 +56,26 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         return long.Parse(list.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 
-    private void TrackWrite(Write write, WriteReply answer, ICollection<(Write Write, long Version)> written)
+    private void TrackWrite(Write write, WriteReply response, ICollection<(Write Write, long Version)> written)
     {
-        if (answer.Outcome == Outcome.Lost)
+        if (response.Outcome == Outcome.Lost)
         {
             written.Add((write, OwnWrites.UnknownVersion));
         }
 
-        if (answer.Outcome == Outcome.Done && !write.IsReadOnly)
+        if (response.Outcome == Outcome.Done && !write.IsReadOnly)
         {
             _ = long.TryParse(
-                answer.Value?.Metadata.ResourceVersion, CultureInfo.InvariantCulture, out long version);
+                response.Value?.Metadata.ResourceVersion, CultureInfo.InvariantCulture, out long version);
             written.Add((write, version));
         }
 
-        Report? told = answer.Outcome switch
+        PlannedEvent? told = response.Outcome switch
         {
             // Without this condition, the deletion of an object that is gone would be reported, too.
-            Outcome.Done when answer.Refusal is null => write.Done?.With((answer.Value ?? write.Target).Metadata.Name),
-            Outcome.Refused => write.Refused?.With(answer.Refusal!.Message),
+            Outcome.Done when response.Refusal is null =>
+                write.Done?.With((response.Value ?? write.Target).Metadata.Name),
+            Outcome.Refused => write.Refused?.With(response.Refusal!.Message),
             _ => null,
         };
         if (told is not null)
@@ -83,8 +84,8 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         }
     }
 
-    private void RecordEvent(Report report) => recorder.Record(
-        EventRecorder.ReferenceTo(report.Subject), report.Type, report.Reason, report.Message);
+    private void RecordEvent(PlannedEvent planned) => recorder.Record(
+        EventRecorder.ReferenceTo(planned.Subject), planned.Type, planned.Reason, planned.Message);
 
     private async Task<WriteReply> SendAsync(Write write, CancellationToken cancellation)
     {
@@ -151,7 +152,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     {
         ApiRequest request = At(ApiVerb.Patch, write.Target) with
         {
-            Subresource = write.Part,
+            Subresource = write.Subresource,
             Patch = Encoding.UTF8.GetBytes(write.Json),
             PatchType = write.Type,
         };
@@ -172,9 +173,9 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         try
         {
             // The response lists all that was deleted, so only the metadata is asked for.
-            KindDescription answer = PartialObjectMetadata.Describe(target.Kind);
+            KindDescription response = PartialObjectMetadata.Describe(target.Kind);
             await client.Connection.SendAsync(
-                At(ApiVerb.DeleteCollection, target) with { Name = "", Answer = answer }, cancellation);
+                At(ApiVerb.DeleteCollection, target) with { Name = "", Answer = response }, cancellation);
         }
         catch (ApiException refusal) when (refusal.IsNotFound || refusal.Reason == "MethodNotAllowed")
         {

@@ -24,9 +24,9 @@ internal sealed class QueryRunner(ApiClient client)
                     _ => throw new NotSupportedException(query.GetType().Name),
                 };
             }
-            catch (ApiException refusal) when (plan.WhenRefused is { } answerTo)
+            catch (ApiException refusal) when (plan.WhenRefused is { } responseTo)
             {
-                plan = answerTo(refusal);
+                plan = responseTo(refusal);
             }
         }
 

@@ -13,7 +13,7 @@ internal static class NamespaceConditions
 
     /// <summary>The message about what could not be deleted; null if there is none.</summary>
     public static string? FailureOf(Namespace ns) =>
-        ns.Status.Conditions?.Find(static one => one is { Type: ContentFailure, Status: "True" })?.Message;
+        ns.Status.Conditions?.Find(static condition => condition is { Type: ContentFailure, Status: "True" })?.Message;
 
     /// <param name="before">The conditions so far.</param>
     /// <param name="content">What is still in the namespace.</param>

@@ -41,7 +41,7 @@ internal sealed class NodeLifecycleController : IController
         if (_nodes.Find("", key.Name) is not { } node)
         {
             return _known.TryRemove(key.Name, out string? uid)
-                ? new Plan { Reports = [EventOf(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
+                ? new Plan { Events = [EventOf(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
                 : Plan.Nothing;
         }
 
@@ -51,15 +51,16 @@ internal sealed class NodeLifecycleController : IController
         Plan plan = NodePlan.Of(node, pods, _heartbeats.AgeOf(key.Name), eviction, now);
         if (_known.TryAdd(key.Name, node.Metadata.Uid))
         {
-            Report report = EventOf(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");
-            plan = plan with { Reports = [report] };
+            PlannedEvent planned =
+                EventOf(key.Name, node.Metadata.Uid, "RegisteredNode", $"Registered Node {key.Name} in");
+            plan = plan with { Events = [planned] };
         }
 
         // What happens to a node that is not ready also depends on the others.
         return isDown && !(plan.RequeueAfter < Interval) ? plan with { RequeueAfter = Interval } : plan;
     }
 
-    private static Report EventOf(string name, string uid, string reason, string what) => Report.Normal(
+    private static PlannedEvent EventOf(string name, string uid, string reason, string what) => PlannedEvent.Normal(
         new Node { Metadata = new ObjectMeta { Name = name, Uid = uid } },
         reason,
         $"Node {name} event: {what} Controller");

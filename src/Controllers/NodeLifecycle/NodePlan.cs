@@ -50,7 +50,8 @@ internal static class NodePlan
 
     /// <summary>Since when the node itself says that it is not ready; null if it does not.</summary>
     public static DateTimeOffset? NotReadySince(Node? node) =>
-        node?.Status.Conditions?.Find(static one => one is { Type: "Ready", Status: "False" })?.LastTransitionTime;
+        node?.Status.Conditions?.Find(
+            static condition => condition is { Type: "Ready", Status: "False" })?.LastTransitionTime;
 
     private static Write.UpdateStatus MarkUnknown(Node node, DateTimeOffset now)
     {
@@ -82,7 +83,7 @@ internal static class NodePlan
         return new Write.UpdateStatus(copy)
         {
             Done = NodeTaints.StatusOf(node, "Ready") != "True" ? null
-                : Report.Normal(node, "NodeNotReady", $"Node {node.Metadata.Name} status is now: NodeNotReady"),
+                : PlannedEvent.Normal(node, "NodeNotReady", $"Node {node.Metadata.Name} status is now: NodeNotReady"),
         };
     }
 
@@ -117,6 +118,6 @@ internal static class NodePlan
     /// </summary>
     private static Write.Patch MarkNotReady(Pod pod, DateTimeOffset now) => PodPatches.NotReady(pod, now) with
     {
-        Done = Report.Warning(pod, "NodeNotReady", "Node is not ready"),
+        Done = PlannedEvent.Warning(pod, "NodeNotReady", "Node is not ready"),
     };
 }

@@ -29,14 +29,14 @@ internal static class PodRangePlan
         IPNetwork[] taken = [.. nodes.SelectMany(RangesOf)];
         IEnumerable<IPNetwork[]> free = secondary is { } second
             ? Free(cluster, taken).Zip(Free(second, taken), static (one, other) => new[] { one, other })
-            : Free(cluster, taken).Select(static one => new[] { one });
+            : Free(cluster, taken).Select(static network => new[] { network });
         Write[] writes = [.. waiting.Zip(free, Assign)];
         return new Plan
         {
             Writes = writes,
-            Reports =
+            Events =
             [
-                .. waiting.Skip(writes.Length).Select(static node => Report.Normal(
+                .. waiting.Skip(writes.Length).Select(static node => PlannedEvent.Normal(
                     node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
             ],
             RequeueAfter = writes.Length < waiting.Length ? RetryDelays.WithoutEvent : null,

@@ -9,7 +9,7 @@ internal sealed record Plan
     public IReadOnlyList<Write> Writes { get; init; } = [];
 
     /// <summary>Events that do not depend on a write.</summary>
-    public IReadOnlyList<Report> Reports { get; init; } = [];
+    public IReadOnlyList<PlannedEvent> Events { get; init; } = [];
 
     /// <summary>When to plan again although no object has changed; null for never.</summary>
     public TimeSpan? RequeueAfter { get; init; }

@@ -5,10 +5,10 @@ namespace Keelson.Controllers.Plans;
 internal abstract record Write(KubernetesObject Target)
 {
     /// <summary>The event when it has succeeded.</summary>
-    public Report? Done { get; init; }
+    public PlannedEvent? Done { get; init; }
 
     /// <summary>The event when the server has refused it.</summary>
-    public Report? Refused { get; init; }
+    public PlannedEvent? Refused { get; init; }
 
     /// <summary>
     /// Writes of different groups do not depend on each other: one that fails takes only the rest of its own group
@@ -43,7 +43,7 @@ internal abstract record Write(KubernetesObject Target)
     public sealed record Patch(KubernetesObject Target, string Json) : Write(Target)
     {
         /// <summary>"status", or empty for the object itself.</summary>
-        public string Part { get; init; } = "";
+        public string Subresource { get; init; } = "";
 
         public PatchType Type { get; init; } = PatchType.StrategicMerge;
     }

@@ -33,7 +33,7 @@ internal sealed class QuotaPlan
     public QuotaPlan(ResourceQuota quota, IEnumerable<CountedKind> kinds, Moment now)
     {
         (_quota, _now, _hard) = (quota, now, quota.Spec.Hard ?? []);
-        _used = (quota.Status.Used ?? []).Where(one => _hard.ContainsKey(one.Key)).ToDictionary();
+        _used = (quota.Status.Used ?? []).Where(pair => _hard.ContainsKey(pair.Key)).ToDictionary();
         _isDue = !AreEqual(_hard, quota.Status.Hard) || !AreEqual(_used, quota.Status.Used);
         foreach (CountedKind kind in kinds)
         {
@@ -105,7 +105,7 @@ internal sealed class QuotaPlan
     private IEnumerable<KeyValuePair<string, Quantity>> UsageOf(KubernetesObject value)
     {
         Dictionary<string, Quantity> usage = QuotaUsage.Of(value, _quota.Spec);
-        return value is Pod pod && IsOverdue(pod) ? usage.Where(static one => one.Key == "count/pods") : usage;
+        return value is Pod pod && IsOverdue(pod) ? usage.Where(static pair => pair.Key == "count/pods") : usage;
     }
 
     /// <summary>

@@ -19,7 +19,8 @@ internal static class ReplicaPlan
     public static Plan Of(
         ReplicaOwner owner, IEnumerable<Pod> pods, IEnumerable<Pod> related, Moment now)
     {
-        Claims<Pod> claims = Claims<Pod>.Of(owner.Object, owner.Selector, pods.Where(PodStates.IsActive));
+        ControllerRefManager<Pod> claims =
+            ControllerRefManager<Pod>.Of(owner.Object, owner.Selector, pods.Where(PodStates.IsActive));
         int missing = owner.Object.Metadata.DeletionTimestamp is null ? owner.Replicas - claims.Kept.Count : 0;
         return missing == 0
             ? new Plan

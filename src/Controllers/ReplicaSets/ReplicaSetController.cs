@@ -30,7 +30,7 @@ internal sealed class ReplicaSetController : IController
 
     /// <summary>All pods of the Deployment that the ReplicaSet belongs to.</summary>
     private IEnumerable<Pod> RelatedPods(ReplicaSet set) =>
-        Owners.ControllerOf(set) is { } deployment
+        OwnerReferences.ControllerOf(set) is { } deployment
             ? _siblings.ByIndex(ControllerIndex.Name, deployment.Uid).SelectMany(_pods.Of)
             : _pods.Of(set);
 }

@@ -24,5 +24,5 @@ internal sealed class ServiceRangeController : IController
 
     /// <summary>Only these depend on other objects.</summary>
     private IEnumerable<ObjectKey> Terminating() =>
-        _ranges.List().Where(static one => one.Metadata.DeletionTimestamp is not null).Select(ObjectKey.Of);
+        _ranges.List().Where(static cidr => cidr.Metadata.DeletionTimestamp is not null).Select(ObjectKey.Of);
 }

@@ -43,7 +43,7 @@ internal static class ServiceRangePlan
         TimeSpan left = Grace - now.Since(deleted);
         return !isProtected ? Plan.Nothing
             : left > TimeSpan.Zero ? new Plan { RequeueAfter = left }
-            : SetFinalizers(range, range.Metadata.Finalizers!.FindAll(static one => one != Finalizer));
+            : SetFinalizers(range, range.Metadata.Finalizers!.FindAll(static finalizer => finalizer != Finalizer));
     }
 
     /// <summary>Unlike upstream, ranges that are being deleted do not stand in for each other.</summary>
@@ -51,10 +51,10 @@ internal static class ServiceRangePlan
     {
         IPNetwork[] own = [.. NetworksOf(range)];
         IPNetwork[] staying =
-            [.. all.Where(static one => one.Metadata.DeletionTimestamp is null).SelectMany(NetworksOf)];
-        return addresses.Any(one =>
-            one.Metadata.Labels?.GetValueOrDefault("ipaddress.kubernetes.io/managed-by") == "ipallocator.k8s.io"
-            && NetAddress.TryParse(one.Metadata.Name, out NetAddress? address)
+            [.. all.Where(static cidr => cidr.Metadata.DeletionTimestamp is null).SelectMany(NetworksOf)];
+        return addresses.Any(candidate =>
+            candidate.Metadata.Labels?.GetValueOrDefault("ipaddress.kubernetes.io/managed-by") == "ipallocator.k8s.io"
+            && NetAddress.TryParse(candidate.Metadata.Name, out NetAddress? address)
             && Array.Exists(own, network => CanAllocate(network, address))
             && !Array.Exists(staying, network => CanAllocate(network, address)));
     }

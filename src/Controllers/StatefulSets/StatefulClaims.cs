@@ -41,13 +41,15 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
         foreach (PersistentVolumeClaim claim in Existing(pod).Where(IsCurrent))
         {
             List<OwnerReference> before = claim.Metadata.OwnerReferences ?? [];
-            List<OwnerReference> after = before.FindAll(one => !Refers(one, set) && !Refers(one, pod));
-            if (!after.Exists(static one => one.Controller == true))
+            List<OwnerReference> after =
+                before.FindAll(reference => !Refers(reference, set) && !Refers(reference, pod));
+            if (!after.Exists(static reference => reference.Controller == true))
             {
                 after.AddRange(OwnersFor(pod));
             }
 
-            if (before.Count != after.Count || !after.TrueForAll(one => before.Exists(other => other.DeepEquals(one))))
+            if (before.Count != after.Count
+                || !after.TrueForAll(reference => before.Exists(other => other.DeepEquals(reference))))
             {
                 KubernetesObject copy = claim.Clone();
                 copy.Metadata.OwnerReferences = after;
@@ -57,10 +59,10 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
     }
 
     /// <summary>A warning for each claim that the policy cannot apply to.</summary>
-    public IEnumerable<Report> Conflicts(Pod pod) => Existing(pod)
+    public IEnumerable<PlannedEvent> Conflicts(Pod pod) => Existing(pod)
         .Where(claim => (DeletesWithSet || DeletesWithPod)
-            && Owners.ControllerOf(claim) is { } other && !Refers(other, set) && !Refers(other, pod))
-        .Select(claim => Report.Warning(
+            && OwnerReferences.ControllerOf(claim) is { } other && !Refers(other, set) && !Refers(other, pod))
+        .Select(claim => PlannedEvent.Warning(
             set,
             "ConflictingController",
             $"PersistentVolumeClaim {claim.Metadata.Name} has a conflicting OwnerReference that acts as a manging "
@@ -71,14 +73,15 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
         && reference.Name == owner.Metadata.Name;
 
     private static bool HasStaleOwner(PersistentVolumeClaim claim, KubernetesObject owner) =>
-        claim.Metadata.OwnerReferences?.Exists(one => Refers(one, owner) && one.Uid != owner.Metadata.Uid) == true;
+        claim.Metadata.OwnerReferences?.Exists(reference => Refers(reference, owner)
+            && reference.Uid != owner.Metadata.Uid) == true;
 
     private IEnumerable<PersistentVolumeClaim> Existing(Pod pod) =>
         Templates.Select(template => find(NameOf(template, pod))).OfType<PersistentVolumeClaim>();
 
     private List<OwnerReference> OwnersFor(Pod pod) =>
-        DeletesWithPod && !Ordinals.Of(set).Has(Ordinals.In(set, pod)) ? [Owners.ReferenceTo(pod)]
-        : DeletesWithSet ? [Owners.ReferenceTo(set)]
+        DeletesWithPod && !Ordinals.Of(set).Has(Ordinals.In(set, pod)) ? [OwnerReferences.ReferenceTo(pod)]
+        : DeletesWithSet ? [OwnerReferences.ReferenceTo(set)]
         : [];
 
     private Write.Create Create(PersistentVolumeClaim template, Pod pod)
@@ -91,7 +94,7 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
             (claim.Metadata.Labels ??= [])[key] = value;
         }
 
-        if (DeletesWithSet && Owners.ControllerOf(claim) is null)
+        if (DeletesWithSet && OwnerReferences.ControllerOf(claim) is null)
         {
             (claim.Metadata.OwnerReferences ??= []).AddRange(OwnersFor(pod));
         }
@@ -100,8 +103,9 @@ internal sealed class StatefulClaims(StatefulSet set, Func<string, PersistentVol
         string whose = $"Pod {pod.Metadata.Name} in StatefulSet {set.Metadata.Name}";
         return new Write.Create(claim)
         {
-            Done = Report.Normal(set, "SuccessfulCreate", $"{what} {whose} success"),
-            Refused = Report.Warning(set, "FailedCreate", $"{what} for {whose} failed error: {Report.Detail}"),
+            Done = PlannedEvent.Normal(set, "SuccessfulCreate", $"{what} {whose} success"),
+            Refused =
+                PlannedEvent.Warning(set, "FailedCreate", $"{what} for {whose} failed error: {PlannedEvent.Detail}"),
         };
     }
 }

@@ -60,8 +60,8 @@ internal static class StatefulPods
             + $"in StatefulSet {set.Metadata.Name}";
         return write with
         {
-            Done = Report.Normal(set, $"Successful{verb}", $"{what} successful"),
-            Refused = Report.Warning(set, $"Failed{verb}", $"{what} failed error: {Report.Detail}"),
+            Done = PlannedEvent.Normal(set, $"Successful{verb}", $"{what} successful"),
+            Refused = PlannedEvent.Warning(set, $"Failed{verb}", $"{what} failed error: {PlannedEvent.Detail}"),
         };
     }
 

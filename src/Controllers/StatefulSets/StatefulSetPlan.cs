@@ -26,7 +26,7 @@ internal static class StatefulSetPlan
         Func<string, PersistentVolumeClaim?> findClaim,
         Moment now)
     {
-        var own = Claims<Pod>.Of(
+        var own = ControllerRefManager<Pod>.Of(
             set, LabelSelectors.Read(set.Spec.Selector!), candidates.Where(pod => Ordinals.In(set, pod) >= 0));
         ControllerRevision current =
             history.Older.FirstOrDefault(old => old.Metadata.Name == set.Status.CurrentRevision) ?? history.Latest;

@@ -22,7 +22,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
     private readonly bool _isOrdered = set.Spec.PodManagementPolicy != "Parallel";
     private readonly List<Write> _writes = [];
     private readonly List<Write> _creations = [];
-    private readonly List<Report> _reports = [];
+    private readonly List<PlannedEvent> _events = [];
 
     /// <param name="revision">The name of the latest.</param>
     /// <param name="make">Makes the pod of an ordinal.</param>
@@ -34,7 +34,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
             Roll(revision);
         }
 
-        return new Plan { Writes = [.. _writes, .. _creations], Reports = _reports };
+        return new Plan { Writes = [.. _writes, .. _creations], Events = _events };
     }
 
     /// <returns>Whether the next step may follow.</returns>
@@ -70,7 +70,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         Write creation = StatefulPods.Create(set, pod);
         if (claims.FindTerminating(pod) is { } terminating)
         {
-            _reports.Add(creation.Refused!.With($"pvc {terminating} is being deleted"));
+            _events.Add(creation.Refused!.With($"pvc {terminating} is being deleted"));
             return;
         }
 
@@ -79,7 +79,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         // Creations share groups, so that a quota is hit once. But one for claims must not stop a pod that has its own.
         string group = missing.Length > 0 ? "new claims" : retained.Length > 0 ? pod.Metadata.Name : "new pods";
         _writes.AddRange(InGroup(group, [.. missing, .. retained]));
-        _reports.AddRange(claims.Conflicts(pod));
+        _events.AddRange(claims.Conflicts(pod));
         _creations.AddRange(InGroup(group, [creation]));
     }
 
@@ -105,8 +105,8 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
     {
         Pod[] surplus =
         [
-            .. pods.Where(one => !_wanted.Has(one.Key)).OrderByDescending(static one => one.Key)
-                .Select(static one => one.Value),
+            .. pods.Where(pair => !_wanted.Has(pair.Key)).OrderByDescending(static pair => pair.Key)
+                .Select(static pair => pair.Value),
         ];
         // A claim that shall go with its pod has to belong to it before the pod goes.
         Array.ForEach(surplus, pod => Add(pod, claims.Retain(pod)));

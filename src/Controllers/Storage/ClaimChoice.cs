@@ -12,7 +12,7 @@ internal static class ClaimChoice
     public static T? Among<T>(IEnumerable<T> equals, PersistentVolumeClaim claim)
         where T : KubernetesObject
     {
-        T[] all = [.. equals.OrderBy(static one => one.Metadata.Name, StringComparer.Ordinal)];
+        T[] all = [.. equals.OrderBy(static item => item.Metadata.Name, StringComparer.Ordinal)];
         uint number = claim.Metadata.Uid.Aggregate(0u, static (sum, letter) => unchecked((31 * sum) + letter));
         return all.Length == 0 ? null : all[number % all.Length];
     }

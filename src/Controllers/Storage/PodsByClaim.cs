@@ -18,7 +18,8 @@ internal static class PodsByClaim
 
     /// <summary>Called on every pod change, and most pods have no claims.</summary>
     public static IEnumerable<ObjectKey> ClaimsOf(Pod pod) =>
-        pod.Spec.Volumes?.Exists(static one => one.PersistentVolumeClaim is not null || one.Ephemeral is not null)
+        pod.Spec.Volumes?.Exists(
+            static volume => volume.PersistentVolumeClaim is not null || volume.Ephemeral is not null)
             == true
             ? PodObjects.VolumeClaimsOf(pod).Distinct().Select(name => new ObjectKey(pod.Metadata.Namespace, name))
             : [];

@@ -25,7 +25,8 @@ internal static class TaintEvictionPlan
         Node node, IReadOnlyList<Pod> pods, IReadOnlyList<Countdown> before, Moment now)
     {
         Taint[] taints = [.. (node.Spec.Taints ?? []).Where(static taint => taint.Effect == "NoExecute")];
-        var starts = before.ToDictionary(static one => one.Pod.Metadata.Uid, static one => one.Start);
+        var starts =
+            before.ToDictionary(static countdown => countdown.Pod.Metadata.Uid, static countdown => countdown.Start);
         Countdown[] running =
         [
             .. from pod in pods
@@ -33,21 +34,25 @@ internal static class TaintEvictionPlan
                where length is not null
                select new Countdown(pod, starts.GetValueOrDefault(pod.Metadata.Uid, now.Elapsed), length.Value),
         ];
-        IEnumerable<Countdown> cancelled = before.Where(one => one.End > now.Elapsed)
-            .ExceptBy(running.Select(static one => one.Pod.Metadata.Uid), static one => one.Pod.Metadata.Uid);
+        IEnumerable<Countdown> cancelled = before.Where(countdown => countdown.End > now.Elapsed)
+            .ExceptBy(running.Select(static countdown => countdown.Pod.Metadata.Uid), static countdown =>
+                countdown.Pod.Metadata.Uid);
         var plan = new Plan
         {
             Writes =
             [
-                .. running.Where(one => one.End <= now.Elapsed && one.Pod.Metadata.DeletionTimestamp is null)
-                    .SelectMany(one => Evict(one.Pod, now)),
+                .. running.Where(
+                    countdown => countdown.End <= now.Elapsed && countdown.Pod.Metadata.DeletionTimestamp is null)
+                    .SelectMany(countdown => Evict(countdown.Pod, now)),
             ],
-            Reports =
+            Events =
             [
-                .. cancelled.Select(static one =>
-                    Report.Normal(one.Pod, Reason, $"Cancelling deletion of Pod {ObjectKey.Of(one.Pod)}")),
+                .. cancelled.Select(static countdown =>
+                    PlannedEvent.Normal(
+                        countdown.Pod, Reason, $"Cancelling deletion of Pod {ObjectKey.Of(countdown.Pod)}")),
             ],
-            RequeueAfter = running.Where(one => one.End > now.Elapsed).Min(one => (TimeSpan?)(one.End - now.Elapsed)),
+            RequeueAfter = running.Where(countdown => countdown.End > now.Elapsed)
+                .Min(countdown => (TimeSpan?)(countdown.End - now.Elapsed)),
         };
         return (plan, running);
     }
@@ -68,7 +73,7 @@ internal static class TaintEvictionPlan
             pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now).Apart(),
         new Write.Delete(pod)
         {
-            Done = Report.Normal(pod, Reason, $"Marking for deletion Pod {ObjectKey.Of(pod)}"),
+            Done = PlannedEvent.Normal(pod, Reason, $"Marking for deletion Pod {ObjectKey.Of(pod)}"),
         }.Apart(),
     ];
 }

@@ -40,9 +40,10 @@ internal sealed class ClusterInfoSigner : IController
         }
 
         BootstrapToken[] tokens =
-            [.. secrets.Select(static one => new BootstrapToken(one)).Where(token => token.IsValidFor("signing", now))];
+            [.. secrets.Select(static secret => new BootstrapToken(secret))
+                .Where(token => token.IsValidFor("signing", now))];
         ConfigMap signed = map.Clone();
-        signed.Data = map.Data.Where(static one => !one.Key.StartsWith(SignaturePrefix, StringComparison.Ordinal))
+        signed.Data = map.Data.Where(static pair => !pair.Key.StartsWith(SignaturePrefix, StringComparison.Ordinal))
             .Concat(tokens.Select(token => KeyValuePair.Create(SignaturePrefix + token.Id, Sign(content, token))))
             .ToDictionary();
         return new Plan

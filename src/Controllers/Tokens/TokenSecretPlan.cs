@@ -33,7 +33,7 @@ internal sealed class TokenSecretPlan(RSA key, string rootCertificates)
     public static Plan OfDeleted(string secret, ServiceAccount? account)
     {
         ServiceAccount? next = account?.Clone();
-        return next?.Secrets?.RemoveAll(one => one.Name == secret) > 0
+        return next?.Secrets?.RemoveAll(reference => reference.Name == secret) > 0
             ? new Plan { Writes = [new Write.Update(next)] }
             : Plan.Nothing;
     }

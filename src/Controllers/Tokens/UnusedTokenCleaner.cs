@@ -33,7 +33,8 @@ internal sealed class UnusedTokenCleaner : IController
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _caches.Find(key) is (var name, { Metadata.DeletionTimestamp: null } secret, var account)
-        && TokenSecretPlan.BelongsTo(secret, account) && account.Secrets?.Exists(one => one.Name == name) == true
+        && TokenSecretPlan.BelongsTo(secret, account)
+        && account.Secrets?.Exists(reference => reference.Name == name) == true
         && _tracking.Find(TokenSecrets.TrackingNamespace, TokenSecrets.TrackingName) is { } tracking
             ? Of(secret, _pods.List(key.Namespace), tracking, _period, now)
             : Plan.Nothing;

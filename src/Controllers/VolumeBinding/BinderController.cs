@@ -32,7 +32,7 @@ internal sealed class BinderController : IController
             _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()).Select(ObjectKey.Of).Append(ObjectKey.Of(claim)));
         watches.Follow<PersistentVolume>(volume => RelatedClaims(volume).Append(ObjectKey.Of(volume)));
         watches.Follow<StorageClass>(
-            one => UnboundClaimsOf(one.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
+            candidate => UnboundClaimsOf(candidate.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
         // Only for the event that names the pods which a claim waits for.
         watches.Follow<Pod>(static pod =>
             pod is { Spec.NodeName: "", Status.Conditions.Count: > 0 } ? PodsByClaim.ClaimsOf(pod) : []);
@@ -86,6 +86,6 @@ internal sealed class BinderController : IController
         return volume.Spec.ClaimRef is { } named ? naming.Append(new ObjectKey(named.Namespace, named.Name))
             : _classes.Find("", storageClass)?.VolumeBindingMode == "WaitForFirstConsumer" ? naming
             : naming.Concat(
-                UnboundClaimsOf(storageClass).Where(one => VolumeMatching.Suits(volume, one)).Select(ObjectKey.Of));
+                UnboundClaimsOf(storageClass).Where(claim => VolumeMatching.Suits(volume, claim)).Select(ObjectKey.Of));
     }
 }

@@ -25,7 +25,8 @@ internal static class ClaimPlan
 
     public static Plan Of(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
-        PersistentVolume? named = context.Volumes.FirstOrDefault(one => one.Metadata.Name == claim.Spec.VolumeName);
+        PersistentVolume? named =
+            context.Volumes.FirstOrDefault(volume => volume.Metadata.Name == claim.Spec.VolumeName);
         return claim.Annotation(VolumeMatching.CompletedAnnotation) is not null ? Keep(claim, named)
             : claim.Spec.VolumeName.Length > 0 ? BindNamed(claim, named)
             : Search(claim, context, now);
@@ -58,9 +59,12 @@ internal static class ClaimPlan
         {
             null => new Plan { Writes = SetUnbound(claim, "Pending") },
             { Spec.ClaimRef: null } when MismatchOf(volume, claim) is { } why =>
-                Wait(claim, Report.Warning(claim, "VolumeMismatch", $"Cannot bind to requested volume {name}: {why}")),
+                Wait(
+                    claim,
+                    PlannedEvent.Warning(claim, "VolumeMismatch", $"Cannot bind to requested volume {name}: {why}")),
             { Spec.ClaimRef: not null } when !VolumeMatching.IsReservedFor(volume, claim) => Wait(
-                claim, Report.Warning(claim, "FailedBinding", $"volume {name} already bound to a different claim.")),
+                claim,
+                PlannedEvent.Warning(claim, "FailedBinding", $"volume {name} already bound to a different claim.")),
             _ => Bind(claim, volume),
         };
     }
@@ -79,18 +83,19 @@ internal static class ClaimPlan
     private static Plan Search(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
         string? name = VolumeMatching.ClassOf(claim);
-        StorageClass? found = context.Classes.FirstOrDefault(one => one.Metadata.Name == name);
+        StorageClass? found = context.Classes.FirstOrDefault(candidate => candidate.Metadata.Name == name);
         bool awaitsPod = found?.VolumeBindingMode == "WaitForFirstConsumer";
         // For such a claim it is the scheduler that chooses among free volumes.
-        if (Choose(claim, context.Volumes.Where(one => !awaitsPod || one.Spec.ClaimRef is not null)) is { } volume)
+        if (Choose(claim, context.Volumes.Where(volume => !awaitsPod || volume.Spec.ClaimRef is not null))
+            is { } volume)
         {
             return Bind(claim, volume);
         }
 
         // A volume that came with the claim gets its phase in a moment, and wakes the claim then.
-        if (!awaitsPod && context.Volumes.Any(one => one is { Status.Phase: "Pending", Spec.ClaimRef: null }
-            && VolumeMatching.ClassOf(one) == (name ?? "")
-            && now.Since(one.Metadata.CreationTimestamp ?? now.Date) < PendingMax))
+        if (!awaitsPod && context.Volumes.Any(volume => volume is { Status.Phase: "Pending", Spec.ClaimRef: null }
+            && VolumeMatching.ClassOf(volume) == (name ?? "")
+            && now.Since(volume.Metadata.CreationTimestamp ?? now.Date) < PendingMax))
         {
             return new Plan { RequeueAfter = Grace };
         }
@@ -106,7 +111,7 @@ internal static class ClaimPlan
         const string NoClass = "no persistent volumes available for this claim and no storage class is set";
         return awaitsPod && claim.Annotation(VolumeMatching.SelectedNodeAnnotation) is null
                 ? AwaitPod(claim, context.Pods, now)
-            : name is not { Length: > 0 } ? Wait(claim, Report.Normal(claim, "FailedBinding", NoClass))
+            : name is not { Length: > 0 } ? Wait(claim, PlannedEvent.Normal(claim, "FailedBinding", NoClass))
             : found is null ? FailProvisioning(claim, $"storageclass.storage.k8s.io \"{name}\" not found")
             : HandOver(claim, found.Provisioner);
     }
@@ -117,11 +122,11 @@ internal static class ClaimPlan
     /// </summary>
     private static PersistentVolume? Choose(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
         ClaimChoice.Among(
-            volumes.Where(one => VolumeMatching.Suits(one, claim))
-                .GroupBy(static one => (
-                    one.Spec.ClaimRef is not { } named ? 2 : named.Uid.Length == 0 ? 1 : 0,
-                    one.Spec.AccessModes?.Distinct().Count() ?? 0,
-                    VolumeMatching.CapacityOf(one)))
+            volumes.Where(volume => VolumeMatching.Suits(volume, claim))
+                .GroupBy(static volume => (
+                    volume.Spec.ClaimRef is not { } named ? 2 : named.Uid.Length == 0 ? 1 : 0,
+                    volume.Spec.AccessModes?.Distinct().Count() ?? 0,
+                    VolumeMatching.CapacityOf(volume)))
                 .MinBy(static equals => equals.Key) ?? Enumerable.Empty<PersistentVolume>(),
             claim);
 
@@ -137,8 +142,9 @@ internal static class ClaimPlan
         string names = string.Join(',', waiting.Select(static pod => pod.Metadata.Name).Order(StringComparer.Ordinal));
         string subject = $"{(waiting.Length == 1 ? "pod" : "pods")} {names}";
         return Wait(claim, waiting.Length == 0
-            ? Report.Normal(claim, "WaitForFirstConsumer", "waiting for first consumer to be created before binding")
-            : Report.Normal(claim, "WaitForPodScheduled", $"waiting for {subject} to be scheduled"));
+            ? PlannedEvent.Normal(
+                claim, "WaitForFirstConsumer", "waiting for first consumer to be created before binding")
+            : PlannedEvent.Normal(claim, "WaitForPodScheduled", $"waiting for {subject} to be scheduled"));
     }
 
     private static Plan HandOver(PersistentVolumeClaim claim, string provisioner)
@@ -150,7 +156,7 @@ internal static class ClaimPlan
 
         if (claim.Annotation(Provisioners.Annotation) == program)
         {
-            return Wait(claim, Report.Normal(
+            return Wait(claim, PlannedEvent.Normal(
                 claim,
                 "ExternalProvisioning",
                 $"Waiting for a volume to be created either by the external provisioner '{program}' or manually by "
@@ -234,15 +240,16 @@ internal static class ClaimPlan
     }
 
     private static Plan FailProvisioning(PersistentVolumeClaim claim, string why) =>
-        Wait(claim, Report.Warning(claim, "ProvisioningFailed", why));
+        Wait(claim, PlannedEvent.Warning(claim, "ProvisioningFailed", why));
 
-    private static Plan Wait(PersistentVolumeClaim claim, Report why) =>
-        new() { Writes = SetUnbound(claim, "Pending"), Reports = [why], RequeueAfter = StorageWrites.EventInterval };
+    private static Plan Wait(PersistentVolumeClaim claim, PlannedEvent why) =>
+        new() { Writes = SetUnbound(claim, "Pending"), Events = [why], RequeueAfter = StorageWrites.EventInterval };
 
     private static Plan SetLost(PersistentVolumeClaim claim, string reason, string message) => new()
     {
         Writes =
-            [.. SetUnbound(claim, "Lost").Select(one => one with { Done = Report.Warning(claim, reason, message) })],
+            [.. SetUnbound(claim, "Lost")
+                .Select(write => write with { Done = PlannedEvent.Warning(claim, reason, message) })],
     };
 
     private static Write[] SetUnbound(PersistentVolumeClaim claim, string phase) => claim.Status.Phase == phase ? [] :

@@ -22,6 +22,7 @@ internal sealed class ExpandController(Watches watches) : IController
 
     public static Plan Of(PersistentVolumeClaim claim) => !StorageWrites.NeedsExpansion(claim) ? Plan.Nothing : new Plan
     {
-        Reports = [Report.Normal(claim, "ExternalExpanding", "waiting for an external controller to expand this PVC")],
+        Events =
+            [PlannedEvent.Normal(claim, "ExternalExpanding", "waiting for an external controller to expand this PVC")],
     };
 }

@@ -52,11 +52,11 @@ internal static class VolumePhasePlan
         const string Target = "to requested PersistentVolumeClaim";
         return !DifferInMode(volume, claim) ? Plan.Nothing : new Plan
         {
-            Reports =
+            Events =
             [
-                Report.Warning(
+                PlannedEvent.Warning(
                     volume, "VolumeMismatch", $"Cannot bind PersistentVolume {Target} \"{claim.Metadata.Name}\" {Why}"),
-                Report.Warning(
+                PlannedEvent.Warning(
                     claim, "VolumeMismatch", $"Cannot bind PersistentVolume \"{volume.Metadata.Name}\" {Target} {Why}"),
             ],
         };
@@ -98,13 +98,13 @@ internal static class VolumePhasePlan
             return Plan.Nothing;
         }
 
-        string? fault = maker is not ("" or "kubernetes.io/host-path") ? $"no volume plugin matched name: {maker}"
+        string? error = maker is not ("" or "kubernetes.io/host-path") ? $"no volume plugin matched name: {maker}"
             : volume.Spec.HostPath is not { Path: var path }
                 ? $"error getting deleter volume plugin for volume \"{volume.Metadata.Name}\": "
                     + $"no {(volume.Spec.Nfs is null ? "" : "deletable ")}volume plugin matched"
             : path.TrimEnd('/').Contains("/tmp/", StringComparison.Ordinal) ? null
             : $"host_path deleter only supports /tmp/.+ but received provided {path}";
-        return fault is not null ? Fail(volume, "VolumeFailedDelete", fault)
+        return error is not null ? Fail(volume, "VolumeFailedDelete", error)
             : volume.Metadata.DeletionTimestamp is not null ? Plan.Nothing
             : new Plan { Writes = [new Write.Delete(volume) { IsOfThisVersion = true }] };
     }
@@ -115,6 +115,6 @@ internal static class VolumePhasePlan
             StorageWrites.ChangeStatus(volume, copy => (copy.Status.Phase, copy.Status.Message) = ("Failed", message));
         return volume.Status.Phase == "Failed"
             ? Plan.Nothing
-            : new Plan { Writes = [failed with { Done = Report.Warning(volume, reason, message) }] };
+            : new Plan { Writes = [failed with { Done = PlannedEvent.Warning(volume, reason, message) }] };
     }
 }

@@ -63,7 +63,7 @@ internal static class ProtectionPlan
     /// </summary>
     private static bool Uses(Pod pod, PersistentVolumeClaim claim) =>
         pod.Spec.NodeName.Length > 0
-        && (pod.Spec.Volumes!.Exists(one => one.PersistentVolumeClaim?.ClaimName == claim.Metadata.Name)
+        && (pod.Spec.Volumes!.Exists(volume => volume.PersistentVolumeClaim?.ClaimName == claim.Metadata.Name)
             || (pod.Metadata is not { DeletionTimestamp: not null, DeletionGracePeriodSeconds: 0 }
                 && VolumeMatching.FaultOfEphemeral(pod, claim) is null));
 

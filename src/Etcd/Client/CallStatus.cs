@@ -89,6 +89,6 @@ public static class CallStatus
     /// <summary>
     /// Whether the server does not speak TLS. Other handshake errors say what is wrong with a certificate.
     /// </summary>
-    private static bool IsPlainText(Exception fault) =>
-        fault is IOException || fault.Message.StartsWith("Cannot determine the frame size", StringComparison.Ordinal);
+    private static bool IsPlainText(Exception error) =>
+        error is IOException || error.Message.StartsWith("Cannot determine the frame size", StringComparison.Ordinal);
 }

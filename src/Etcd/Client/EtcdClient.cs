@@ -106,8 +106,8 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
             WatchReply reply;
             do
             {
-                (RpcStatus fault, WatchReply? answer) = await ReadAsync(call.ResponseStream);
-                reply = answer ?? new WatchReply(default, []) { End = fault };
+                (RpcStatus error, WatchReply? response) = await ReadAsync(call.ResponseStream);
+                reply = response ?? new WatchReply(default, []) { End = error };
                 yield return reply;
             }
             while (reply.End is null);
@@ -127,10 +127,10 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
         using AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
             _channel.AsyncDuplexStreamingCall(LeaseKeepAlive, null, _read.ToCallOptions(cancellationToken));
         await CallStatus.TrySendAsync(call.RequestStream, new LeaseKeepAliveRequest { ID = lease.Value });
-        (RpcStatus fault, LeaseKeepAliveResponse? response) = await ReadAsync(call.ResponseStream);
+        (RpcStatus error, LeaseKeepAliveResponse? response) = await ReadAsync(call.ResponseStream);
         return response is not null ? MessageMapping.FromMessage(response)
-            : fault.IsOK ? EtcdErrors.LeaseNotFound
-            : fault;
+            : error.IsOK ? EtcdErrors.LeaseNotFound
+            : error;
     }
 
     private async Task RequestProgressAsync(
@@ -157,12 +157,12 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
     }
 
     /// <summary>Returns the next response, or the final status if the call has ended.</summary>
-    private static async ValueTask<(RpcStatus End, T? Answer)> ReadAsync<T>(IAsyncStreamReader<T> answers)
+    private static async ValueTask<(RpcStatus End, T? Response)> ReadAsync<T>(IAsyncStreamReader<T> responses)
         where T : class
     {
         try
         {
-            return (RpcStatus.OK, await answers.MoveNext(CancellationToken.None) ? answers.Current : null);
+            return (RpcStatus.OK, await responses.MoveNext(CancellationToken.None) ? responses.Current : null);
         }
         catch (RpcException exception)
         {

@@ -17,7 +17,8 @@ internal static class ChangePlan
     {
         var batch = new ChangeBatch(operationsMax);
         Revision complete = default;
-        foreach (IGrouping<Revision, WatchEvent> revision in events.GroupBy(static one => one.Current.ModRevision))
+        foreach (IGrouping<Revision, WatchEvent> revision in events.GroupBy(
+            static candidate => candidate.Current.ModRevision))
         {
             TxnOperation[] changes = [.. ToChanges(revision, keys)];
             bool begins = keepsRevisions || !batch.HasCapacityFor(changes.Length, changes.Sum(ChangeBatch.SizeOf));
@@ -52,6 +53,7 @@ internal static class ChangePlan
         new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(targetKey)));
 
     private static IEnumerable<TxnOperation> ToChanges(IEnumerable<WatchEvent> events, MirrorKeys keys) => events
-        .Where(static one => !MirrorPosition.IsKey(one.Current.Key))
-        .Select(one => one.IsDelete ? Delete(keys.ToTarget(one.Current.Key)) : Put(one.Current, keys));
+        .Where(static candidate => !MirrorPosition.IsKey(candidate.Current.Key))
+        .Select(candidate =>
+            candidate.IsDelete ? Delete(keys.ToTarget(candidate.Current.Key)) : Put(candidate.Current, keys));
 }

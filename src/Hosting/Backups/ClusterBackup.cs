@@ -53,14 +53,14 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     /// <summary>Only an earlier backup may be overwritten, no other file.</summary>
     private static void RequireUsableTarget(string file)
     {
-        string? fault = Directory.Exists(file) ? "is a directory: name a file in it"
+        string? error = Directory.Exists(file) ? "is a directory: name a file in it"
             : !Directory.Exists(Path.GetDirectoryName(file)) ? "is in a directory that does not exist: create that"
             : File.Exists(file) && new FileInfo(file).Length > 0 && !BackupArchive.IsArchive(file)
                 ? "exists, and is not an earlier backup: name another file, or delete it"
             : null;
-        if (fault is not null)
+        if (error is not null)
         {
-            throw new IOException($"{file} {fault}");
+            throw new IOException($"{file} {error}");
         }
     }
 
@@ -70,12 +70,13 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     /// </summary>
     private async Task<(StoreConnection Source, long Simulated)> ChooseAsync(StoreConnection[] contacts)
     {
-        RpcResult<RangeResponse>[] answers = [];
+        RpcResult<RangeResponse>[] responses = [];
         foreach (bool needsMajority in (bool[])[true, false])
         {
-            answers = await Task.WhenAll(contacts.Select(one => one.ListKeysAsync(SimulatedNodes, needsMajority)));
-            if (contacts.Zip(answers).Where(static one => one.Second.IsOK)
-                .OrderByDescending(static one => one.Second.Value!.Header.Revision).ToList() is [var newest, ..])
+            responses = await Task.WhenAll(
+                contacts.Select(connection => connection.ListKeysAsync(SimulatedNodes, needsMajority)));
+            if (contacts.Zip(responses).Where(static entry => entry.Second.IsOK)
+                .OrderByDescending(static entry => entry.Second.Value!.Header.Revision).ToList() is [var newest, ..])
             {
                 await (needsMajority ? Task.CompletedTask : context.Warnings.WriteLineAsync(
                     $"the store has no majority: the backup has what {newest.First.Address} knows, and may lack later "
@@ -84,8 +85,9 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
             }
         }
 
-        throw new IOException($"the store at {string.Join(", ", contacts.Select(static one => one.Address))} does not "
-            + $"respond ({answers[0].Status.Message}). A backup needs it running: `keelson status` shows what to do");
+        throw new IOException(
+            $"the store at {string.Join(", ", contacts.Select(static connection => connection.Address))} does not "
+            + $"respond ({responses[0].Status.Message}). A backup needs it running: `keelson status` shows what to do");
     }
 
     private async Task SaveAsync(

@@ -32,7 +32,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     {
         BackupArchive.RequireArchive(file);
         RequireEmptyOrOfMachine(directory);
-        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static one => !Directory.Exists(one))];
+        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static item => !Directory.Exists(item))];
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
         await using FileStream held = MachineDirectory.Hold(directory);
@@ -46,7 +46,8 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             var replaced = new ReplacedState(directory, time.GetUtcNow());
             replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
             Remove(work);
-            Array.ForEach([directory, .. made.Select(static one => Path.GetDirectoryName(one)!)], SnapshotRestore.Sync);
+            Array.ForEach(
+                [directory, .. made.Select(static item => Path.GetDirectoryName(item)!)], SnapshotRestore.Sync);
             return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);
         }
         catch

@@ -26,22 +26,22 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
         Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation)
     {
-        string? fault = Validate(service);
-        await SetAsync(service, fault is null ? service.Spec.Ports ?? [] : [], nodes, cancellation);
+        string? error = Validate(service);
+        await SetAsync(service, error is null ? service.Spec.Ports ?? [] : [], nodes, cancellation);
         // With ipMode Proxy, nodes do not intercept packets for this address.
-        return fault is null ? [new() { Ip = $"{address}", IpMode = "Proxy" }] : throw new IOException(fault);
+        return error is null ? [new() { Ip = $"{address}", IpMode = "Proxy" }] : throw new IOException(error);
     }
 
     public Task DeleteAsync(Service service, CancellationToken cancellation) => SetAsync(service, [], [], cancellation);
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_ports.Values.Select(static one => one.Gateway.DisposeAsync().AsTask()));
+        await Task.WhenAll(_ports.Values.Select(static port => port.Gateway.DisposeAsync().AsTask()));
         _lock.Dispose();
     }
 
     private static string? Validate(Service service) =>
-        service.Spec.Ports?.Find(static one => one.Protocol != "TCP" || one.NodePort == 0) is { } other
+        service.Spec.Ports?.Find(static port => port.Protocol != "TCP" || port.NodePort == 0) is { } other
             ? $"the port {other.Port}/{other.Protocol} cannot be served: the local cloud passes only TCP, to node ports"
         : service.Spec.LoadBalancerSourceRanges is { Count: > 0 }
             || service.Metadata.Annotations?.ContainsKey(SourceRanges) == true
@@ -51,7 +51,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     private static ProxyTarget[] TargetsOf(IEnumerable<Node> nodes, int port) =>
     [
         .. from node in nodes
-           let named = node.Status.Addresses?.Find(static one => one.Type == "InternalIP")?.Address
+           let named = node.Status.Addresses?.Find(static address => address.Type == "InternalIP")?.Address
            where IPText.TryParse(named, out _)
            select new ProxyTarget(new Uri($"tcp://{new IPEndPoint(IPText.Parse(named), port)}")),
     ];
@@ -64,7 +64,7 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
         {
             foreach ((int port, (Service owner, TcpGateway gateway)) in _ports.ToArray())
             {
-                if (owner.Metadata.Uid == service.Metadata.Uid && !ports.Exists(one => one.Port == port))
+                if (owner.Metadata.Uid == service.Metadata.Uid && !ports.Exists(candidate => candidate.Port == port))
                 {
                     _ports.Remove(port);
                     await gateway.DisposeAsync();

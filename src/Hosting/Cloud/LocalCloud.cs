@@ -45,9 +45,11 @@ internal sealed class LocalCloud : ICloudProvider, ICloudRoutes, IAsyncDisposabl
     public Task<IReadOnlyDictionary<CloudRoute, string>> SetAsync(
         IReadOnlyList<CloudRoute> routes, CancellationToken cancellation)
     {
-        Dictionary<IPNetwork, string> faults = MachineRoutes.Set(routes.Select(static one => (one.Pods, one.Gateway)));
+        Dictionary<IPNetwork, string> errors =
+            MachineRoutes.Set(routes.Select(static route => (route.Pods, route.Gateway)));
         return Task.FromResult<IReadOnlyDictionary<CloudRoute, string>>(
-            routes.Where(one => faults.ContainsKey(one.Pods)).ToDictionary(static one => one, one => faults[one.Pods]));
+            routes.Where(route => errors.ContainsKey(route.Pods))
+                .ToDictionary(static route => route, route => errors[route.Pods]));
     }
 
     public ValueTask DisposeAsync() => _balancers?.DisposeAsync() ?? default;

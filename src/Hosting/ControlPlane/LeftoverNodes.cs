@@ -83,7 +83,7 @@ internal static class LeftoverNodes
             node = await client.UpdateStatusAsync(node);
             var taint = new Taint { Key = "node.kubernetes.io/unreachable", Effect = "NoSchedule" };
             node.Spec.Taints =
-                [.. (node.Spec.Taints ?? []).Append(taint).DistinctBy(static one => (one.Key, one.Effect))];
+                [.. (node.Spec.Taints ?? []).Append(taint).DistinctBy(static taint => (taint.Key, taint.Effect))];
             await client.UpdateAsync(node);
         }
         catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)

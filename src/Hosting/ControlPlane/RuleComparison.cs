@@ -44,8 +44,8 @@ internal sealed class RuleComparison : IAsyncDisposable
     /// <summary>What masters have put into the store, by NAME@ADDRESS:PORT.</summary>
     public static Dictionary<string, string> Read(
         IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)> stored) => stored.ToDictionary(
-        static one => Encoding.UTF8.GetString(one.Key.Span[Prefix.Length..]),
-        static one => Encoding.UTF8.GetString(one.Value.Span));
+        static entry => Encoding.UTF8.GetString(entry.Key.Span[Prefix.Length..]),
+        static entry => Encoding.UTF8.GetString(entry.Value.Span));
 
     /// <summary>A sentence for each flag in which masters differ.</summary>
     public static IReadOnlyList<string> FindDifferences(IReadOnlyDictionary<string, string> masters) =>
@@ -53,8 +53,8 @@ internal sealed class RuleComparison : IAsyncDisposable
         .. from flag in masters.Values.SelectMany(static text => text.Split('\n'))
                .Where(static line => line.Length > 0).Select(FlagLine.NameOf).Distinct()
                .Order(StringComparer.Ordinal)
-           let variants = masters.OrderBy(static one => one.Key, StringComparer.Ordinal)
-               .GroupBy(one => FlagLine.Find(one.Value.Split('\n'), flag), static one => one.Key).ToList()
+           let variants = masters.OrderBy(static pair => pair.Key, StringComparer.Ordinal)
+               .GroupBy(pair => FlagLine.Find(pair.Value.Split('\n'), flag), static pair => pair.Key).ToList()
            where variants.Count > 1
            select $"{flag} is " + string.Join("; ", variants.OrderBy(static variant => variant.Key is null).Select(
                static (variant, index) =>
@@ -116,7 +116,8 @@ internal sealed class RuleComparison : IAsyncDisposable
         }
 
         using RangeReply all = read.Value;
-        Dictionary<string, string> masters = Read(all.Values.Select(static one => (one.Key, one.Value)));
+        Dictionary<string, string> masters =
+            Read(all.Values.Select(static candidate => (candidate.Key, candidate.Value)));
         string own = Describe();
         if ((!isAlive || masters.GetValueOrDefault(master) != own)
             && await store.LeaseGrantAsync(default, TtlSeconds, _stop.Token) is { IsOK: true } granted)
@@ -146,6 +147,6 @@ internal sealed class RuleComparison : IAsyncDisposable
             // Keep the old digest, as the server keeps the rules that it last read.
         }
 
-        return string.Join('\n', _digests.Select(static one => $"{one.Key}={one.Value}"));
+        return string.Join('\n', _digests.Select(static pair => $"{pair.Key}={pair.Value}"));
     }
 }

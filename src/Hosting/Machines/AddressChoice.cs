@@ -82,7 +82,8 @@ internal static class AddressChoice
     private static IEnumerable<string> MastersOf(MachineFile machine, string directory) =>
     [
         .. HintFile.Contacts.Read(directory),
-        .. MemberProbe.ReadKnown(Path.Combine(directory, "store")).Select(one => new Uri(one.PeerURLs[0]).Authority),
+        .. MemberProbe.ReadKnown(Path.Combine(directory, "store"))
+        .Select(member => new Uri(member.PeerURLs[0]).Authority),
         .. HintFile.Masters.Read(directory),
         .. machine.Servers,
     ];

@@ -43,7 +43,8 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
         X509Certificate2Collection all = [];
         string data = CAData().Match(map.Data?.GetValueOrDefault("kubeconfig") ?? "").Groups[1].Value;
         all.ImportFromPem(Base64.IsValid(data) ? Encoding.ASCII.GetString(Convert.FromBase64String(data)) : "");
-        if (all.FirstOrDefault(one => HashOf(one).Equals(hash, StringComparison.OrdinalIgnoreCase)) is not { } pinned)
+        if (all.FirstOrDefault(certificate => HashOf(certificate).Equals(hash, StringComparison.OrdinalIgnoreCase))
+            is not { } pinned)
         {
             return null;
         }

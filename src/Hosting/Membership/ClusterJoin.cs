@@ -91,7 +91,8 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     private static void RequireFreeName(Node? node, MachineFile machine)
     {
         string[] addresses =
-            [.. (node?.Status.Addresses ?? []).Where(one => one.Type == "InternalIP").Select(one => one.Address)];
+            [.. (node?.Status.Addresses ?? []).Where(address => address.Type == "InternalIP")
+                .Select(address => address.Address)];
         if (node is not null && NodeDrain.IsReady(node) && !addresses.Contains(machine.Address))
         {
             throw new IOException(

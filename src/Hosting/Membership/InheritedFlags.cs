@@ -27,7 +27,7 @@ internal static class InheritedFlags
         return master with
         {
             Flags = [.. master.Flags.Where(flag => !flags.Contains(FlagLine.NameOf(flag)))],
-            Digests = master.Digests?.Where(one => !flags.Contains(one.Key)).ToDictionary(),
+            Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key)).ToDictionary(),
         };
     }
 
@@ -42,25 +42,25 @@ internal static class InheritedFlags
     public static void RequireFiles(
         SharedFlags shared, string directory, MachineFile master, IReadOnlyList<string> line)
     {
-        string[] faults =
+        string[] errors =
         [
             .. from flag in shared.All.Where(static flag => flag.NeedsLocalFile).Select(static flag => flag.Name)
                let usual = FlagLine.FindAll(master.Flags, flag)
                let own = FlagLine.FindAll(line, flag)
                where usual.Count > 0
-               let fault = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
+               let error = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
                    ? $"this user finds no file {missing}"
                    : master.Digests?.GetValueOrDefault(flag) is { } digest
                        && digest != shared.Digest(directory, [.. own.Select(path => $"{flag}={path}")])[flag]
                        ? $"{string.Join(", ", own)} here is not what theirs was when the token was made"
                    : null
-               where fault is not null
-               select $"the masters have {flag}={string.Join(", ", usual)}, and {fault}",
+               where error is not null
+               select $"the masters have {flag}={string.Join(", ", usual)}, and {error}",
         ];
-        if (faults.Length > 0)
+        if (errors.Length > 0)
         {
             throw new IOException(
-                $"{string.Join('\n', faults)}\nCopy each from a master, and run this command again. The flag names "
+                $"{string.Join('\n', errors)}\nCopy each from a master, and run this command again. The flag names "
                 + $"another path; `{Without} NAME` drops the cluster's flag");
         }
     }

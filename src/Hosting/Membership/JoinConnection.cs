@@ -28,7 +28,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     public static async Task<JoinConnection> OpenAsync(
         IReadOnlyList<string> servers, string hash, string token, TimeProvider time)
     {
-        List<string> faults = [];
+        List<string> errors = [];
         foreach (string server in servers)
         {
             try
@@ -39,11 +39,11 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             {
                 string reason =
                     exception is HttpRequestException ? exception.GetBaseException().Message : "no response";
-                faults.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
+                errors.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
             }
             catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
             {
-                faults.Add($"{server} rejects anonymous requests, and the token is sent only to a master "
+                errors.Add($"{server} rejects anonymous requests, and the token is sent only to a master "
                     + "that is verified: allow anonymous clients the path "
                     + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
                     + "--authentication-config");
@@ -51,11 +51,11 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
                 or ObjectFormatException or InvalidDataException)
             {
-                faults.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its output");
+                errors.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its output");
             }
         }
 
-        throw new IOException(string.Join('\n', faults));
+        throw new IOException(string.Join('\n', errors));
     }
 
     private static async Task<JoinConnection> OpenAsync(string server, string hash, string token, TimeProvider time)

@@ -94,7 +94,7 @@ internal sealed class JoinTokens(ApiClient client)
     public async Task DeleteAsync(string token)
     {
         string id = token.Split('.')[0];
-        await client.DeleteAsync((await ListAsync()).FirstOrDefault(one => one.Metadata.Name == NamePrefix + id)
+        await client.DeleteAsync((await ListAsync()).FirstOrDefault(secret => secret.Metadata.Name == NamePrefix + id)
             ?? throw new IOException($"there is no token {id}: `keelson token list` shows the existing ones"));
     }
 

@@ -19,7 +19,7 @@ internal sealed class MachineRemoval(HostContext context)
         IReadOnlyList<Member> members = await master.ListMembersAsync();
         // A master that was added and never ran has only its address.
         Member? member = members.FirstOrDefault(
-            one => one.Name == name || (one.Name.Length == 0 && new Uri(one.PeerURLs[0]).IdnHost == name));
+            member => member.Name == name || (member.Name.Length == 0 && new Uri(member.PeerURLs[0]).IdnHost == name));
         if (member is not null && members.Count > 1 && await RemoveIfCorruptAsync(master, member))
         {
             return;

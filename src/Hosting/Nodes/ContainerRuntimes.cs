@@ -34,9 +34,9 @@ internal static class ContainerRuntimes
     public static async Task<string?> FindErrorAsync(
         string endpoint, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
     {
-        if (ValidateSocket(PathOf(endpoint)) is { Length: > 0 } fault)
+        if (ValidateSocket(PathOf(endpoint)) is { Length: > 0 } error)
         {
-            return fault;
+            return error;
         }
 
         using var timer = new CancellationTokenSource(timeout, time);

@@ -21,7 +21,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
     private const string LeavingKey = "keelson/leaving";
 
     public static bool IsReady(Node node) =>
-        node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     /// <summary>Completes when this node has left the cluster, so that its agent can exit.</summary>
     public static async Task WaitForRemovalAsync(
@@ -83,7 +83,8 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
     /// <summary>DaemonSet pods and static pods are not evicted; they end with the node.</summary>
     private static bool CanMove(Pod pod) => pod.Status.Phase is not ("Succeeded" or "Failed")
         && pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) != true
-        && pod.Metadata.OwnerReferences?.Exists(static one => one is { Controller: true, Kind: "DaemonSet" }) != true;
+        && pod.Metadata.OwnerReferences?.Exists(
+            static reference => reference is { Controller: true, Kind: "DaemonSet" }) != true;
 
     private async Task PatchAsync(Node node, string patch) =>
         await client.PatchAsync(node, Encoding.UTF8.GetBytes(patch), PatchType.Merge);

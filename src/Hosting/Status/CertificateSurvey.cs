@@ -69,7 +69,7 @@ internal static class CertificateSurvey
         {
             return facts with
             {
-                Fault = exception is CryptographicException ? "it is not a certificate"
+                Error = exception is CryptographicException ? "it is not a certificate"
                     : File.Exists(path) ? exception.Message
                     : "it does not exist",
             };

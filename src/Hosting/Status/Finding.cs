@@ -14,7 +14,7 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
     public static Finding Warn(string topic, string text, string advice) =>
         new(FindingSeverity.Warning, topic, text, advice);
 
-    public static Finding Fault(string topic, string text, string advice) =>
+    public static Finding Error(string topic, string text, string advice) =>
         new(FindingSeverity.Fault, topic, text, advice);
 
     /// <summary>The first few, and how many more there are.</summary>

@@ -20,7 +20,7 @@ internal static class MachineDiagnosis
         .. OfMachine(facts),
         .. facts.Store is { } store ? StoreDiagnosis.Of(store, facts) : [],
         .. OfServers(facts),
-        .. facts.Differences.Select(static text => Finding.Fault("rules", text, RuleComparison.Advice)),
+        .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
             ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(OfNodes(facts)),
@@ -32,17 +32,17 @@ internal static class MachineDiagnosis
     /// <summary>Whether load alone could explain a fault: a timeout, or an election.</summary>
     public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
         && (facts.Store is { Leader: null or "" }
-            || facts.Servers.Any(one => one is { IsReady: false, Error: null, Reason: null })
+            || facts.Servers.Any(facts => facts is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
-            || Of(facts).Any(static one => one.Text.Contains("silent for", StringComparison.Ordinal)));
+            || Of(facts).Any(static finding => finding.Text.Contains("silent for", StringComparison.Ordinal)));
 
     public static string Summarize(IReadOnlyList<Finding> findings)
     {
-        int faults = findings.Count(static one => one.Severity == FindingSeverity.Fault);
-        int warnings = findings.Count(static one => one.Severity == FindingSeverity.Warning);
-        return faults + warnings == 0
+        int errors = findings.Count(static finding => finding.Severity == FindingSeverity.Fault);
+        int warnings = findings.Count(static finding => finding.Severity == FindingSeverity.Warning);
+        return errors + warnings == 0
             ? "All is well."
-            : $"{Finding.Count(faults, "fault")}, {Finding.Count(warnings, "warning")}.";
+            : $"{Finding.Count(errors, "fault")}, {Finding.Count(warnings, "warning")}.";
     }
 
     private static IEnumerable<Finding> OfMachine(MachineFacts facts)
@@ -54,8 +54,8 @@ internal static class MachineDiagnosis
         yield return facts.Process switch
         {
             null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
-            null => Finding.Fault(Topic, $"{who} does not run", facts.Start()),
-            { IsPaused: true } process => Finding.Fault(
+            null => Finding.Error(Topic, $"{who} does not run", facts.Start()),
+            { IsPaused: true } process => Finding.Error(
                 Topic, $"{who} is paused", $"`kill -CONT {process.Id}` resumes it"),
             { IsReplaced: true } => Finding.Warn(
                 Topic, $"{who} runs a program whose file was replaced", "restart it, one master after the other"),
@@ -63,7 +63,7 @@ internal static class MachineDiagnosis
         };
         if (facts.NewAddress is { } address)
         {
-            yield return Finding.Fault(
+            yield return Finding.Error(
                 Topic,
                 $"it no longer has the address {facts.Machine!.Address}, but {address}",
                 "it adapts within seconds, unless --advertise-address, --bind-address or --node-ip names the old one: "
@@ -72,7 +72,7 @@ internal static class MachineDiagnosis
 
         if (facts.RuntimeError is { } error)
         {
-            yield return Finding.Fault(
+            yield return Finding.Error(
                 Topic, $"the container runtime is down: {error}", "start it; the node then recovers by itself");
         }
 
@@ -88,21 +88,21 @@ internal static class MachineDiagnosis
     private static IEnumerable<Finding> OfServers(MachineFacts facts)
     {
         const string Topic = "API servers";
-        string[] ready = [.. facts.Servers.Where(static one => one.IsReady).Select(static one => one.Address)];
+        string[] ready = [.. facts.Servers.Where(static facts => facts.IsReady).Select(static facts => facts.Address)];
         if (ready.Length > 0)
         {
             yield return Finding.Ok(Topic, $"{ready.Length} of {facts.Servers.Count} ready: {Finding.List(ready)}");
         }
 
-        foreach (ServerFacts server in facts.Servers.Where(static one => !one.IsReady))
+        foreach (ServerFacts server in facts.Servers.Where(static facts => !facts.IsReady))
         {
             yield return server switch
             {
                 { Error: { } error } =>
-                    Finding.Fault(Topic, $"{server.Address} does not respond: {error}", AdviceFor(server, facts)),
-                { Reason: { } reason } => Finding.Fault(
+                    Finding.Error(Topic, $"{server.Address} does not respond: {error}", AdviceFor(server, facts)),
+                { Reason: { } reason } => Finding.Error(
                     Topic, $"{server.Address} is not ready: {reason}", "fix that; the server then recovers by itself"),
-                _ => Finding.Fault(
+                _ => Finding.Error(
                     Topic,
                     $"{server.Address} responds, but its store does not",
                     facts.IsNode ? "`keelson status` on that master shows why" : "fix the store first"),
@@ -111,7 +111,7 @@ internal static class MachineDiagnosis
     }
 
     private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
-        facts.IsNode && !facts.Servers.Any(static one => one.Error is null)
+        facts.IsNode && !facts.Servers.Any(static facts => facts.Error is null)
             ? "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved"
         : !server.IsOwn ? "`keelson status` on that master shows why"
         : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
@@ -119,10 +119,10 @@ internal static class MachineDiagnosis
 
     private static Finding OfLease(LeaseFacts lease, DateTimeOffset now) =>
         lease.Holder.Length == 0
-            ? Finding.Fault(
+            ? Finding.Error(
                 lease.Work, "nobody holds the lease", "a master takes it in seconds: check again, then read the logs")
         : now > lease.End + SkewMax
-            ? Finding.Fault(
+            ? Finding.Error(
                 lease.Work,
                 $"the lease of {lease.Holder} expired {(long)(now - lease.End).TotalSeconds} s ago, and nobody took it",
                 "compare the clocks of the masters; if they agree, read their logs")
@@ -131,11 +131,12 @@ internal static class MachineDiagnosis
     private static IEnumerable<Finding> OfNodes(MachineFacts facts)
     {
         const string Topic = "nodes";
-        NodeFacts[] ready = [.. facts.Nodes.Where(static one => one.Fault is null)];
-        string cordoned = Finding.List(ready.Where(static one => one.IsCordoned).Select(static one => one.Name));
+        NodeFacts[] ready = [.. facts.Nodes.Where(static facts => facts.Error is null)];
+        string cordoned =
+            Finding.List(ready.Where(static facts => facts.IsCordoned).Select(static facts => facts.Name));
         if (facts.IsNode && facts.Nodes.Count == 0)
         {
-            yield return Finding.Fault(
+            yield return Finding.Error(
                 Topic,
                 $"the cluster has no node {facts.Machine!.Name}",
                 $"a restart registers it; if it has left, stop it, and {facts.Command("leave", "--force")} clears it");
@@ -149,14 +150,14 @@ internal static class MachineDiagnosis
         }
 
         // Many nodes fail for one reason, and then share a line.
-        foreach (IGrouping<string?, NodeFacts> same in facts.Nodes.Except(ready).GroupBy(static one => one.Fault))
+        foreach (IGrouping<string?, NodeFacts> same in facts.Nodes.Except(ready).GroupBy(static facts => facts.Error))
         {
-            yield return Finding.Fault(
+            yield return Finding.Error(
                 Topic,
-                $"not ready: {Finding.List(same.Select(static one => one.Name))} ({same.Key})",
-                same.All(one => one.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
+                $"not ready: {Finding.List(same.Select(static facts => facts.Name))} ({same.Key})",
+                same.All(candidate => candidate.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
                     : $"`keelson status` there shows why{facts.Reconnect()}; if it is lost, "
-                        + facts.Command("leave", same.First(one => one.Name != facts.Machine.Name).Name));
+                        + facts.Command("leave", same.First(candidate => candidate.Name != facts.Machine.Name).Name));
         }
 
         foreach (IGrouping<string, string> same in
@@ -175,10 +176,10 @@ internal static class MachineDiagnosis
         const string Topic = "versions";
         IGrouping<string, string>[] all =
         [
-            .. facts.Servers.Select(static one => (one.Version, Name: one.Address))
-                .Concat(facts.Nodes.Select(static one => (one.Version, one.Name)))
-                .Where(static one => one.Version.Length > 0)
-                .GroupBy(static one => one.Version, static one => one.Name),
+            .. facts.Servers.Select(static facts => (facts.Version, Name: facts.Address))
+                .Concat(facts.Nodes.Select(static facts => (facts.Version, facts.Name)))
+                .Where(static entry => entry.Version.Length > 0)
+                .GroupBy(static entry => entry.Version, static entry => entry.Name),
         ];
         string text = all is [var only]
             ? only.Key
@@ -191,8 +192,9 @@ internal static class MachineDiagnosis
 
     private static Finding[] OfCertificates(MachineFacts facts)
     {
-        Finding[] bad = [.. facts.Certificates.Select(one => OfCertificate(one, facts.Now)).OfType<Finding>()];
-        return bad.Length == 0 && facts.Certificates.MinBy(static one => one.End) is { } first
+        Finding[] bad =
+            [.. facts.Certificates.Select(certificate => OfCertificate(certificate, facts.Now)).OfType<Finding>()];
+        return bad.Length == 0 && facts.Certificates.MinBy(static facts => facts.End) is { } first
             ? [Finding.Ok("certificates", $"the first expires on {first.End:yyyy-MM-dd}")]
             : bad;
     }
@@ -200,10 +202,10 @@ internal static class MachineDiagnosis
     private static Finding? OfCertificate(CertificateFacts one, DateTimeOffset now)
     {
         const string Topic = "certificates";
-        return one.Fault is not null ? Finding.Fault(Topic, $"{one.Name} cannot be read: {one.Fault}", one.Renewal)
-            : now < one.NotBefore ? Finding.Fault(
+        return one.Error is not null ? Finding.Error(Topic, $"{one.Name} cannot be read: {one.Error}", one.Renewal)
+            : now < one.NotBefore ? Finding.Error(
                 Topic, $"{one.Name} is valid only from {one.NotBefore:u} on", "set the clocks of the machines")
-            : now >= one.End ? Finding.Fault(Topic, $"{one.Name} expired on {one.End:yyyy-MM-dd}", one.Renewal)
+            : now >= one.End ? Finding.Error(Topic, $"{one.Name} expired on {one.End:yyyy-MM-dd}", one.Renewal)
             : one.End - now < (one.End - one.NotBefore) / ExpiryWarningDivisor
                 ? Finding.Warn(Topic, $"{one.Name} expires on {one.End:yyyy-MM-dd}", one.Renewal)
             : null;

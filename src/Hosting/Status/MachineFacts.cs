@@ -51,7 +51,7 @@ internal sealed record MachineFacts
     public bool IsNode => Machine is { IsMaster: false };
 
     /// <summary>From inside a container the process may not be visible.</summary>
-    public bool Runs => Process is not null || Servers.Any(static one => one is { IsOwn: true, Error: null });
+    public bool Runs => Process is not null || Servers.Any(static facts => facts is { IsOwn: true, Error: null });
 }
 
 /// <param name="Id">The kernel's.</param>
@@ -123,7 +123,7 @@ internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End
 internal sealed record NodeFacts(string Name, string Version)
 {
     /// <summary>Why it is not ready; null if it is.</summary>
-    public string? Fault { get; init; }
+    public string? Error { get; init; }
 
     /// <summary>Conditions such as DiskPressure.</summary>
     public IReadOnlyList<string> Pressures { get; init; } = [];
@@ -142,5 +142,5 @@ internal sealed record CertificateFacts(string Name, string Renewal)
     public DateTimeOffset End { get; init; }
 
     /// <summary>Why it cannot be read; null if it can.</summary>
-    public string? Fault { get; init; }
+    public string? Error { get; init; }
 }

@@ -46,7 +46,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
             : await QueryAsMasterAsync(facts, flags);
-        if (facts.Servers.OrderBy(static one => !one.IsReady).FirstOrDefault(MayServe) is not { } ready)
+        if (facts.Servers.OrderBy(static facts => !facts.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
         }
@@ -59,7 +59,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 Servers = facts.IsNode ? await DropFormerAsync(client, facts.Servers, deadline) : facts.Servers,
                 Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
                 Leases =
-                    await Task.WhenAll(ElectionsOf(facts, flags).Select(one => ReadLeaseAsync(client, one, deadline))),
+                    await Task.WhenAll(
+                        ElectionsOf(facts, flags).Select(entry => ReadLeaseAsync(client, entry, deadline))),
             });
         return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
     }
@@ -89,8 +90,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         ApiClient client, IReadOnlyList<ServerFacts> servers, CancellationToken deadline)
     {
         Endpoints? endpoints = await client.FindAsync<Endpoints>("default", "kubernetes", deadline);
-        string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static one => $"{one}")];
-        return [.. servers.Where(one => one.Error is null || live.Contains(one.Address))];
+        string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static endpoint => $"{endpoint}")];
+        return [.. servers.Where(facts => facts.Error is null || live.Contains(facts.Address))];
     }
 
     private static async Task<LeaseFacts> ReadLeaseAsync(
@@ -125,7 +126,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         List<NodeCondition> conditions = node.Status.Conditions ?? [];
         return new NodeFacts(node.Metadata.Name, node.Status.NodeInfo.KubeletVersion)
         {
-            Fault = conditions.Find(static one => one.Type == "Ready") switch
+            Error = conditions.Find(static condition => condition.Type == "Ready") switch
             {
                 null => "it has never reported",
                 { Status: "True" } => null,
@@ -134,10 +135,10 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             },
             Pressures =
             [
-                .. from one in conditions
-                   where one is { Status: "True", Type: "MemoryPressure" or "DiskPressure" or "PIDPressure" }
+                .. from item in conditions
+                   where item is { Status: "True", Type: "MemoryPressure" or "DiskPressure" or "PIDPressure" }
                        or { Status: "True", Type: "NetworkUnavailable" }
-                   select one.Type,
+                   select item.Type,
             ],
             IsCordoned = node.Spec.Unschedulable,
             MissingVolumes = MissingVolume.ReportedBy(node),

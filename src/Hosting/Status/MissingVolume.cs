@@ -17,7 +17,7 @@ internal sealed record MissingVolume(string Machine, string Claim, string Path)
            select new MissingVolume(node.Metadata.Name, words[0], words[1]),
     ];
 
-    public Finding Diagnose() => Finding.Fault(
+    public Finding Diagnose() => Finding.Error(
         "volumes",
         $"the directory of claim {Claim} has vanished from {Machine}, so its containers cannot start",
         $"on {Machine}, put its data back at {Path}, or start empty with "

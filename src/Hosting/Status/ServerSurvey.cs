@@ -57,7 +57,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
     /// <param name="address">Of a server that is ready.</param>
     /// <param name="user">The files in the directory with the certificate and its key.</param>
     /// <param name="read">Makes the requests.</param>
-    public Task<(T? Answer, string? Error)> ReadAsync<T>(
+    public Task<(T? Response, string? Error)> ReadAsync<T>(
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
         TimedQuery.RunAsync(timeout, time, async deadline =>
         {

@@ -13,7 +13,7 @@ internal static class StoreDiagnosis
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
         .Concat(OfCorruption(store, facts)).Concat(OfSpace(store));
 
-    private static Finding Unknown(MachineFacts facts) => Finding.Fault(
+    private static Finding Unknown(MachineFacts facts) => Finding.Error(
         Topic,
         "does not respond here",
         facts.Process is { IsPaused: false }
@@ -23,30 +23,30 @@ internal static class StoreDiagnosis
     private static IEnumerable<Finding> OfEndpoints(StoreFacts store)
     {
         const string Advice = "this store is not run by the masters: look at its members and their logs";
-        int up = store.Members.Count(static one => one.Error is null);
+        int up = store.Members.Count(static facts => facts.Error is null);
         string text = $"elsewhere; {up} of {Finding.Count(store.Members.Count, "endpoint")} responding";
-        yield return up == 0 ? Finding.Fault(Topic, text, Advice)
-            : store.Leader is "" ? Finding.Fault(Topic, $"{text}, and no leader: nothing can be written", Advice)
+        yield return up == 0 ? Finding.Error(Topic, text, Advice)
+            : store.Leader is "" ? Finding.Error(Topic, $"{text}, and no leader: nothing can be written", Advice)
             : Finding.Ok(Topic, $"{text}, {store.Leader} leads");
-        foreach (MemberFacts down in store.Members.Where(static one => one.Error is not null))
+        foreach (MemberFacts down in store.Members.Where(static facts => facts.Error is not null))
         {
-            yield return Finding.Fault(
+            yield return Finding.Error(
                 Topic, $"{down.Name} does not respond: {down.Error}", "start it, or correct --store-endpoints");
         }
     }
 
     private static IEnumerable<Finding> OfMembers(StoreFacts store, MachineFacts facts)
     {
-        MemberFacts[] voters = [.. store.Members.Where(static one => !one.IsLearner)];
-        int up = voters.Count(static one => one.Error is null);
+        MemberFacts[] voters = [.. store.Members.Where(static facts => !facts.IsLearner)];
+        int up = voters.Count(static facts => facts.Error is null);
         int spare = up - ((voters.Length / 2) + 1);
         // A member that has a leader has a quorum, whichever members are reachable from here.
         bool hasMajority = spare >= 0 || store.Leader is { Length: > 0 };
-        yield return hasMajority ? OfMajority(store, facts, voters.Length, up) : Finding.Fault(
+        yield return hasMajority ? OfMajority(store, facts, voters.Length, up) : Finding.Error(
             Topic,
             $"no majority: {up} of {Finding.Count(voters.Length, "member")} running, {up - spare} needed; "
                 + "nothing can be written",
-            $"start {Finding.List(voters.Where(static one => one.Error is not null).Select(static one => one.Name))}"
+            $"start {Finding.List(from voter in voters where voter.Error is not null select voter.Name)}"
                 // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
                 + $", or fix the network{facts.Reconnect()}. If they are lost, see "
                 + "\"When a master fails\" in the manual");
@@ -54,7 +54,7 @@ internal static class StoreDiagnosis
         {
             if (member.Error is not null)
             {
-                yield return Finding.Fault(
+                yield return Finding.Error(
                     Topic,
                     $"{member.Name} does not respond: {member.Error}",
                     member.Name == facts.Machine?.Name ? "that is this machine: see above"
@@ -76,7 +76,7 @@ internal static class StoreDiagnosis
         string text = $"{up} of {Finding.Count(voters, "member")} running";
         if (store.Leader is "")
         {
-            return Finding.Fault(
+            return Finding.Error(
                 Topic,
                 $"{text}, but this one knows no leader",
                 "an election takes seconds: check again. If it lasts, masters cannot reach each other's --peer-port");
@@ -103,11 +103,11 @@ internal static class StoreDiagnosis
         }
 
         yield return store.Members.Count > 1 && store.NamesWith("CORRUPT") is [var first, ..] names
-            ? Finding.Fault(
+            ? Finding.Error(
                 Topic,
                 $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
                 $"{facts.Command("leave", first)} ends the alarm; then join a master with a healthy disk")
-            : Finding.Fault(
+            : Finding.Error(
                 Topic,
                 "alarm CORRUPT: the data is damaged, or differs between the members",
                 store.IsExternal ? ExternalAlarm : "restore a backup");
@@ -123,14 +123,14 @@ internal static class StoreDiagnosis
         string low = Finding.List(store.NamesWith("disk:LOW"));
         if (low.Length > 0)
         {
-            yield return Finding.Fault(Space, $"the disk is nearly full on {low}", "free space there");
+            yield return Finding.Error(Space, $"the disk is nearly full on {low}", "free space there");
         }
 
         if (HasAlarm(store, "NOSPACE"))
         {
             yield return store.IsExternal
-                ? Finding.Fault(Space, $"alarm NOSPACE: writes are refused; {used}", ExternalAlarm)
-                : Finding.Fault(
+                ? Finding.Error(Space, $"alarm NOSPACE: writes are refused; {used}", ExternalAlarm)
+                : Finding.Error(
                     Space,
                     $"alarm NOSPACE: new objects are refused; {used}",
                     $"{(low.Length > 0 && !isNearQuota ? "free disk space" : Delete)}; the alarm then ends by itself");

@@ -17,7 +17,7 @@ namespace Keelson.Hosting.Status;
 internal sealed class StoreSurvey(
     string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout, TimeProvider time)
 {
-    private readonly Dictionary<string, Task<(MemberListResponse? Answer, string? Error)>> _queries = [];
+    private readonly Dictionary<string, Task<(MemberListResponse? Response, string? Error)>> _queries = [];
 
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
@@ -30,12 +30,12 @@ internal sealed class StoreSurvey(
 
     public async Task<StoreFacts> RunAsync()
     {
-        (StoreConnection[]? contacts, string? fault) = await TimedQuery.RunAsync(
+        (StoreConnection[]? contacts, string? error) = await TimedQuery.RunAsync(
             timeout, time, _ => Task.FromResult(StoreConnection.Open(directory, flags, timeout)));
         string? endpoints = StoreConnection.FindEndpoints(flags);
         try
         {
-            return contacts is null ? new StoreFacts([new(endpoints ?? directory, fault)]) { IsExternal = true }
+            return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }
                 : endpoints is null ? await QueryOwnAsync(contacts[0])
                 : await QueryExternalAsync(contacts);
         }
@@ -61,23 +61,23 @@ internal sealed class StoreSurvey(
 
     private async Task<StoreFacts> QueryExternalAsync(StoreConnection[] contacts)
     {
-        RpcResult<StatusResponse>[] answers =
+        RpcResult<StatusResponse>[] responses =
             await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
         (StoreConnection Contact, StatusResponse Status)[] up =
         [
-            .. contacts.Zip(answers).Where(static one => one.Second.IsOK)
-                .Select(static one => (one.First, Status: one.Second.Value!))
-                .OrderByDescending(static one => (one.Status.Leader != 0, one.Status.RaftTerm)),
+            .. contacts.Zip(responses).Where(static entry => entry.Second.IsOK)
+                .Select(static entry => (entry.First, Status: entry.Second.Value!))
+                .OrderByDescending(static entry => (entry.Status.Leader != 0, entry.Status.RaftTerm)),
         ];
         StatusResponse? status = up.FirstOrDefault().Status;
         await (status is null ? Task.CompletedTask : ReadServersAsync(up[0].Contact));
         return FactsOf(
             [
-                .. contacts.Zip(answers, static (contact, answer) =>
-                    new MemberFacts(contact.Address, answer.IsOK ? null : $"{answer.Status.Message}")),
+                .. contacts.Zip(responses, static (contact, response) =>
+                    new MemberFacts(contact.Address, response.IsOK ? null : $"{response.Status.Message}")),
             ],
             status,
-            up.FirstOrDefault(one => one.Status.Header.MemberId == status!.Leader).Contact?.Address) with
+            up.FirstOrDefault(entry => entry.Status.Header.MemberId == status!.Leader).Contact?.Address) with
         {
             IsExternal = true,
         };
@@ -95,30 +95,33 @@ internal sealed class StoreSurvey(
             return new StoreFacts([]);
         }
 
-        Hosts = machine is null ? [] : [.. list.Members.Where(one => one.ID != status?.Header.MemberId).Select(HostOf)];
+        Hosts = machine is null
+            ? []
+            : [.. list.Members.Where(member => member.ID != status?.Header.MemberId).Select(HostOf)];
         MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
             NameOf(member),
             member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
             member.IsLearner)
         { Id = member.ID }));
         return FactsOf(
-            [.. members.OrderBy(static one => one.Name, StringComparer.Ordinal)],
+            [.. members.OrderBy(static facts => facts.Name, StringComparer.Ordinal)],
             status,
-            list.Members.Where(one => one.ID == status?.Leader).Select(NameOf).FirstOrDefault());
+            list.Members.Where(member => member.ID == status?.Leader).Select(NameOf).FirstOrDefault());
     }
 
     private async Task ReadServersAsync(StoreConnection contact)
     {
-        RpcResult<RangeResponse>[] answers = await Task.WhenAll(
+        RpcResult<RangeResponse>[] responses = await Task.WhenAll(
             contact.ListKeysAsync(StoreConnection.ServersPrefix, needsMajority: false),
             contact.ListKeysAsync(RuleComparison.Prefix, needsMajority: false, hasValues: true));
         Servers =
         [
-            .. from key in answers[0].Value?.Kvs ?? []
+            .. from key in responses[0].Value?.Kvs ?? []
                select key.Key.ToStringUtf8()[StoreConnection.ServersPrefix.Length..],
         ];
         Differences = RuleComparison.FindDifferences(
-            RuleComparison.Read(from one in answers[1].Value?.Kvs ?? [] select (one.Key.Memory, one.Value.Memory)));
+            RuleComparison.Read(
+                from item in responses[1].Value?.Kvs ?? [] select (item.Key.Memory, item.Value.Memory)));
     }
 
     /// <summary>
@@ -139,13 +142,13 @@ internal sealed class StoreSurvey(
             new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
             .. MemberProbe.ReadKnown(Path.Combine(directory, "store")),
         ];
-        (MemberListResponse? Answer, string? Error)[] answers =
-            await Task.WhenAll(known.Select(one => QueryAsync(one.PeerURLs[0])));
-        return answers.Select(static one => one.Answer).FirstOrDefault(
-                list => list?.Members.Count >= known.Length && list.Members.Any(one => one.Name == machine.Name))
+        (MemberListResponse? Response, string? Error)[] responses =
+            await Task.WhenAll(known.Select(member => QueryAsync(member.PeerURLs[0])));
+        return responses.Select(static entry => entry.Response).FirstOrDefault(
+                list => list?.Members.Count >= known.Length && list.Members.Any(member => member.Name == machine.Name))
             ?? new MemberListResponse
             {
-                Header = answers[0].Answer?.Header ?? new ResponseHeader(),
+                Header = responses[0].Response?.Header ?? new ResponseHeader(),
                 Members = { known },
             };
     }
@@ -154,14 +157,14 @@ internal sealed class StoreSurvey(
     /// <param name="cluster">Its id; 0 if that is not known.</param>
     private async Task<string?> FindErrorAsync(Member member, ulong cluster)
     {
-        (MemberListResponse? answer, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
-        return answer is null ? error
-            : cluster != 0 && answer.Header.ClusterId != cluster ? "a member of another cluster has its address"
+        (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
+        return response is null ? error
+            : cluster != 0 && response.Header.ClusterId != cluster ? "a member of another cluster has its address"
             : null;
     }
 
     /// <summary>Caches the result, so that no member is waited for twice.</summary>
-    private Task<(MemberListResponse? Answer, string? Error)> QueryAsync(string url)
+    private Task<(MemberListResponse? Response, string? Error)> QueryAsync(string url)
     {
         string PathOf(string file) => Path.Combine(directory, "pki", file);
 

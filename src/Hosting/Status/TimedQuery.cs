@@ -8,7 +8,7 @@ namespace Keelson.Hosting.Status;
 internal static class TimedQuery
 {
     /// <summary>Returns the result, or in a few words why there is none.</summary>
-    public static async Task<(T? Answer, string? Error)> RunAsync<T>(
+    public static async Task<(T? Response, string? Error)> RunAsync<T>(
         TimeSpan timeout, TimeProvider time, Func<CancellationToken, Task<T>> query)
     {
         using var deadline = new CancellationTokenSource(timeout, time);

@@ -7,7 +7,8 @@ internal static class ShellLine
 
     /// <summary>Whether the word needs no quoting for a shell or systemd.</summary>
     public static bool IsPlain(string word) =>
-        word.Length > 0 && word.All(static one => char.IsAsciiLetterOrDigit(one) || "-_=/.,:+".Contains(one));
+        word.Length > 0
+        && word.All(static character => char.IsAsciiLetterOrDigit(character) || "-_=/.,:+".Contains(character));
 
     private static string Quote(string word) =>
         IsPlain(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";

@@ -24,17 +24,18 @@ internal static class AnnouncementPlan
     /// <summary>The service's addresses that come from the pool and that nodes forward to its pods.</summary>
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
         service.Spec.Type == "LoadBalancer"
-        && service.Status.Conditions?.Find(static one => one.Type == PoolCondition) is { } given
+        && service.Status.Conditions?.Find(static condition => condition.Type == PoolCondition) is { } given
             ? Addresses.ParseAll(service.Status.LoadBalancer.Ingress
-                    ?.Where(static one => one.IpMode != "Proxy").Select(static one => one.Ip))
+                    ?.Where(static ingress => ingress.IpMode != "Proxy").Select(static ingress => ingress.Ip))
                 .Intersect(Addresses.ParseAll(given.Message.Split(',')))
             : [];
 
     /// <summary>Where this machine could answer for the service, whatever other nodes do.</summary>
     public static IEnumerable<Announcement> Reachable(Service service, IReadOnlyList<LinkNetwork> machine) =>
         from address in AddressesOf(service)
-        where !machine.Any(one => one.Own.Equals(address))
-        from link in machine.Where(one => one.Network.Contains(address)).Select(static one => one.Link).Distinct()
+        where !machine.Any(network => network.Own.Equals(address))
+        from link in machine.Where(network => network.Network.Contains(address)).Select(static network => network.Link)
+            .Distinct()
         select new Announcement(link, address);
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
@@ -51,18 +52,19 @@ internal static class AnnouncementPlan
         IEnumerable<Node> nodes,
         IEnumerable<(Service Service, IEnumerable<EndpointSlice> Slices)> services)
     {
-        Node[] real = [.. nodes.Where(static one => !RoutedNode.IsSimulated(one))];
+        Node[] real = [.. nodes.Where(static node => !RoutedNode.IsSimulated(node))];
         HashSet<IPAddress> ofNodes = [.. real.SelectMany(Addresses.OfNode)];
-        Dictionary<int, Node[]> byLink = machine.GroupBy(static one => one.Link, static one => one.Network)
+        Dictionary<int, Node[]> byLink = machine.GroupBy(
+            static network => network.Link, static network => network.Network)
             .ToDictionary(static link => link.Key, link => EligibleAt([.. link], real));
-        return (from one in services
-                from wanted in Reachable(one.Service, machine)
+        return (from service in services
+                from wanted in Reachable(service.Service, machine)
                 where !ofNodes.Contains(wanted.Address)
-                let able = one.Service.Spec.ExternalTrafficPolicy != "Local" ? byLink[wanted.Link]
-                    : [.. byLink[wanted.Link].IntersectBy(NodesOf(one.Slices, wanted.Address.Family), NameOf)]
+                let able = service.Service.Spec.ExternalTrafficPolicy != "Local" ? byLink[wanted.Link]
+                    : [.. byLink[wanted.Link].IntersectBy(NodesOf(service.Slices, wanted.Address.Family), NameOf)]
                 from node in able.Where(node => NameOf(node) == own)
                 select (Key: wanted, Value: Rank(node, able, $"{wanted.Address}")))
-            .DistinctBy(static one => one.Key).ToDictionary();
+            .DistinctBy(static entry => entry.Key).ToDictionary();
     }
 
     private static Candidacy Rank(Node own, Node[] able, string address)
@@ -89,7 +91,8 @@ internal static class AnnouncementPlan
     private static Node[] EligibleAt(IPNetwork[] link, Node[] nodes)
     {
         Node[] known = Array.FindAll(
-            nodes, node => Addresses.OfNode(node).Any(address => Array.Exists(link, one => one.Contains(address))));
+            nodes,
+            node => Addresses.OfNode(node).Any(address => Array.Exists(link, network => network.Contains(address))));
         return [.. (known.Length > 0 ? known : nodes).Where(IsEligible)];
     }
 

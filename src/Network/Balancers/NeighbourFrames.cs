@@ -91,7 +91,7 @@ internal static class NeighbourFrames
     /// <summary>
     /// Null unless the frame is a request for one of the addresses, sent to this MAC address or to all.
     /// </summary>
-    public static byte[]? Answer(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> mac, IReadOnlySet<IPAddress> addresses)
+    public static byte[]? Respond(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> mac, IReadOnlySet<IPAddress> addresses)
     {
         if (frame.Length < ArpBytes || ((frame[0] & 1) == 0 && !frame.StartsWith(mac)))
         {

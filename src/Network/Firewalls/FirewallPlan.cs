@@ -21,14 +21,14 @@ internal sealed record FirewallPlan(
                where chain.Hook.Length > 0
                let reached = chain.Rules.TakeWhile(rule => !denying.Contains(rule.Target)).ToList()
                let denies = chain.DropsByPolicy || reached.Count < chain.Rules.Count
-               let wanted = openings.Where(one => denies && one.Hook == chain.Hook).Distinct().ToList()
+               let wanted = openings.Where(opening => denies && opening.Hook == chain.Hook).Distinct().ToList()
                select new FirewallPlan(
                    chain,
                    reached.Count,
-                   wanted.FindAll(one => !reached.Exists(rule => rule.Comment == one.Comment)),
+                   wanted.FindAll(opening => !reached.Exists(rule => rule.Comment == opening.Comment)),
                    [
                        .. chain.Rules.Where((rule, index) => rule.Comment.Length > 0
-                           && (index >= reached.Count || !wanted.Exists(one => one.Comment == rule.Comment))),
+                           && (index >= reached.Count || !wanted.Exists(opening => opening.Comment == rule.Comment))),
                    ]);
     }
 
@@ -44,7 +44,7 @@ internal sealed record FirewallPlan(
             known = denying.Count;
             denying.UnionWith([
                 .. from chain in table
-                   where chain.Rules.TakeWhile(static one => !one.Returns).Any(one => denying.Contains(one.Target))
+                   where chain.Rules.TakeWhile(static rule => !rule.Returns).Any(rule => denying.Contains(rule.Target))
                    select chain.Name]);
         }
 

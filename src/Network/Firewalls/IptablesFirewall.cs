@@ -25,10 +25,10 @@ internal static partial class IptablesFirewall
     private static IEnumerable<string> CommandsFor(FirewallPlan plan)
     {
         ILookup<bool, string> deletions = plan.Stale.ToLookup(
-            rule => plan.Missing.Any(one => one.Comment == rule.Comment), static rule => $"-D {rule.Id}");
+            rule => plan.Missing.Any(opening => opening.Comment == rule.Comment), static rule => $"-D {rule.Id}");
         return deletions[true]
-            .Concat(plan.Missing.Select(one => $"-I {plan.Chain.Name} {plan.Position + 1} "
-                + $"{one.Iptables} -m comment --comment {one.Comment} -j ACCEPT"))
+            .Concat(plan.Missing.Select(opening => $"-I {plan.Chain.Name} {plan.Position + 1} "
+                + $"{opening.Iptables} -m comment --comment {opening.Comment} -j ACCEPT"))
             .Concat(deletions[false]);
     }
 

@@ -30,9 +30,9 @@ internal sealed partial record NftFirewall(string Family, string Name, bool IsOf
         from table in Tables.Matches(chains)
         let family = table.Groups[1].Value
         let name = table.Groups[2].Value
-        let hooked = Read(table.Value).Where(static one => one.Hook.Length > 0).ToList()
+        let hooked = Read(table.Value).Where(static chain => chain.Hook.Length > 0).ToList()
         let isOfIptables = family != "inet" && name is "filter" or "mangle" or "security"
-            && hooked.Exists(static one => one.Name is "INPUT" or "FORWARD")
+            && hooked.Exists(static chain => chain.Name is "INPUT" or "FORWARD")
         where hooked.Count > 0 && name != NftScript.Table && (!isOfIptables || name == "filter")
         select new NftFirewall(family, name, isOfIptables);
 
@@ -73,7 +73,7 @@ internal sealed partial record NftFirewall(string Family, string Name, bool IsOf
         string insert = plan.Chain.Rules.ElementAtOrDefault(plan.Position) is { } next
             ? $"insert {rule} position {next.Id}"
             : $"add {rule}";
-        return plan.Missing.Select(one => $"{insert} {one.Nft} accept comment \"{one.Comment}\"")
-            .Concat(plan.Stale.Select(one => $"delete {rule} handle {one.Id}"));
+        return plan.Missing.Select(opening => $"{insert} {opening.Nft} accept comment \"{opening.Comment}\"")
+            .Concat(plan.Stale.Select(candidate => $"delete {rule} handle {candidate.Id}"));
     }
 }

@@ -16,8 +16,8 @@ internal sealed record Direction(string Type, string Name, string Own, string Ot
     /// <summary>What the policy allows in this direction. An empty list of peers or ports means all.</summary>
     public IEnumerable<(IReadOnlyList<NetworkPolicyPeer> Peers, IReadOnlyList<NetworkPolicyPort> Ports)> RulesOf(
         NetworkPolicy policy) => this == Ingress
-        ? (policy.Spec.Ingress ?? []).Select(static one => Rule(one.From, one.Ports))
-        : (policy.Spec.Egress ?? []).Select(static one => Rule(one.To, one.Ports));
+        ? (policy.Spec.Ingress ?? []).Select(static rule => Rule(rule.From, rule.Ports))
+        : (policy.Spec.Egress ?? []).Select(static rule => Rule(rule.To, rule.Ports));
 
     private static (IReadOnlyList<NetworkPolicyPeer>, IReadOnlyList<NetworkPolicyPort>) Rule(
         IReadOnlyList<NetworkPolicyPeer>? peers, IReadOnlyList<NetworkPolicyPort>? ports) => (peers ?? [], ports ?? []);

@@ -29,16 +29,16 @@ internal sealed class PeerSets
                 let address = PodAddresses.Of(pod, node.Family)
                 where address is not null
                 orderby pod.Metadata.DeletionTimestamp is not null, pod.Metadata.CreationTimestamp descending
-                select (Pod: pod, Address: address)).DistinctBy(static one => one.Address),
+                select (Pod: pod, Address: address)).DistinctBy(static entry => entry.Address),
         ];
-        _pods = Pods.ToLookup(static one => one.Pod.Metadata.Namespace);
+        _pods = Pods.ToLookup(static pod => pod.Pod.Metadata.Namespace);
     }
 
     /// <summary>All that have an address.</summary>
     public IReadOnlyList<(Pod Pod, IPAddress Address)> Pods { get; }
 
     /// <summary>The sets that were asked for, with their elements.</summary>
-    public IEnumerable<TableItem> Items => _sets.Values.SelectMany(static one => one);
+    public IEnumerable<TableItem> Items => _sets.Values.SelectMany(static set => set);
 
     /// <summary>The ports that a pod has under a name.</summary>
     public static IEnumerable<int> PortsOf(Pod pod, string protocol, string name) =>
@@ -53,19 +53,19 @@ internal sealed class PeerSets
         string spaces = peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : ns;
         string name = ContentNames.Of("pods", $"{spaces}\n{LabelSelectors.Write(peer.PodSelector ?? new())}");
         IEnumerable<string> chosen = peer.NamespaceSelector is null ? [ns] : _namespaces
-            .Where(one => LabelSelectors.Matches(peer.NamespaceSelector, one.Metadata.Labels))
-            .Select(static one => one.Metadata.Name);
-        return Add(name, _family.AddressType, from one in chosen.SelectMany(one => _pods[one])
+            .Where(ns => LabelSelectors.Matches(peer.NamespaceSelector, ns.Metadata.Labels))
+            .Select(static ns => ns.Metadata.Name);
+        return Add(name, _family.AddressType, from item in chosen.SelectMany(item => _pods[item])
                                               where peer.PodSelector is null
-                                                  || LabelSelectors.Matches(peer.PodSelector, one.Pod.Metadata.Labels)
-                                              select one.Address.ToString());
+                                                  || LabelSelectors.Matches(peer.PodSelector, item.Pod.Metadata.Labels)
+                                              select item.Address.ToString());
     }
 
     /// <summary>The name of the set with the address and the number of every port that has this name.</summary>
     public string Named(string protocol, string port) => Add(
         ContentNames.Of("ports", $"{protocol} {port}"),
         $"{_family.AddressType} . inet_service",
-        Pods.SelectMany(one => PortsOf(one.Pod, protocol, port).Select(number => $"{one.Address} . {number}")));
+        Pods.SelectMany(pod => PortsOf(pod.Pod, protocol, port).Select(number => $"{pod.Address} . {number}")));
 
     /// <summary>
     /// A stand-in pod for the node's DNS server, with the usual labels and ports of DNS pods, by which policies allow

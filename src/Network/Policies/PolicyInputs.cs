@@ -14,8 +14,8 @@ internal sealed record PolicyInputs(
     /// <param name="own">Pods with the addresses that their sandboxes have now.</param>
     public PolicyInputs With(IReadOnlyList<Pod> own)
     {
-        HashSet<string> uids = [.. own.Select(static one => one.Metadata.Uid)];
-        HashSet<string> taken = [.. own.Where(PodAddresses.IsInNetwork).Select(static one => one.Status.PodIP)];
+        HashSet<string> uids = [.. own.Select(static pod => pod.Metadata.Uid)];
+        HashSet<string> taken = [.. own.Where(PodAddresses.IsInNetwork).Select(static pod => pod.Status.PodIP)];
         bool IsCurrent(Pod pod) => !uids.Contains(pod.Metadata.Uid) && !taken.Contains(pod.Status.PodIP);
 
         return this with { Pods = [.. own, .. Pods.Where(IsCurrent)] };

@@ -25,7 +25,7 @@ internal sealed class PolicyPlan
         _node = node;
         _ip = node.Family.Keyword;
         _peers = new PeerSets(inputs, node);
-        _policies = inputs.Policies.ToLookup(static one => one.Metadata.Namespace);
+        _policies = inputs.Policies.ToLookup(static policy => policy.Metadata.Namespace);
     }
 
     /// <summary>Empty if no policy selects a pod of the node: its packets then pass no filter at all.</summary>
@@ -52,7 +52,7 @@ internal sealed class PolicyPlan
         && LabelSelectors.Matches(policy.Spec.PodSelector, pod.Metadata.Labels);
 
     private IEnumerable<(Pod Pod, IPAddress Address)> OwnPods =>
-        _peers.Pods.Where(one => one.Pod.Spec.NodeName == _node.Name);
+        _peers.Pods.Where(pod => pod.Pod.Spec.NodeName == _node.Name);
 
     /// <summary><see cref="DnsFailover"/> has checked these queries before it changed their destination.</summary>
     private string AcceptDnsFailover => _node.NameServer?.Family != _node.Family ? ""
@@ -70,7 +70,7 @@ internal sealed class PolicyPlan
     [
         new NamedSet(KnownPods, _node.Family.AddressType),
         new NamedSet(DnsFailover.Peers, _node.Family.AddressType),
-        .. OwnPods.Select(static one => new Element(KnownPods, one.Address.ToString())),
+        .. OwnPods.Select(static pod => new Element(KnownPods, pod.Address.ToString())),
         new Chain("forward", $"""
             ct state established,related accept
             {_ip} saddr . {_ip} daddr @{ServiceChains.Hairpins} accept
@@ -96,7 +96,7 @@ internal sealed class PolicyPlan
         string hold = isAwaited ? $"{address} @{ServiceChains.NodePods} {address} != @{KnownPods} drop" : "";
         yield return new NamedSet(map, $"{_node.Family.AddressType} : verdict");
         yield return new Chain(direction.Name, $"{address} vmap @{map}\n{hold}\n{DropUnlisted(own, direction)}");
-        foreach ((Pod pod, IPAddress of) in OwnPods.Where(one => Isolating(one.Pod, direction).Any()))
+        foreach ((Pod pod, IPAddress of) in OwnPods.Where(pod => Isolating(pod.Pod, direction).Any()))
         {
             var chain = Chain.Shared(direction.Name, [.. Allow(pod, direction), "drop"]);
             yield return chain;
@@ -117,8 +117,8 @@ internal sealed class PolicyPlan
     private IEnumerable<string> Allow(Pod pod, Direction direction) =>
         (from policy in Isolating(pod, direction)
          from rule in direction.RulesOf(policy)
-         from peer in rule.Peers.Count == 0 ? [""] : rule.Peers.SelectMany(one => Match(one, pod, direction))
-         from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(one => Match(one, pod, direction))
+         from peer in rule.Peers.Count == 0 ? [""] : rule.Peers.SelectMany(peer => Match(peer, pod, direction))
+         from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(port => Match(port, pod, direction))
          select $"{peer}{port}return").Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Alternative conditions, each with a trailing space.</summary>
@@ -137,9 +137,9 @@ internal sealed class PolicyPlan
         }
 
         IEnumerable<IPNetwork> OfFamily(IEnumerable<string>? texts) =>
-            Addresses.ParseNetworks(texts).Where(one => one.BaseAddress.Family == _node.Family);
+            Addresses.ParseNetworks(texts).Where(network => network.BaseAddress.Family == _node.Family);
 
-        string exceptions = string.Concat(OfFamily(block.Except).Select(one => $"{address} != {one} "));
+        string exceptions = string.Concat(OfFamily(block.Except).Select(network => $"{address} != {network} "));
         return OfFamily([block.Cidr]).Select(network => $"{address} {network} {exceptions}");
     }
 
@@ -162,6 +162,6 @@ internal sealed class PolicyPlan
                 [$"th dport {first}-{port.EndPort} "],
             { Number: var only } => [$"th dport {only} "],
         };
-        return ports.Select(one => $"meta l4proto {protocol} {one}");
+        return ports.Select(port => $"meta l4proto {protocol} {port}");
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RoutePlan
     /// <summary>
     /// Leaves room for a tunnel even while there is none: running pods keep their MTU when a node joins.
     /// </summary>
-    public int PodMtu => MtuOf(_own.Addresses.Select(static one => one.Family).DefaultIfEmpty().Min());
+    public int PodMtu => MtuOf(_own.Addresses.Select(static address => address.Family).DefaultIfEmpty().Min());
 
     public IReadOnlyList<PlannedRoute> Routes => _routes;
 
@@ -63,7 +63,9 @@ internal sealed class RoutePlan
         }
 
         var plan = new RoutePlan(
-            own, [.. machine.Where(one => isOurs || !own.Ranges.Any(range => range.Contains(one.Address)))], mode);
+            own,
+            [.. machine.Where(address => isOurs || !own.Ranges.Any(range => range.Contains(address.Address)))],
+            mode);
         plan.AddOwnRanges();
         plan.AddOthers([.. all.Where(node => node.Name != nodeName)]);
         return plan;
@@ -115,7 +117,7 @@ internal sealed class RoutePlan
     }
 
     private string? FindOverlap(IPNetwork range) =>
-        _machine.FirstOrDefault(one => PodRanges.Overlap(one.Network, range)) is { } met
+        _machine.FirstOrDefault(address => PodRanges.Overlap(address.Network, range)) is { } met
             ? $"overlaps the network {met.Network} of {met.Link}"
             : null;
 
@@ -125,7 +127,7 @@ internal sealed class RoutePlan
     /// </summary>
     private string? AddRoute(RoutedNode node, IPNetwork range)
     {
-        if (node.Addresses.Any(address => _machine.Any(one => one.Address.Equals(address))))
+        if (node.Addresses.Any(address => _machine.Any(candidate => candidate.Address.Equals(address))))
         {
             return "belongs to a node with an address of this machine";
         }
@@ -143,7 +145,8 @@ internal sealed class RoutePlan
             return $"needs an {family} address of both nodes on one link, or --pod-network auto";
         }
 
-        if (node.Addresses.Where(one => _own.AddressOf(one.Family) is not null).MinBy(static one => one.Family)
+        if (node.Addresses.Where(address => _own.AddressOf(address.Family) is not null)
+            .MinBy(static address => address.Family)
             is not { } remote)
         {
             return "needs an address of both nodes in the same family";
@@ -155,14 +158,18 @@ internal sealed class RoutePlan
     }
 
     private MachineAddress? LinkOf(IPFamily family) =>
-        _own.AddressOf(family) is { } address ? _machine.FirstOrDefault(one => one.Address.Equals(address)) : null;
+        _own.AddressOf(family) is { } address
+            ? _machine.FirstOrDefault(candidate => candidate.Address.Equals(address))
+            : null;
 
     private int MtuOf(IPFamily family)
     {
         int mtu = (LinkOf(family)?.Mtu ?? EthernetMtu)
             - (_mode == PodNetworkMode.Routes ? 0 : Tunnel.OverheadOf(family));
         // Below this MTU the kernel disables IPv6 on a link.
-        return _own.Ranges.Any(static one => one.BaseAddress.Family == IPFamily.IPv6) ? Math.Max(mtu, IPv6MtuMin) : mtu;
+        return _own.Ranges.Any(static network => network.BaseAddress.Family == IPFamily.IPv6)
+            ? Math.Max(mtu, IPv6MtuMin)
+            : mtu;
     }
 
     private Tunnel TunnelOf(IPFamily family, TunnelPeer[] peers) => new(

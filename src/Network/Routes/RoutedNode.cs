@@ -22,7 +22,7 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
     public static bool IsSimulated(Node node) => node.Metadata.Labels?.ContainsKey(SimulatedLabel) == true;
 
     public static bool IsReady(Node node) =>
-        node.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     /// <summary>Null for a node without pods that packets could reach.</summary>
     public static RoutedNode? Of(Node node)
@@ -38,8 +38,8 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
                 .DistinctBy(static range => range.BaseAddress.Family),
         ];
         IEnumerable<IPAddress> addresses = AddressesOf(node, "InternalIP").Concat(AddressesOf(node, "ExternalIP"))
-            .Where(static one => !IPAddress.IsLoopback(one) && !one.IsIPv6LinkLocal)
-            .DistinctBy(static one => one.Family);
+            .Where(static address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
+            .DistinctBy(static address => address.Family);
         return ranges.Length == 0 ? null : new RoutedNode(node.Metadata.Name, ranges, [.. addresses]);
     }
 
@@ -52,8 +52,8 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
         _ => true,
     };
 
-    public IPAddress? AddressOf(IPFamily family) => Addresses.FirstOrDefault(one => one.Family == family);
+    public IPAddress? AddressOf(IPFamily family) => Addresses.FirstOrDefault(address => address.Family == family);
 
     private static IEnumerable<IPAddress> AddressesOf(Node node, string type) => Network.Addresses.ParseAll(
-        node.Status.Addresses?.Where(one => one.Type == type).Select(static one => one.Address));
+        node.Status.Addresses?.Where(address => address.Type == type).Select(static address => address.Address));
 }

@@ -19,9 +19,10 @@ internal sealed record NamedSet(string Name, string Type) : TableItem
     {
         // The kernel rejects overlapping ranges. In this order, a network comes right before those inside it.
         List<IPNetwork> outer = [];
-        foreach (IPNetwork network in networks.Where(one => one.BaseAddress.Family == family)
-            .OrderBy(static one => Convert.ToHexString(one.BaseAddress.GetAddressBytes()), StringComparer.Ordinal)
-            .ThenBy(static one => one.PrefixLength))
+        foreach (IPNetwork network in networks.Where(network => network.BaseAddress.Family == family)
+            .OrderBy(
+                static network => Convert.ToHexString(network.BaseAddress.GetAddressBytes()), StringComparer.Ordinal)
+            .ThenBy(static network => network.PrefixLength))
         {
             if (outer.Count == 0 || !outer[^1].Contains(network.BaseAddress))
             {

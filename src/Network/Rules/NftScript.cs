@@ -20,7 +20,7 @@ internal sealed class NftScript(IPFamily family)
     /// </summary>
     public NftScript Prepare(IReadOnlyList<TableItem> items)
     {
-        Chain[] shared = [.. items.OfType<Chain>().Where(static one => one.IsShared)];
+        Chain[] shared = [.. items.OfType<Chain>().Where(static chain => chain.IsShared)];
         if (shared.Length == 0)
         {
             return this;
@@ -32,7 +32,7 @@ internal sealed class NftScript(IPFamily family)
             Declare(set);
         }
 
-        foreach (Chain chain in items.OfType<Chain>().Where(static one => one is { IsShared: false, Hook: "" }))
+        foreach (Chain chain in items.OfType<Chain>().Where(static chain => chain is { IsShared: false, Hook: "" }))
         {
             Command("add chain", chain.Name);
         }
@@ -51,7 +51,9 @@ internal sealed class NftScript(IPFamily family)
 
         Write([.. items.OfType<Chain>()]);
         return Change(
-            "add", items.OfType<Element>(), static one => one.Value.Length > 0 ? $"{one.Key} : {one.Value}" : one.Key);
+            "add",
+            items.OfType<Element>(),
+            static element => element.Value.Length > 0 ? $"{element.Key} : {element.Value}" : element.Key);
     }
 
     /// <summary>
@@ -59,23 +61,23 @@ internal sealed class NftScript(IPFamily family)
     /// </summary>
     public NftScript Disable(IReadOnlyList<TableItem> items)
     {
-        foreach (Chain chain in items.OfType<Chain>().Where(static one => one.Hook.Length > 0))
+        foreach (Chain chain in items.OfType<Chain>().Where(static chain => chain.Hook.Length > 0))
         {
             Command("flush chain", chain.Name);
         }
 
-        return Change("delete", items.OfType<Element>(), static one => one.Key);
+        return Change("delete", items.OfType<Element>(), static element => element.Key);
     }
 
     /// <summary>Removes chains and sets, which may name each other.</summary>
     public NftScript Remove(IReadOnlyList<(string Keyword, string Name)> unused)
     {
-        foreach ((string keyword, string name) in unused.Where(static one => one.Keyword == Chain.Keyword))
+        foreach ((string keyword, string name) in unused.Where(static entry => entry.Keyword == Chain.Keyword))
         {
             Command($"flush {keyword}", name);
         }
 
-        foreach ((string keyword, string name) in unused.OrderBy(static one => one.Keyword == Chain.Keyword))
+        foreach ((string keyword, string name) in unused.OrderBy(static entry => entry.Keyword == Chain.Keyword))
         {
             Command($"delete {keyword}", name);
         }
@@ -94,7 +96,7 @@ internal sealed class NftScript(IPFamily family)
             Command("flush chain", chain.Name);
         }
 
-        foreach (string rule in chains.SelectMany(static one => one.Lines.Select(line => $"{one.Name} {line}")))
+        foreach (string rule in chains.SelectMany(static chain => chain.Lines.Select(line => $"{chain.Name} {line}")))
         {
             Command("add rule", rule);
         }
@@ -125,7 +127,7 @@ internal sealed class NftScript(IPFamily family)
 
     private NftScript Change(string verb, IEnumerable<Element> elements, Func<Element, string> textOf)
     {
-        foreach (IGrouping<string, Element> set in elements.GroupBy(static one => one.Set))
+        foreach (IGrouping<string, Element> set in elements.GroupBy(static element => element.Set))
         {
             Command($"{verb} element", $"{set.Key} {{ {string.Join(", ", set.Select(textOf))} }}");
         }

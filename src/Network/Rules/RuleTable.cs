@@ -13,7 +13,7 @@ internal sealed class RuleTable(IPFamily family)
     /// <summary>What was last written, for the items that were touched since; null for nothing.</summary>
     private Dictionary<(string, string), TableItem?> _written = [];
 
-    public IEnumerable<TableItem> Items => _items.Values.Select(static one => one.Item);
+    public IEnumerable<TableItem> Items => _items.Values.Select(static item => item.Item);
 
     public void Replace(IEnumerable<TableItem> before, IEnumerable<TableItem> after)
     {

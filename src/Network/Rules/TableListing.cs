@@ -41,5 +41,5 @@ internal sealed class TableListing
     });
 
     public IReadOnlyList<(string Keyword, string Name)> FindUnused(IEnumerable<TableItem> wanted) =>
-        [.. _ruleCounts.Keys.Except(wanted.Where(static one => one is not Element).Select(static one => one.Id))];
+        [.. _ruleCounts.Keys.Except(wanted.Where(static item => item is not Element).Select(static item => item.Id))];
 }

@@ -82,7 +82,7 @@ internal static class DnsFailover
     private static TableItem[] Send(ProxyNode node, DnsPeers peers) =>
     [
         new NamedSet(Peers, node.Family.AddressType),
-        .. peers.Others.Select(static one => new Element(Peers, $"{one}")),
+        .. peers.Others.Select(static address => new Element(Peers, $"{address}")),
         new Chain(Forward, string.Join('\n', peers.Others.Select((one, index) =>
             $"numgen random mod {peers.Others.Count - index} == 0 meta mark set meta mark | {Mark} dnat to {one}"))),
         new Chain("dns-source", $"{node.Family.Keyword} daddr @{Peers} {IsDns} meta mark & {Mark} == {Mark} "

@@ -30,9 +30,9 @@ internal sealed record DnsPeers(IPAddress Own, IReadOnlyList<IPAddress> Others)
 
         return new DnsPeers(own,
         [
-            .. nodes.Where(one => !IsOwn(one) && RoutedNode.IsReady(one))
-                .OrderBy(static one => one.Spec.Unschedulable)
-                .ThenBy(one => Hash64.Compute(Encoding.UTF8.GetBytes($"{node.Name} {one.Metadata.Name}")))
+            .. nodes.Where(node => !IsOwn(node) && RoutedNode.IsReady(node))
+                .OrderBy(static node => node.Spec.Unschedulable)
+                .ThenBy(candidate => Hash64.Compute(Encoding.UTF8.GetBytes($"{node.Name} {candidate.Metadata.Name}")))
                 .SelectMany(AddressOf).Except([own]).Take(CountMax),
         ]);
     }

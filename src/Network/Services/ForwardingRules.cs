@@ -35,7 +35,7 @@ internal static class ForwardingRules
         if (forwarding.Sources is { } sources)
         {
             var firewall = Chain.Shared(
-                "firewall", [.. sources.Select(one => $"{node.Family.Keyword} saddr {one} return"), "drop"]);
+                "firewall", [.. sources.Select(network => $"{node.Family.Keyword} saddr {network} return"), "drop"]);
             items.Add(firewall);
             items.Add(new Element(ServiceChains.Firewalls, destination.ToString(), $"jump {firewall.Name}"));
         }
@@ -67,7 +67,7 @@ internal static class ForwardingRules
         items.Add(chain);
         if (forwarding.AffinitySeconds > 0)
         {
-            NamedSet[] clients = [.. backends.Select(one => ClientsOf(forwarding, one, family))];
+            NamedSet[] clients = [.. backends.Select(backend => ClientsOf(forwarding, backend, family))];
             chain = Chain.Shared("sticky", [
                 .. Marking(lookup), .. AffinityRules(forwarding.Destination.Protocol, backends, clients, family),
                 $"goto {chain.Name}"]);

@@ -27,7 +27,7 @@ internal static class HostPortPlan
                select Forward(
                    pod, new(isAny ? null : host, protocol, port.HostPort), new(address, port.ContainerPortValue)),
         ];
-        return new ProxyPlan(forwardings, [.. forwardings.SelectMany(one => RelaysOf(one, node))]);
+        return new ProxyPlan(forwardings, [.. forwardings.SelectMany(forwarding => RelaysOf(forwarding, node))]);
     }
 
     private static Forwarding Forward(Pod pod, Destination destination, IPEndPoint target)

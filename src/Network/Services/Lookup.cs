@@ -23,8 +23,8 @@ internal sealed record Lookup(bool HasAddress, bool IsForOutside, bool IsLocalOn
     public string Backends => field ??= $"{Destinations}-backends";
 
     public static Lookup Of(Destination destination, bool isForOutside) =>
-        All.First(one => one.HasAddress == destination.Address is not null && one.IsForOutside == isForOutside
-            && one.IsLocalOnly == destination.IsLocalOnly);
+        All.First(lookup => lookup.HasAddress == destination.Address is not null && lookup.IsForOutside == isForOutside
+            && lookup.IsLocalOnly == destination.IsLocalOnly);
 
     public string KeyOf(IPFamily family) =>
         (HasAddress ? $"{family.Keyword} daddr . " : "") + "meta l4proto . th dport";

@@ -19,27 +19,28 @@ internal sealed class PortEndpoints
         // While an endpoint moves between slices, two have it. A fixed order lets equal plans have equal rules.
         Candidate[] candidates =
         [
-            .. all.Select(static one => new Candidate(one.Address, one.Endpoint))
-                .OrderBy(static one => one.Address.ToString(), StringComparer.Ordinal)
-                .ThenByDescending(static one => one.IsReady)
-                .ThenByDescending(static one => one.IsTerminating)
-                .DistinctBy(static one => one.Address),
+            .. all.Select(static entry => new Candidate(entry.Address, entry.Endpoint))
+                .OrderBy(static candidate => candidate.Address.ToString(), StringComparer.Ordinal)
+                .ThenByDescending(static candidate => candidate.IsReady)
+                .ThenByDescending(static candidate => candidate.IsTerminating)
+                .DistinctBy(static candidate => candidate.Address),
         ];
-        _ready = [.. candidates.Where(static one => one.IsReady)];
-        _terminating = [.. candidates.Where(static one => !one.IsReady && one.IsTerminating)];
+        _ready = [.. candidates.Where(static candidate => candidate.IsReady)];
+        _terminating = [.. candidates.Where(static candidate => !candidate.IsReady && candidate.IsTerminating)];
     }
 
     public bool HasAny => _ready.Count + _terminating.Count > 0;
 
     /// <summary>All that still answer, whether they get new connections or not.</summary>
-    public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static one => one.Address);
+    public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static candidate => candidate.Address);
 
-    public IEnumerable<IPAddress> ReadyOnNode => _ready.Where(IsLocal).Select(static one => one.Address.Address);
+    public IEnumerable<IPAddress> ReadyOnNode =>
+        _ready.Where(IsLocal).Select(static candidate => candidate.Address.Address);
 
     /// <summary>For the traffic policy Cluster.</summary>
     public IReadOnlyList<ServiceBackend> InCluster() => ToBackends(
-        Hinted(static hints => hints.ForNodes?.Select(static one => one.Name), _node.Name)
-        ?? Hinted(static hints => hints.ForZones?.Select(static one => one.Name), _node.Zone)
+        Hinted(static hints => hints.ForNodes?.Select(static node => node.Name), _node.Name)
+        ?? Hinted(static hints => hints.ForZones?.Select(static zone => zone.Name), _node.Zone)
         ?? (_ready.Count > 0 ? _ready : _terminating));
 
     /// <summary>For the traffic policy Local.</summary>
@@ -53,12 +54,15 @@ internal sealed class PortEndpoints
     {
         IEnumerable<string> HintsOf(Candidate one) => (one.Endpoint.Hints is { } hints ? hintsOf(hints) : null) ?? [];
 
-        return _ready.TrueForAll(one => HintsOf(one).Any())
-            && _ready.FindAll(one => HintsOf(one).Contains(location)) is { Count: > 0 } hinted ? hinted : null;
+        return _ready.TrueForAll(candidate => HintsOf(candidate).Any())
+            && _ready.FindAll(candidate => HintsOf(candidate).Contains(location)) is { Count: > 0 } hinted
+            ? hinted
+            : null;
     }
 
     private ServiceBackend[] ToBackends(IEnumerable<Candidate> chosen) =>
-        [.. chosen.Select(one => new ServiceBackend(one.Address, IsLocal(one) || one.Endpoint.NodeName is null))];
+        [.. chosen.Select(candidate =>
+            new ServiceBackend(candidate.Address, IsLocal(candidate) || candidate.Endpoint.NodeName is null))];
 
     private sealed record Candidate(IPEndPoint Address, Endpoint Endpoint)
     {

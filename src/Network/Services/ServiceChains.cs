@@ -40,10 +40,10 @@ internal static class ServiceChains
             new NamedSet(Balancers, $"{address} . inet_proto . inet_service"),
             new NamedSet(Hairpins, $"{address} . {address}"),
             new NamedSet(Firewalls, $"{address} . inet_proto . inet_service : verdict"),
-            .. Lookup.All.SelectMany(one => (NamedSet[])
+            .. Lookup.All.SelectMany(lookup => (NamedSet[])
             [
-                new(one.Destinations, $"{one.KeyTypeOf(family)} : verdict"),
-                new(one.Backends, $"{one.KeyTypeOf(family)} . classid : {address} . inet_service"),
+                new(lookup.Destinations, $"{lookup.KeyTypeOf(family)} : verdict"),
+                new(lookup.Backends, $"{lookup.KeyTypeOf(family)} . classid : {address} . inet_service"),
             ]),
             .. OfDestinations(family.Keyword, family == IPFamily.IPv4 ? "127.0.0.0/8" : "::1/128", nameServer),
             .. OfSources(family.Keyword),

@@ -42,7 +42,7 @@ internal sealed class ServicePlan
     {
         if (service is null || service.Metadata.Labels?.ContainsKey(OtherProxyLabel) == true
             || Addresses.ParseAll(service.Spec.ClusterIPs ?? [service.Spec.ClusterIP])
-                .FirstOrDefault(one => one.Family == node.Family) is not { } address)
+                .FirstOrDefault(address => address.Family == node.Family) is not { } address)
         {
             return ProxyPlan.Nothing;
         }
@@ -146,6 +146,6 @@ internal sealed class ServicePlan
 
     /// <summary>If all source ranges are of the other family, no client of this family is allowed.</summary>
     private IPNetwork[]? FindSources() => Spec.LoadBalancerSourceRanges is { Count: > 0 } ranges
-        ? [.. Addresses.ParseNetworks(ranges).Where(one => one.BaseAddress.Family == _node.Family)]
+        ? [.. Addresses.ParseNetworks(ranges).Where(network => network.BaseAddress.Family == _node.Family)]
         : null;
 }

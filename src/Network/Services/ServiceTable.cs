@@ -17,10 +17,10 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
 
     public bool IsEmpty => _plans.Count == 0;
 
-    public IEnumerable<Relay> Relays => _plans.Values.SelectMany(static one => one.Relays);
+    public IEnumerable<Relay> Relays => _plans.Values.SelectMany(static plan => plan.Relays);
 
     public IEnumerable<HealthCheckPort> HealthChecks =>
-        _plans.Values.Select(static one => one.HealthCheckPort).OfType<HealthCheckPort>();
+        _plans.Values.Select(static plan => plan.HealthCheckPort).OfType<HealthCheckPort>();
 
     /// <param name="key">Names the service or the pod among all of both.</param>
     /// <param name="plan">Takes the place of its last one.</param>
@@ -33,14 +33,16 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
         }
 
         HashSet<Forwarding> gone = new(before?.Forwardings ?? [], ReferenceEqualityComparer.Instance);
-        ILookup<Destination, Forwarding> added = plan.Forwardings.ToLookup(static one => one.Destination);
-        IEnumerable<Destination> touched = gone.Concat(plan.Forwardings).Select(static one => one.Destination);
+        ILookup<Destination, Forwarding> added = plan.Forwardings.ToLookup(static forwarding => forwarding.Destination);
+        IEnumerable<Destination> touched =
+            gone.Concat(plan.Forwardings).Select(static forwarding => forwarding.Destination);
         foreach (Destination destination in touched.Distinct())
         {
             Forwarding[] claims = _claims.GetValueOrDefault(destination, []);
             Grant(destination, claims.FirstOrDefault(), [
-                .. claims.Where(one => !gone.Contains(one)).Concat(added[destination])
-                    .OrderBy(static one => one.Kind).ThenBy(static one => one.Owner, StringComparer.Ordinal)]);
+                .. claims.Where(forwarding => !gone.Contains(forwarding)).Concat(added[destination])
+                    .OrderBy(static forwarding => forwarding.Kind)
+                    .ThenBy(static forwarding => forwarding.Owner, StringComparer.Ordinal)]);
         }
     }
 
@@ -51,13 +53,15 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
     public Dictionary<Destination, HashSet<IPEndPoint>> TakeChangedUdp()
     {
         var changed = _changedUdp.ToDictionary(
-            static one => one, one => ServersOf(_claims.GetValueOrDefault(one)?[0]));
+            static destination => destination, destination => ServersOf(_claims.GetValueOrDefault(destination)?[0]));
         _changedUdp.Clear();
         return changed;
     }
 
     private static HashSet<IPEndPoint> ServersOf(Forwarding? forwarding) =>
-        forwarding is null ? [] : [.. forwarding.Backends.Select(static one => one.Address), .. forwarding.Serving];
+        forwarding is null
+            ? []
+            : [.. forwarding.Backends.Select(static backend => backend.Address), .. forwarding.Serving];
 
     private void Grant(Destination destination, Forwarding? before, Forwarding[] claims)
     {

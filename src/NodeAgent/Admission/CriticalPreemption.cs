@@ -20,7 +20,7 @@ internal static class CriticalPreemption
         List<Pod> chosen = [];
         foreach (string quality in Classes)
         {
-            List<Pod> own = candidates.FindAll(one => one.Status.QosClass == quality);
+            List<Pod> own = candidates.FindAll(pod => pod.Status.QosClass == quality);
             // Assume that the pods of the lower QoS classes are preempted first.
             candidates.RemoveAll(own.Contains);
             chosen.AddRange(ChooseNearest(own, Subtract(shortages, [.. chosen, .. candidates])));
@@ -56,7 +56,8 @@ internal static class CriticalPreemption
     private static List<Shortage> Subtract(IReadOnlyList<Shortage> shortages, IReadOnlyCollection<Pod> pods) =>
     [
         .. shortages
-            .Select(one => one with { Amount = one.Amount - pods.Sum(pod => PodAmounts.Of(one.Resource, pod)) })
-            .Where(static one => one.Amount > 0),
+            .Select(shortage =>
+                shortage with { Amount = shortage.Amount - pods.Sum(pod => PodAmounts.Of(shortage.Resource, pod)) })
+            .Where(static shortage => shortage.Amount > 0),
     ];
 }

@@ -111,7 +111,7 @@ internal static class NodeFit
         }
 
         if (!isStatic && (node.Spec.Taints ?? []).Exists(taint => taint.Effect == "NoExecute"
-            && pod.Spec.Tolerations?.Exists(one => Tolerations.Tolerates(one, taint)) != true))
+            && pod.Spec.Tolerations?.Exists(toleration => Tolerations.Tolerates(toleration, taint)) != true))
         {
             yield return Broken(
                 "TaintToleration", "node(s) had taints that the pod didn't tolerate", ofNode: true);

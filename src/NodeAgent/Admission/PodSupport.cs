@@ -8,12 +8,12 @@ internal static class PodSupport
 {
     /// <returns>Null if the pod can have all that it asks for.</returns>
     public static Rejection? FindRejection(Pod pod, MachineSupport machine, NodeSettings settings) =>
-        Sysctls.FaultOf(pod.Spec, settings.AllowedUnsafeSysctls) is { } fault
-            ? new Rejection("SysctlForbidden", $"forbidden sysctl: {fault}")
+        Sysctls.Validate(pod.Spec, settings.AllowedUnsafeSysctls) is { } error
+            ? new Rejection("SysctlForbidden", $"forbidden sysctl: {error}")
         : !machine.HasAppArmor && NeedsAppArmor(pod)
             ? new Rejection("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host")
         : null;
 
     private static bool NeedsAppArmor(Pod pod) => ContainerRules.AllOf(pod.Spec)
-        .Any(one => SecuritySettings.AppArmorOf(pod, one) is { Type: not "Unconfined" });
+        .Any(container => SecuritySettings.AppArmorOf(pod, container) is { Type: not "Unconfined" });
 }

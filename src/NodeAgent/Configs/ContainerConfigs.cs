@@ -18,13 +18,14 @@ internal static class ContainerConfigs
     /// <exception cref="ConfigException">Something that the spec refers to is missing.</exception>
     public static ContainerConfig Of(Pod pod, Container container, int attempt, RuntimeImage image, PodInputs inputs)
     {
-        if (SecuritySettings.RootFaultOf(pod.Spec, container.SecurityContext, image) is { } fault)
+        if (SecuritySettings.RootErrorOf(pod.Spec, container.SecurityContext, image) is { } error)
         {
-            throw new ConfigException($"{fault} (pod: \"{PodIdentity.Of(pod)}\", container: {container.Name})");
+            throw new ConfigException($"{error} (pod: \"{PodIdentity.Of(pod)}\", container: {container.Name})");
         }
 
         IReadOnlyList<KeyValuePair<string, string>> environment = ContainerEnvironment.Of(pod, container, inputs);
-        var values = environment.ToDictionary(static one => one.Key, static one => one.Value, StringComparer.Ordinal);
+        var values =
+            environment.ToDictionary(static pair => pair.Key, static pair => pair.Value, StringComparer.Ordinal);
         List<string> Expand(List<string>? words) =>
             words?.ConvertAll(word => VariableExpansion.Expand(word, values.GetValueOrDefault)) ?? [];
         return new ContainerConfig
@@ -52,9 +53,9 @@ internal static class ContainerConfigs
 
     /// <summary>A container of any sort.</summary>
     public static Container Find(PodSpec spec, string name) =>
-        spec.Containers?.Find(one => one.Name == name)
-        ?? spec.InitContainers?.Find(one => one.Name == name)
-        ?? Of((spec.EphemeralContainers ?? []).First(one => one.Name == name));
+        spec.Containers?.Find(container => container.Name == name)
+        ?? spec.InitContainers?.Find(container => container.Name == name)
+        ?? Of((spec.EphemeralContainers ?? []).First(container => container.Name == name));
 
     private static Dictionary<string, string> LabelsOf(Pod pod, Container container) => new()
     {
@@ -75,7 +76,8 @@ internal static class ContainerConfigs
         : "main";
 
     private static bool IsOfJob(Pod pod) =>
-        pod.Metadata.OwnerReferences?.Exists(static one => one is { Kind: "Job", Controller: true }) == true;
+        pod.Metadata.OwnerReferences?.Exists(static reference => reference is { Kind: "Job", Controller: true })
+        == true;
 
     public static Container Of(EphemeralContainer one) => new()
     {

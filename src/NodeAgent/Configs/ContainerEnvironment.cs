@@ -12,7 +12,7 @@ internal static class ContainerEnvironment
     public static IReadOnlyList<KeyValuePair<string, string>> Of(Pod pod, Container container, PodInputs inputs)
     {
         var services = new OrderedDictionary<string, string>();
-        foreach (Service service in inputs.Services.Where(one => IsKnownTo(pod, one)))
+        foreach (Service service in inputs.Services.Where(service => IsKnownTo(pod, service)))
         {
             foreach ((string name, string value) in ServiceVariables.Of(service))
             {
@@ -39,7 +39,7 @@ internal static class ContainerEnvironment
             }
         }
 
-        return [.. variables, .. services.Where(one => !variables.ContainsKey(one.Key))];
+        return [.. variables, .. services.Where(pair => !variables.ContainsKey(pair.Key))];
     }
 
     /// <summary>

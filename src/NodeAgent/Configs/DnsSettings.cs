@@ -17,7 +17,7 @@ internal static class DnsSettings
     public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node)
     {
         // The runtime writes them into resolv.conf as they are, and the API checks no options.
-        static string[] Checked(IEnumerable<string> words) => [.. words.Select(static one => LineText.Of(one).Text)];
+        static string[] Checked(IEnumerable<string> words) => [.. words.Select(static word => LineText.Of(word).Text)];
         DnsConfig given = Limit(Wanted(pod, settings, node));
         return new DnsConfig(Checked(given.Servers), Checked(given.Searches), Checked(given.Options));
     }
@@ -57,7 +57,7 @@ internal static class DnsSettings
             .ToLookup(static words => words[0], static words => words[1..]);
         return new DnsConfig(
             [.. all["nameserver"].Select(static words => words[0])],
-            [.. all["search"].LastOrDefault([]).Select(static one => one.TrimEnd('.')).Except([""])],
+            [.. all["search"].LastOrDefault([]).Select(static item => item.TrimEnd('.')).Except([""])],
             [.. all["options"].SelectMany(static words => words)]);
     }
 
@@ -91,11 +91,11 @@ internal static class DnsSettings
     {
         string[] options =
         [
-            .. (own.Options ?? []).Select(static one =>
-                one.Value is { Length: > 0 } value ? $"{one.Name}:{value}" : one.Name),
+            .. (own.Options ?? []).Select(static option =>
+                option.Value is { Length: > 0 } value ? $"{option.Name}:{value}" : option.Name),
         ];
         IEnumerable<string> kept = common.Options
-            .Where(one => !options.Any(other => other.Split(':')[0] == one.Split(':')[0]));
+            .Where(option => !options.Any(other => other.Split(':')[0] == option.Split(':')[0]));
         return new DnsConfig(
             [.. common.Servers.Concat(own.Nameservers ?? []).Distinct()],
             [.. common.Searches.Concat(own.Searches ?? []).Distinct()],

@@ -34,7 +34,7 @@ internal static class DownwardValues
     {
         string name = selector.ContainerName;
         Container container = name.Length == 0 && own is not null ? own
-            : ContainerRules.AllOf(pod.Spec).FirstOrDefault(one => one.Name == name)
+            : ContainerRules.AllOf(pod.Spec).FirstOrDefault(container => container.Name == name)
                 ?? throw new ConfigException($"container {name} not found");
         (string kind, string resource) = selector.Resource.Split('.', 2) is [var first, var second]
             ? (first, second) : ("", "");
@@ -72,8 +72,8 @@ internal static class DownwardValues
             : null;
 
     private static string Lines(Dictionary<string, string>? values) => string.Join('\n', (values ?? [])
-        .OrderBy(static one => one.Key, StringComparer.Ordinal)
-        .Select(static one => $"{one.Key}=\"{Escape(one.Value)}\""));
+        .OrderBy(static pair => pair.Key, StringComparer.Ordinal)
+        .Select(static pair => $"{pair.Key}=\"{Escape(pair.Value)}\""));
 
     /// <summary>As Go quotes text.</summary>
     private static string Escape(string text) => text

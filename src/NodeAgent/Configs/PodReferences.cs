@@ -7,14 +7,14 @@ internal static class PodReferences
 {
     /// <summary>The ConfigMaps that the container's environment variables come from.</summary>
     public static IEnumerable<string> ConfigMapsOf(Container container) =>
-        (container.EnvFrom ?? []).Select(static one => one.ConfigMapRef?.Name)
-            .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.ConfigMapKeyRef?.Name))
+        (container.EnvFrom ?? []).Select(static source => source.ConfigMapRef?.Name)
+            .Concat((container.Env ?? []).Select(static variable => variable.ValueFrom?.ConfigMapKeyRef?.Name))
             .OfType<string>().Distinct();
 
     /// <inheritdoc cref="ConfigMapsOf(Container)"/>
     public static IEnumerable<string> SecretsOf(Container container) =>
-        (container.EnvFrom ?? []).Select(static one => one.SecretRef?.Name)
-            .Concat((container.Env ?? []).Select(static one => one.ValueFrom?.SecretKeyRef?.Name))
+        (container.EnvFrom ?? []).Select(static source => source.SecretRef?.Name)
+            .Concat((container.Env ?? []).Select(static variable => variable.ValueFrom?.SecretKeyRef?.Name))
             .OfType<string>().Distinct();
 
     /// <summary>The ConfigMaps that the start of any container needs.</summary>
@@ -26,7 +26,8 @@ internal static class PodReferences
         ContainerRules.AllOf(spec).SelectMany(SecretsOf).Union(PullSecretsOf(spec));
 
     public static IEnumerable<string> PullSecretsOf(PodSpec spec) =>
-        (spec.ImagePullSecrets ?? []).Select(static one => one.Name).Where(static name => name.Length > 0).Distinct();
+        (spec.ImagePullSecrets ?? []).Select(static reference => reference.Name).Where(static name => name.Length > 0)
+            .Distinct();
 
     /// <summary>Null if it is missing and optional.</summary>
     /// <exception cref="ConfigException">It is missing.</exception>

@@ -67,7 +67,7 @@ internal static class ResourceLimits
             : spec.Resources?.Limits?.GetValueOrDefault(resource) ?? default;
 
     private static Quantity LimitOf(PodSpec spec, string resource) =>
-        ContainerRules.AllOf(spec).Any(one => LimitOf(spec, one, resource).IsZero)
+        ContainerRules.AllOf(spec).Any(container => LimitOf(spec, container, resource).IsZero)
             ? default
             : PodResources.SumLimits(spec).GetValueOrDefault(resource);
 

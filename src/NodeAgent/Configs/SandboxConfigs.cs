@@ -30,7 +30,7 @@ internal static class SandboxConfigs
         Resources = ResourceLimits.OfPod(pod.Spec),
         Overhead = ResourceLimits.OfOverhead(pod.Spec),
         Sysctls = (pod.Spec.SecurityContext?.Sysctls ?? [])
-            .ToDictionary(static one => Sysctls.Normalize(one.Name), static one => one.Value),
+            .ToDictionary(static sysctl => Sysctls.Normalize(sysctl.Name), static sysctl => sysctl.Value),
         Labels = new Dictionary<string, string>(pod.Metadata.Labels ?? [])
         {
             [ContainerLabels.PodName] = pod.Metadata.Name,
@@ -49,7 +49,7 @@ internal static class SandboxConfigs
     private static List<PortMapping> PortsOf(PodSpec spec) =>
     [
         .. ContainerRules.LongRunningOf(spec)
-            .SelectMany(static one => one.Ports ?? [])
+            .SelectMany(static container => container.Ports ?? [])
             .Where(static port => port.HostPort > 0)
             .Select(static port => new PortMapping(port.Protocol, port.ContainerPortValue, port.HostPort, port.HostIP)),
     ];

@@ -37,8 +37,10 @@ internal static class SecuritySettings
         ContainerSecurity common = Of(spec, new SecurityContext(), spaces);
         return common with
         {
-            IsPrivileged = ContainerRules.AllOf(spec).Any(static one => one.SecurityContext?.Privileged == true)
-                || spec.EphemeralContainers?.Exists(static one => one.SecurityContext?.Privileged == true) == true,
+            IsPrivileged = ContainerRules.AllOf(spec)
+                .Any(static container => container.SecurityContext?.Privileged == true)
+                || spec.EphemeralContainers?.Exists(static container => container.SecurityContext?.Privileged == true)
+                    == true,
             // Runtimes reject a group without a user, and only the runtime knows the sandbox image's user.
             RunAsGroup = common.RunAsUser is null ? null : common.RunAsGroup,
             // The pod's seccomp profile may forbid calls that the sandbox's own process needs.
@@ -80,11 +82,11 @@ internal static class SecuritySettings
 
     /// <summary>The user that all containers of a pod run as; null if they differ, or one does not say.</summary>
     public static long? CommonUserOf(PodSpec spec) => ContainerRules.AllOf(spec)
-        .Select(one => one.SecurityContext?.RunAsUser ?? spec.SecurityContext?.RunAsUser)
+        .Select(container => container.SecurityContext?.RunAsUser ?? spec.SecurityContext?.RunAsUser)
         .Distinct().ToArray() is [var user] ? user : null;
 
     /// <summary>Why the container would violate runAsNonRoot; null if it would not.</summary>
-    public static string? RootFaultOf(PodSpec spec, SecurityContext? own, RuntimeImage image)
+    public static string? RootErrorOf(PodSpec spec, SecurityContext? own, RuntimeImage image)
     {
         long? user = own?.RunAsUser ?? spec.SecurityContext?.RunAsUser;
         return (own?.RunAsNonRoot ?? spec.SecurityContext?.RunAsNonRoot) != true ? null

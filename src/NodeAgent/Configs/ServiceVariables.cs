@@ -14,7 +14,7 @@ internal static class ServiceVariables
 
         yield return new(prefix + "_SERVICE_HOST", address);
         yield return new(prefix + "_SERVICE_PORT", Text(first.Port));
-        foreach (ServicePort port in service.Spec.Ports.Where(static one => one.Name.Length > 0))
+        foreach (ServicePort port in service.Spec.Ports.Where(static port => port.Name.Length > 0))
         {
             yield return new($"{prefix}_SERVICE_PORT_{NameOf(port.Name)}", Text(port.Port));
         }

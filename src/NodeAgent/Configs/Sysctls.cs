@@ -13,17 +13,19 @@ internal static class Sysctls
     ];
 
     /// <summary>With dots between its parts. Between slashes, a dot is part of a name (sysctl.d(5)).</summary>
-    public static string Normalize(string name) => name.FirstOrDefault(static one => one is '.' or '/') == '/'
-        ? string.Concat(name.Select(static one => one switch { '/' => '.', '.' => '/', _ => one }))
+    public static string Normalize(string name) => name.FirstOrDefault(
+        static character => character is '.' or '/') == '/'
+        ? string.Concat(name.Select(static character => character switch { '/' => '.', '.' => '/', _ => character }))
         : name;
 
     /// <summary>Why the pod may not have one of its settings; null if it may have all.</summary>
     /// <param name="spec">The pod's.</param>
     /// <param name="allowed">Beside the safe ones: names, or beginnings with a star.</param>
-    public static string? FaultOf(PodSpec spec, IReadOnlyList<string> allowed) => (spec.SecurityContext?.Sysctls ?? [])
-        .Select(one => FaultOf(Normalize(one.Name), spec, allowed)).FirstOrDefault(static fault => fault is not null);
+    public static string? Validate(PodSpec spec, IReadOnlyList<string> allowed) => (spec.SecurityContext?.Sysctls ?? [])
+        .Select(sysctl => Validate(Normalize(sysctl.Name), spec, allowed))
+        .FirstOrDefault(static error => error is not null);
 
-    private static string? FaultOf(string name, PodSpec spec, IReadOnlyList<string> allowed)
+    private static string? Validate(string name, PodSpec spec, IReadOnlyList<string> allowed)
     {
         bool isOfNetwork = name.StartsWith("net.", StringComparison.Ordinal);
         return !Safe.Contains(name) && !allowed.Any(pattern => Matches(Normalize(pattern), name))

@@ -21,15 +21,15 @@ internal sealed class NodePressure(TimeSpan holdMax)
     /// </summary>
     public void Observe(IEnumerable<string> conditions, DateTimeOffset now)
     {
-        foreach (string one in conditions)
+        foreach (string condition in conditions)
         {
-            (DateTimeOffset at, TimeSpan hold) = _seen.GetValueOrDefault(one);
+            (DateTimeOffset at, TimeSpan hold) = _seen.GetValueOrDefault(condition);
             bool isRecent = now - at < hold + holdMax;
-            _seen[one] = (now, Conditions.Contains(one) ? hold : _holds.After(isRecent ? hold : default));
+            _seen[condition] = (now, Conditions.Contains(condition) ? hold : _holds.After(isRecent ? hold : default));
         }
 
         IEnumerable<string> held =
-            from one in _seen where now - one.Value.At < one.Value.Hold || one.Value.At == now select one.Key;
+            from item in _seen where now - item.Value.At < item.Value.Hold || item.Value.At == now select item.Key;
         Volatile.Write(ref _conditions, [.. held.Order()]);
     }
 }

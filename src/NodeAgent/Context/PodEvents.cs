@@ -78,8 +78,9 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
 
     private static string PathOf(PodSpec spec, string container) =>
         container.Length == 0 ? ""
-        : spec.InitContainers?.Exists(one => one.Name == container) == true ? $"spec.initContainers{{{container}}}"
-        : spec.EphemeralContainers?.Exists(one => one.Name == container) == true
+        : spec.InitContainers?.Exists(candidate => candidate.Name == container) == true
+            ? $"spec.initContainers{{{container}}}"
+        : spec.EphemeralContainers?.Exists(candidate => candidate.Name == container) == true
             ? $"spec.ephemeralContainers{{{container}}}"
         : $"spec.containers{{{container}}}";
 }

@@ -10,18 +10,19 @@ internal static class ResizeText
 
     private static JsonArray? Of(List<Container>? containers) => containers is not { Count: > 0 } ? null : new(
     [
-        .. containers.Select(static one => Join(
-            ("name", one.Name),
-            ("resources", Join(("limits", Of(one.Resources.Limits)), ("requests", Of(one.Resources.Requests)))))),
+        .. containers.Select(static container => Join(
+            ("name", container.Name),
+            ("resources", Join(
+                ("limits", Of(container.Resources.Limits)), ("requests", Of(container.Resources.Requests)))))),
     ]);
 
     private static JsonObject? Of(Dictionary<string, Quantity>? amounts) => amounts is not { Count: > 0 } ? null : Join(
     [
-        .. amounts.OrderBy(static one => one.Key, StringComparer.Ordinal)
-            .Select(static one => (one.Key, (JsonNode?)one.Value.ToString())),
+        .. amounts.OrderBy(static pair => pair.Key, StringComparer.Ordinal)
+            .Select(static pair => (pair.Key, (JsonNode?)pair.Value.ToString())),
     ]);
 
     private static JsonObject Join(params (string Name, JsonNode? Value)[] fields) => new(
-        fields.Where(static one => one.Value is not null)
-            .Select(static one => KeyValuePair.Create(one.Name, one.Value)));
+        fields.Where(static entry => entry.Value is not null)
+            .Select(static entry => KeyValuePair.Create(entry.Name, entry.Value)));
 }

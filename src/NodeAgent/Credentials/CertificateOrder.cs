@@ -54,7 +54,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
 
     /// <summary>Null while it is not decided.</summary>
     private static string? CertificateOf(CertificateSigningRequest request) =>
-        request.Status.Conditions?.Find(static one => one.Type is "Denied" or "Failed") is { } refusal
+        request.Status.Conditions?.Find(static condition => condition.Type is "Denied" or "Failed") is { } refusal
             ? throw new IOException(
                 $"the request {request.Metadata.Name} for the node's certificate is {refusal.Type.ToLowerInvariant()} "
                 + $"({$"{refusal.Reason} {refusal.Message}".Trim()}): ask the cluster's administrator")

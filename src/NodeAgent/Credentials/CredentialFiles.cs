@@ -42,7 +42,7 @@ internal sealed class CredentialFiles(string kubeconfig)
             ("server", cluster.Server.OriginalString),
             ("tls-server-name", cluster.ServerName),
             ("proxy-url", cluster.Proxy?.OriginalString ?? ""),
-            ("certificate-authority-data", Convert.ToBase64String(Encoding.UTF8.GetBytes(cluster.Authorities.Text))),
+            ("certificate-authority-data", Convert.ToBase64String(Encoding.UTF8.GetBytes(cluster.CABundle.Text))),
         ];
         IEnumerable<string> lines = fields.Where(static field => field.Value.Length > 0)
             .Select(static field => $"{field.Name}: {Quote(field.Value)}")

@@ -27,14 +27,14 @@ internal static class ContainerMessages
         };
         message.Command.Add(config.Command);
         message.Args.Add(config.Args);
-        message.Envs.Add(config.Environment.Select(static one =>
-            new KeyValue { Key = one.Key, Value = ByteString.CopyFromUtf8(one.Value) }));
-        message.Mounts.Add(config.Mounts.Select(one => Of(one, config.Security.Namespaces)));
-        message.Devices.Add(config.Devices.Select(static one => new Device
+        message.Envs.Add(config.Environment.Select(static pair =>
+            new KeyValue { Key = pair.Key, Value = ByteString.CopyFromUtf8(pair.Value) }));
+        message.Mounts.Add(config.Mounts.Select(mount => Of(mount, config.Security.Namespaces)));
+        message.Devices.Add(config.Devices.Select(static device => new Device
         {
-            HostPath = one.HostPath,
-            ContainerPath = one.ContainerPath,
-            Permissions = one.IsReadOnly ? "r" : "mrw",
+            HostPath = device.HostPath,
+            ContainerPath = device.ContainerPath,
+            Permissions = device.IsReadOnly ? "r" : "mrw",
         }));
         message.Labels.Add(config.Labels.ToDictionary());
         message.Annotations.Add(config.Annotations.ToDictionary());
@@ -69,8 +69,8 @@ internal static class ContainerMessages
         Unified = { resources.Unified.ToDictionary() },
         HugepageLimits =
         {
-            resources.HugePageLimits.Select(static one =>
-                new HugepageLimit { PageSize = one.Key, Limit = (ulong)one.Value }),
+            resources.HugePageLimits.Select(static pair =>
+                new HugepageLimit { PageSize = pair.Key, Limit = (ulong)pair.Value }),
         },
     };
 

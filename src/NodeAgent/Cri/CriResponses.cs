@@ -24,7 +24,7 @@ internal static class CriResponses
         return Of(message.Id, message.Metadata, message.State, message.CreatedAt) with
         {
             Addresses = main.Length == 0 ? []
-                : [main, .. message.Network!.AdditionalIps.Select(static one => one.Ip)],
+                : [main, .. message.Network!.AdditionalIps.Select(static ip => ip.Ip)],
         };
     }
 
@@ -72,10 +72,10 @@ internal static class CriResponses
     {
         Handlers =
         [
-            .. status.RuntimeHandlers.Select(static one => new HandlerSupport(one.Name)
+            .. status.RuntimeHandlers.Select(static handler => new HandlerSupport(handler.Name)
             {
-                HasRecursiveReadOnlyMounts = one.Features?.RecursiveReadOnlyMounts == true,
-                HasUserNamespaces = one.Features?.UserNamespaces == true,
+                HasRecursiveReadOnlyMounts = handler.Features?.RecursiveReadOnlyMounts == true,
+                HasUserNamespaces = handler.Features?.UserNamespaces == true,
             }),
         ],
         HasStrictGroups = status.Features?.SupplementalGroupsPolicy == true,
@@ -100,8 +100,8 @@ internal static class CriResponses
         JsonNode? settings = status.Info.TryGetValue("cniconfig", out string? text) ? JsonNode.Parse(text) : null;
         return new CniFolders(
             $"{settings?["PluginConfDir"]}" is [_, ..] folder ? folder : CniFolders.Default.Configuration,
-            (settings?["PluginDirs"] as JsonArray)?.Select(static one => $"{one}")
-                .FirstOrDefault(static one => one.Length > 0) ?? CniFolders.Default.Programs);
+            (settings?["PluginDirs"] as JsonArray)?.Select(static item => $"{item}")
+                .FirstOrDefault(static item => item.Length > 0) ?? CniFolders.Default.Programs);
     }
 
     /// <param name="message">The status.</param>

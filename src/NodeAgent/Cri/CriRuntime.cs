@@ -43,16 +43,19 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public async Task<RuntimeVersion> VersionAsync(CancellationToken cancellation)
     {
-        VersionResponse answer = await CallAsync(_runtime.VersionAsync, new VersionRequest(), cancellation);
-        return new RuntimeVersion(answer.RuntimeName, answer.RuntimeVersion.TrimStart('v'));
+        VersionResponse response = await CallAsync(_runtime.VersionAsync, new VersionRequest(), cancellation);
+        return new RuntimeVersion(response.RuntimeName, response.RuntimeVersion.TrimStart('v'));
     }
 
     public async Task<string> StatusAsync(CancellationToken cancellation)
     {
-        StatusResponse answer = await CallAsync(_runtime.StatusAsync, new StatusRequest(), cancellation);
-        return string.Join(", ", answer.Status.Conditions.Where(static one => !one.Status).Select(static one =>
-            (one.Type == "NetworkReady" ? "container runtime network not ready: " : "container runtime not ready: ")
-            + $"{one.Type}=false reason:{one.Reason} message:{one.Message}"));
+        StatusResponse response = await CallAsync(_runtime.StatusAsync, new StatusRequest(), cancellation);
+        return string.Join(", ", response.Status.Conditions.Where(static condition => !condition.Status)
+            .Select(static condition =>
+            (condition.Type == "NetworkReady"
+                ? "container runtime network not ready: "
+                : "container runtime not ready: ")
+            + $"{condition.Type}=false reason:{condition.Reason} message:{condition.Message}"));
     }
 
     public async Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation)
@@ -97,16 +100,16 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         var filter = new PodSandboxFilter();
         Select(filter.LabelSelector, podUid);
-        ListPodSandboxResponse answer = await CallAsync(
+        ListPodSandboxResponse response = await CallAsync(
             _runtime.ListPodSandboxAsync, new ListPodSandboxRequest { Filter = filter }, cancellation);
-        return [.. answer.Items.Select(CriResponses.Of)];
+        return [.. response.Items.Select(CriResponses.Of)];
     }
 
     public async Task<RuntimeSandbox?> PodSandboxStatusAsync(string id, CancellationToken cancellation)
     {
-        PodSandboxStatusResponse? answer = await FindAsync(
+        PodSandboxStatusResponse? response = await FindAsync(
             _runtime.PodSandboxStatusAsync, new PodSandboxStatusRequest { PodSandboxId = id }, cancellation);
-        return answer is null ? null : CriResponses.Of(answer.Status);
+        return response is null ? null : CriResponses.Of(response.Status);
     }
 
     public async Task<string> CreateContainerAsync(
@@ -144,16 +147,18 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         var filter = new ContainerFilter();
         Select(filter.LabelSelector, podUid);
-        ListContainersResponse answer = await CallAsync(
+        ListContainersResponse response = await CallAsync(
             _runtime.ListContainersAsync, new ListContainersRequest { Filter = filter }, cancellation);
-        return [.. answer.Containers.Select(CriResponses.Of)];
+        return [.. response.Containers.Select(CriResponses.Of)];
     }
 
     public async Task<RuntimeContainer?> ContainerStatusAsync(RuntimeContainer listed, CancellationToken cancellation)
     {
-        ContainerStatusResponse? answer = await FindAsync(
+        ContainerStatusResponse? response = await FindAsync(
             _runtime.ContainerStatusAsync, new ContainerStatusRequest { ContainerId = listed.Id }, cancellation);
-        return answer is null ? null : CriResponses.Of(answer.Status, listed, TerminationMessage.Of(answer.Status));
+        return response is null
+            ? null
+            : CriResponses.Of(response.Status, listed, TerminationMessage.Of(response.Status));
     }
 
     public async Task<ExecSyncResult> ExecSyncAsync(
@@ -167,8 +172,9 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         };
         try
         {
-            ExecSyncResponse answer = await _runtime.ExecSyncAsync(request, cancellationToken: cancellation);
-            return new ExecSyncResult(answer.ExitCode, answer.Stdout.ToStringUtf8() + answer.Stderr.ToStringUtf8());
+            ExecSyncResponse response = await _runtime.ExecSyncAsync(request, cancellationToken: cancellation);
+            return new ExecSyncResult(
+                response.ExitCode, response.Stdout.ToStringUtf8() + response.Stderr.ToStringUtf8());
         }
         catch (RpcException exception) when (exception.StatusCode == StatusCode.DeadlineExceeded)
         {
@@ -176,7 +182,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
         catch (RpcException exception)
         {
-            throw FaultOf(exception, cancellation);
+            throw ErrorOf(exception, cancellation);
         }
     }
 
@@ -238,15 +244,15 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
         catch (RpcException exception)
         {
-            throw FaultOf(exception, cancellation);
+            throw ErrorOf(exception, cancellation);
         }
     }
 
     public async Task<RuntimeImage?> ImageStatusAsync(string image, CancellationToken cancellation)
     {
         var request = new ImageStatusRequest { Image = new ImageSpec { Image = image } };
-        ImageStatusResponse answer = await CallAsync(_images.ImageStatusAsync, request, cancellation);
-        return answer.Image is { Id.Length: > 0 } found ? CriResponses.Of(found, "") : null;
+        ImageStatusResponse response = await CallAsync(_images.ImageStatusAsync, request, cancellation);
+        return response.Image is { Id.Length: > 0 } found ? CriResponses.Of(found, "") : null;
     }
 
     public Task PullImageAsync(string image, RegistryLogin? login, CancellationToken cancellation)
@@ -264,8 +270,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         StatusResponse status = await CallAsync(
             _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
         string sandbox = CriResponses.SandboxImageIn(status.Info);
-        ListImagesResponse answer = await CallAsync(_images.ListImagesAsync, new ListImagesRequest(), cancellation);
-        return [.. answer.Images.Select(one => CriResponses.Of(one, sandbox))];
+        ListImagesResponse response = await CallAsync(_images.ListImagesAsync, new ListImagesRequest(), cancellation);
+        return [.. response.Images.Select(image => CriResponses.Of(image, sandbox))];
     }
 
     public Task RemoveImageAsync(string id, CancellationToken cancellation) => FindAsync(
@@ -273,16 +279,16 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public async Task<string> ImageFolderAsync(CancellationToken cancellation)
     {
-        ImageFsInfoResponse answer =
+        ImageFsInfoResponse response =
             await CallAsync(_images.ImageFsInfoAsync, new ImageFsInfoRequest(), cancellation);
-        return answer.ImageFilesystems is [var first, ..] ? first.FsId?.Mountpoint ?? "" : "";
+        return response.ImageFilesystems is [var first, ..] ? first.FsId?.Mountpoint ?? "" : "";
     }
 
     public async Task<IReadOnlyList<ContainerUsage>> ListUsageAsync(CancellationToken cancellation)
     {
-        ListContainerStatsResponse answer =
+        ListContainerStatsResponse response =
             await CallAsync(_runtime.ListContainerStatsAsync, new ListContainerStatsRequest(), cancellation);
-        return [.. answer.Stats.Select(CriResponses.Of)];
+        return [.. response.Stats.Select(CriResponses.Of)];
     }
 
     public void Dispose() => _channel.Dispose();
@@ -310,8 +316,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    private async Task<TAnswer> CallAsync<TRequest, TAnswer>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TAnswer>> method, TRequest request, CancellationToken cancellation)
+    private async Task<TResponse> CallAsync<TRequest, TResponse>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> method, TRequest request, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(TimeoutOf(request), _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
@@ -322,14 +328,14 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         catch (RpcException exception)
         {
             throw timeout.IsCancellationRequested
-                ? new RuntimeException("context deadline exceeded", exception) : FaultOf(exception, cancellation);
+                ? new RuntimeException("context deadline exceeded", exception) : ErrorOf(exception, cancellation);
         }
     }
 
     /// <summary>Null if what the request names is not there.</summary>
-    private async Task<TAnswer?> FindAsync<TRequest, TAnswer>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TAnswer>> method, TRequest request, CancellationToken cancellation)
-        where TAnswer : class
+    private async Task<TResponse?> FindAsync<TRequest, TResponse>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> method, TRequest request, CancellationToken cancellation)
+        where TResponse : class
     {
         try
         {
@@ -351,7 +357,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         _ => CallTimeout,
     };
 
-    private static Exception FaultOf(RpcException exception, CancellationToken cancellation) =>
+    private static Exception ErrorOf(RpcException exception, CancellationToken cancellation) =>
         cancellation.IsCancellationRequested
             ? new OperationCanceledException(exception.Message, exception, cancellation)
             : new RuntimeException(exception.Status.Detail, exception);

@@ -23,17 +23,18 @@ internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
     private async Task CompareAsync(Action<string> changed, CancellationToken cancellation)
     {
         Dictionary<string, (string PodUid, ContainerRunState State)> now = new(StringComparer.Ordinal);
-        foreach (RuntimeContainer one in await runtime.ListContainersAsync("", cancellation))
+        foreach (RuntimeContainer container in await runtime.ListContainersAsync("", cancellation))
         {
-            now[one.Id] = (one.PodUid, one.State);
+            now[container.Id] = (container.PodUid, container.State);
         }
 
-        foreach (RuntimeSandbox one in await runtime.ListPodSandboxAsync("", cancellation))
+        foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync("", cancellation))
         {
-            now[one.Id] = (one.Pod.Uid, one.IsReady ? ContainerRunState.Running : ContainerRunState.Exited);
+            now[sandbox.Id] = (sandbox.Pod.Uid, sandbox.IsReady ? ContainerRunState.Running : ContainerRunState.Exited);
         }
 
-        IEnumerable<string> pods = now.Except(_known).Concat(_known.Except(now)).Select(static one => one.Value.PodUid);
+        IEnumerable<string> pods =
+            now.Except(_known).Concat(_known.Except(now)).Select(static pair => pair.Value.PodUid);
         foreach (string pod in pods.Distinct().ToArray())
         {
             changed(pod);

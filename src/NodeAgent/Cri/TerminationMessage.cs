@@ -45,7 +45,7 @@ internal static class TerminationMessage
     private static string ReadFile(ContainerStatus status)
     {
         if (!status.Labels.TryGetValue(ContainerLabels.MessagePath, out string? path)
-            || status.Mounts.FirstOrDefault(one => one.ContainerPath == path) is not { } mount
+            || status.Mounts.FirstOrDefault(mount => mount.ContainerPath == path) is not { } mount
             || !File.Exists(mount.HostPath))
         {
             return "";

@@ -61,7 +61,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     private string Plugins => Path.Combine(Folder.Data, PluginsFolder);
 
     public static IEnumerable<CsiRecord> AllOf(PodFolder folder) =>
-        folder.VolumesOf(Type).Select(one => Read(folder, Path.Combine(one, FileName))).OfType<CsiRecord>();
+        folder.VolumesOf(Type).Select(item => Read(folder, Path.Combine(item, FileName))).OfType<CsiRecord>();
 
     /// <summary>The records of all pods of a node.</summary>
     public static IEnumerable<CsiRecord> AllOf(string data) => PodFolder.All(data).SelectMany(AllOf);
@@ -79,7 +79,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     /// </summary>
     public static List<string>? InUse(string data) =>
         AllOf(data).ToList().Concat(AllToUnstage(data).ToList()).Concat(AllOf(data))
-            .Where(static one => one.IsAttached).Select(static one => one.UniqueName).Distinct()
+            .Where(static record => record.IsAttached).Select(static record => record.UniqueName).Distinct()
             .Order(StringComparer.Ordinal).ToList() is { Count: > 0 } names ? names : null;
 
     /// <summary>As it is on the disk; null if it is not.</summary>

@@ -21,10 +21,10 @@ internal sealed class DriverClient(string name, PluginSocket socket, KubeletPath
     /// <summary>Fetched for each volume: the driver may have been replaced behind its socket.</summary>
     public async Task<HashSet<NodeCall>> GetCapabilitiesAsync(CancellationToken cancellation)
     {
-        NodeGetCapabilitiesResponse answer = await socket.CallAsync(
+        NodeGetCapabilitiesResponse response = await socket.CallAsync(
             static (channel, options) => new NodeClient(channel).NodeGetCapabilitiesAsync(new NoFields(), options),
             cancellation);
-        return [.. answer.Capabilities.Select(static one => one.Rpc?.Type ?? NodeCall.Unknown)];
+        return [.. response.Capabilities.Select(static capability => capability.Rpc?.Type ?? NodeCall.Unknown)];
     }
 
     public Task StageAsync(NodeStageVolumeRequest request, CancellationToken cancellation) => socket.CallAsync(

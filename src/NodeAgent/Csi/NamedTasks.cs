@@ -59,5 +59,6 @@ internal sealed class NamedTasks
     }
 
     private void Cancel(Func<string, bool> matches) =>
-        _running.Values.Where(one => matches(one.Name)).ToList().ForEach(static one => _ = one.Stop.CancelAsync());
+        _running.Values.Where(entry => matches(entry.Name)).ToList()
+            .ForEach(static entry => _ = entry.Stop.CancelAsync());
 }

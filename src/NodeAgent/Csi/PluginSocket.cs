@@ -15,8 +15,8 @@ namespace Keelson.NodeAgent.Csi;
 internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider time)
 {
     /// <exception cref="DriverException">It has failed, or has not answered in time.</exception>
-    public async Task<TAnswer> CallAsync<TAnswer>(
-        Func<ChannelBase, CallOptions, AsyncUnaryCall<TAnswer>> call, CancellationToken cancellation)
+    public async Task<TResponse> CallAsync<TResponse>(
+        Func<ChannelBase, CallOptions, AsyncUnaryCall<TResponse>> call, CancellationToken cancellation)
     {
         using var channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
         {

@@ -22,7 +22,7 @@ internal static class EvictionPlan
 
     /// <summary>Whether the images may be on a disk that is low. One of another size is another disk.</summary>
     public static bool HasImages(IEnumerable<ResourceSignal> low, IEnumerable<ResourceSignal> all) => all
-        .Where(static one => one.Name == EvictionThreshold.ImageDisk)
+        .Where(static signal => signal.Name == EvictionThreshold.ImageDisk)
         .All(images => low.Any(disk => disk.Capacity == images.Capacity));
 
     public static string ResourceOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
@@ -32,10 +32,10 @@ internal static class EvictionPlan
     /// request. Null if no pod may be evicted.
     /// </summary>
     public static PodUsage? Choose(string resource, IEnumerable<PodUsage> pods) => pods
-        .Where(static one => !CriticalPods.IsCritical(one.Pod))
-        .OrderByDescending(one => one.Of(resource) > PodAmounts.Of(resource, one.Pod))
-        .ThenBy(static one => one.Pod.Spec.Priority ?? 0)
-        .ThenByDescending(one => one.Of(resource) - PodAmounts.Of(resource, one.Pod))
+        .Where(static usage => !CriticalPods.IsCritical(usage.Pod))
+        .OrderByDescending(usage => usage.Of(resource) > PodAmounts.Of(resource, usage.Pod))
+        .ThenBy(static usage => usage.Pod.Spec.Priority ?? 0)
+        .ThenByDescending(usage => usage.Of(resource) - PodAmounts.Of(resource, usage.Pod))
         .FirstOrDefault();
 
     /// <param name="pod">The pod to evict.</param>
@@ -44,7 +44,7 @@ internal static class EvictionPlan
     public static string Explain(PodUsage pod, EvictionThreshold threshold, ResourceSignal signal)
     {
         string resource = ResourceOf(signal.Name);
-        IEnumerable<string> overuse = pod.Containers.Select(one => Explain(pod.Pod, one, resource));
+        IEnumerable<string> overuse = pod.Containers.Select(usage => Explain(pod.Pod, usage, resource));
         return $"The node was low on resource: {resource}. Threshold quantity: {threshold.Of(signal.Capacity)}, "
             + $"available: {Text(signal.Available / 1024 * 1024)}. {string.Concat(overuse)}";
     }
@@ -52,7 +52,7 @@ internal static class EvictionPlan
     /// <summary>Empty for a container that takes no more than it requested.</summary>
     private static string Explain(Pod pod, ContainerUsage usage, string resource)
     {
-        Quantity request = pod.Spec.Containers?.Find(one => one.Name == usage.Name)?.Resources.Requests
+        Quantity request = pod.Spec.Containers?.Find(container => container.Name == usage.Name)?.Resources.Requests
             ?.GetValueOrDefault(resource) ?? default;
         long used = resource == Memory ? usage.Memory : usage.Disk;
         return used <= request.Value ? ""

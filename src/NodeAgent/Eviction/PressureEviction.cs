@@ -50,11 +50,11 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         PodWorker[] limited =
         [
-            .. workers.List().Where(static one =>
-                IsEvictable(one) && StorageLimits.HasAny(one.Pod.Spec) && !CriticalPods.IsCritical(one.Pod)),
+            .. workers.List().Where(static worker =>
+                IsEvictable(worker) && StorageLimits.HasAny(worker.Pod.Spec) && !CriticalPods.IsCritical(worker.Pod)),
         ];
         IReadOnlyList<PodUsage> pods = limited.Length == 0 ? []
-            : await _resources.ReadPodsAsync(limited.Select(static one => one.Pod), cancellation);
+            : await _resources.ReadPodsAsync(limited.Select(static worker => worker.Pod), cancellation);
         foreach ((PodWorker worker, PodUsage usage) in limited.Zip(pods))
         {
             if (StorageLimits.FindExcess(usage) is { } message)
@@ -70,7 +70,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
         agent.Pressure.Observe(
-            met.Select(static one => PressureRules.ConditionOf(one.Signal.Name)), agent.Clock.Now);
+            met.Select(static entry => PressureRules.ConditionOf(entry.Signal.Name)), agent.Clock.Now);
         _checksUnderPressure = met.Length == 0 ? 0 : _checksUnderPressure + 1;
         IReadOnlyList<PodWorker> pods = workers.List();
         if (met.Length == 0 || pods.Any(IsAwaited))
@@ -83,7 +83,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         string resource = EvictionPlan.ResourceOf(signal.Name);
         agent.Events.OfNode(agent.NodeName, "EvictionThresholdMet", $"Attempting to reclaim {resource}");
         if (resource == EvictionPlan.Memory
-            || !await FreeDiskAsync(pods, met.Select(static one => one.Signal), cancellation))
+            || !await FreeDiskAsync(pods, met.Select(static entry => entry.Signal), cancellation))
         {
             await EvictAsync(pods, threshold, signal, cancellation);
         }
@@ -103,10 +103,11 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         IEnumerable<PodWorker> pods, IEnumerable<ResourceSignal> low, CancellationToken cancellation)
     {
         // Each pod counts once, because its cleanup may never succeed.
-        PodWorker[] finished = [.. pods.Where(static one => one.HasFinished && !one.HasFreedDisk && !one.FreesDisk)];
-        foreach (PodWorker one in finished)
+        PodWorker[] finished =
+            [.. pods.Where(static worker => worker.HasFinished && !worker.HasFreedDisk && !worker.FreesDisk)];
+        foreach (PodWorker candidate in finished)
         {
-            one.FreeDisk();
+            candidate.FreeDisk();
         }
 
         bool mayHelp = EvictionPlan.HasImages(low, await _resources.ReadSignalsAsync(cancellation));
@@ -133,13 +134,13 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         CancellationToken cancellation)
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
-        IEnumerable<Pod> running = pods.Where(IsEvictable).Select(static one => one.Pod);
+        IEnumerable<Pod> running = pods.Where(IsEvictable).Select(static worker => worker.Pod);
         IEnumerable<PodUsage> candidates = (await _resources.ReadPodsAsync(running, cancellation))
-            .Where(one => !EvictionPlan.IsSpared(resource, one.Of(resource), _checksUnderPressure));
+            .Where(usage => !EvictionPlan.IsSpared(resource, usage.Of(resource), _checksUnderPressure));
         if (EvictionPlan.Choose(resource, candidates) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);
-            _evicting = pods.First(one => one.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
+            _evicting = pods.First(worker => worker.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
             _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout;
             agent.Events.Warning(chosen.Pod, "", "Evicted", message);
             if (resource == EvictionPlan.Disk)

@@ -16,7 +16,7 @@ internal static class StorageLimits
         VolumeExcesses(usage).Concat(PodExcesses(usage)).Concat(ContainerExcesses(usage)).FirstOrDefault();
 
     private static IEnumerable<Volume> LimitedVolumesOf(PodSpec spec) =>
-        (spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "", SizeLimit.IsZero: false });
+        (spec.Volumes ?? []).Where(static volume => volume.EmptyDir is { Medium: "", SizeLimit.IsZero: false });
 
     private static Quantity LimitOf(PodSpec spec) => PodResources.SumLimits(spec).GetValueOrDefault(EvictionPlan.Disk);
 
@@ -34,7 +34,7 @@ internal static class StorageLimits
     private static IEnumerable<string> ContainerExcesses(PodUsage usage) =>
         from container in ContainerRules.LongRunningOf(usage.Pod.Spec)
         let limit = container.Resources.Limits?.GetValueOrDefault(EvictionPlan.Disk) ?? default
-        let written = usage.Containers.Where(one => one.Name == container.Name).Sum(static one => one.Disk)
+        let written = usage.Containers.Where(usage => usage.Name == container.Name).Sum(static usage => usage.Disk)
         where !limit.IsZero && written + usage.Logs.GetValueOrDefault(container.Name) > limit.Value
         select $"Container {container.Name} exceeded its local ephemeral storage limit \"{limit}\". ";
 }

@@ -47,8 +47,8 @@ internal sealed record MountEntry(string Device, string Root, string MountPoint,
 
     /// <summary>The mount that a path lies on.</summary>
     public static MountEntry? Containing(string path, IEnumerable<MountEntry> all) => all
-        .Where(one => $"{path}/".StartsWith($"{one.MountPoint.TrimEnd('/')}/", StringComparison.Ordinal))
-        .Reverse().MaxBy(static one => one.MountPoint.Length);
+        .Where(entry => $"{path}/".StartsWith($"{entry.MountPoint.TrimEnd('/')}/", StringComparison.Ordinal))
+        .Reverse().MaxBy(static entry => entry.MountPoint.Length);
 
     private static string PathOf(string text) =>
         text.Replace(@"\040", " ").Replace(@"\011", "\t").Replace(@"\012", "\n").Replace(@"\134", @"\");

@@ -48,13 +48,13 @@ internal static class MountPoints
         }
 
         MountEntry[] all = MountEntry.ReadAll();
-        if (Array.FindLast(all, one => one.MountPoint == folder) is { } own
-            && MountEntry.Containing(folder, all.Where(one => one.MountPoint != folder)) is { } outer
+        if (Array.FindLast(all, entry => entry.MountPoint == folder) is { } own
+            && MountEntry.Containing(folder, all.Where(entry => entry.MountPoint != folder)) is { } outer
             && own.Device == outer.Device
             && own.Root == Path.Join(outer.Root, Path.GetRelativePath(outer.MountPoint, folder))
             // What the administrator has mounted there since has no covered original, and would be lost.
-            && all.Where(one => one.ParentId == own.Id)
-                .All(inner => all.Count(one => one.MountPoint == inner.MountPoint) > 1))
+            && all.Where(entry => entry.ParentId == own.Id)
+                .All(inner => all.Count(entry => entry.MountPoint == inner.MountPoint) > 1))
         {
             NativeFiles.Unmount(folder);
         }
@@ -64,7 +64,7 @@ internal static class MountPoints
     public static bool IsListed(string point) =>
         NativeFiles.Resolve(Path.GetDirectoryName(point)!) is { } folder
         && Path.Join(folder, Path.GetFileName(point)) is var path
-        && Array.Exists(MountEntry.ReadAll(), one => one.MountPoint == path);
+        && Array.Exists(MountEntry.ReadAll(), entry => entry.MountPoint == path);
 
     /// <summary>
     /// Enables mount propagation between a node's folder and containers that mount it. Under systemd it is already on;
@@ -123,7 +123,7 @@ internal static class MountPoints
     /// are the administrator's, such as a disk for claims.
     /// </summary>
     private static IEnumerable<string> MountsBelow(string folder) => MountEntry.ReadAll()
-        .Select(static one => one.MountPoint).OrderBy(static one => one.Length)
-        .Where(one => one.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
-            || one.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
+        .Select(static entry => entry.MountPoint).OrderBy(static item => item.Length)
+        .Where(item => item.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
+            || item.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
 }

@@ -29,7 +29,7 @@ internal sealed class PodFolder(string data, string uid)
 
     public static IEnumerable<PodFolder> All(string data) => Path.Combine(data, "pods") is var pods
         && Directory.Exists(pods)
-            ? Directory.GetDirectories(pods).Select(one => new PodFolder(data, Path.GetFileName(one))) : [];
+            ? Directory.GetDirectories(pods).Select(item => new PodFolder(data, Path.GetFileName(item))) : [];
 
     /// <summary>
     /// Volumes are open to any user in a container, so this folder's mode keeps the host's users out.
@@ -49,7 +49,7 @@ internal sealed class PodFolder(string data, string uid)
 
     /// <summary>Another pod of the node has the persistent volume, or is about to get it.</summary>
     public bool Shares(string persistentVolume) =>
-        All(data).Any(one => one.Uid != uid && File.Exists(one.MarkOf(persistentVolume)));
+        All(data).Any(folder => folder.Uid != uid && File.Exists(folder.MarkOf(persistentVolume)));
 
     public string SubPathOf(string volume, string container, int index) =>
         EntryOf("parts", string.Create(CultureInfo.InvariantCulture, $"{volume}-{container}-{index}"));

@@ -33,15 +33,16 @@ internal sealed class ImageCleanup(AgentContext agent)
         DateTimeOffset now = agent.Clock.Now;
         IReadOnlyList<RuntimeImage> images = await agent.Runtime.ListImagesAsync(cancellation);
         IReadOnlyList<RuntimeContainer> containers = await agent.Runtime.ListContainersAsync("", cancellation);
-        _ages = ImagePlan.Observe(_ages, images, containers.Select(static one => one.ImageRef).ToHashSet(), now);
+        _ages = ImagePlan.Observe(
+            _ages, images, containers.Select(static container => container.ImageRef).ToHashSet(), now);
         long freed = 0;
-        foreach (RuntimeImage one in ImagePlan.Choose(images, _ages, agent.Settings.ImageAgeLeast, now)
+        foreach (RuntimeImage image in ImagePlan.Choose(images, _ages, agent.Settings.ImageAgeLeast, now)
             .TakeWhile(_ => freed < wanted))
         {
             try
             {
-                await agent.Runtime.RemoveImageAsync(one.Id, cancellation);
-                freed += one.Size;
+                await agent.Runtime.RemoveImageAsync(image.Id, cancellation);
+                freed += image.Size;
             }
             catch (RuntimeException exception)
             {

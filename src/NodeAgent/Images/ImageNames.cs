@@ -6,19 +6,20 @@ namespace Keelson.NodeAgent.Images;
 internal static partial class ImageNames
 {
     /// <summary>Why the image name is invalid, in the kubelet's words; null if it is valid.</summary>
-    public static string? FaultOf(string image)
+    public static string? Validate(string image)
     {
         string[] parts = image.Split('/', 2);
         bool hasRegistry = parts.Length == 2
-            && (parts[0] == "localhost" || parts[0].Any(static one => one is '.' or ':' or (>= 'A' and <= 'Z')));
+            && (parts[0] == "localhost"
+                || parts[0].Any(static character => character is '.' or ':' or (>= 'A' and <= 'Z')));
         string rest = hasRegistry ? parts[1] : parts.Length == 2 ? image : $"library/{image}";
         string repository = rest.Split(':')[0];
-        string? fault = repository.Any(char.IsUpper)
+        string? error = repository.Any(char.IsUpper)
                 ? $"invalid reference format: repository name ({repository}) must be lowercase"
             : !Repository().IsMatch(rest) || (hasRegistry && !Registry().IsMatch(parts[0])) ? "invalid reference format"
             : null;
-        return fault is null ? null
-            : $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {fault}";
+        return error is null ? null
+            : $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}";
     }
 
     [GeneratedRegex(@"\A(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\[[a-fA-F0-9:]+\])(?::[0-9]+)?\z")]

@@ -17,12 +17,12 @@ internal static class ImagePlan
         IReadOnlyDictionary<string, ImageAge> before,
         IEnumerable<RuntimeImage> images,
         IReadOnlySet<string> used,
-        DateTimeOffset now) => images.DistinctBy(static one => one.Id).ToDictionary(
-            static one => one.Id,
-            one =>
+        DateTimeOffset now) => images.DistinctBy(static image => image.Id).ToDictionary(
+            static image => image.Id,
+            image =>
             {
-                ImageAge age = before.TryGetValue(one.Id, out ImageAge known) ? known : new ImageAge(now, default);
-                return used.Contains(one.Id) ? age with { LastUsed = now } : age;
+                ImageAge age = before.TryGetValue(image.Id, out ImageAge known) ? known : new ImageAge(now, default);
+                return used.Contains(image.Id) ? age with { LastUsed = now } : age;
             });
 
     /// <returns>In the order in which they go, until enough is free.</returns>
@@ -35,7 +35,7 @@ internal static class ImagePlan
         IReadOnlyDictionary<string, ImageAge> ages,
         TimeSpan ageMin,
         DateTimeOffset now) => images
-            .Where(one => !one.IsPinned && ages[one.Id] is var age
+            .Where(image => !image.IsPinned && ages[image.Id] is var age
                 && age.LastUsed < now && now - age.FirstSeen >= ageMin)
-            .OrderBy(one => ages[one.Id].LastUsed).ThenBy(one => ages[one.Id].FirstSeen);
+            .OrderBy(image => ages[image.Id].LastUsed).ThenBy(image => ages[image.Id].FirstSeen);
 }

@@ -25,16 +25,16 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
     private DateTimeOffset Now => agent.Clock.Now;
 
     /// <returns>The image, or why there is none; and the backoff after the next failure.</returns>
-    public async Task<(RuntimeImage? Image, StartFault? Fault, ContainerBackoff Pull)> EnsureAsync(
+    public async Task<(RuntimeImage? Image, StartError? Error, ContainerBackoff Pull)> EnsureAsync(
         Pod pod, Container container, ContainerBackoff pull, CancellationToken cancellation)
     {
         string name = container.Image;
         // Also if nothing is pulled: a secret that is missing is worth an event before it is needed.
         IReadOnlyList<Secret> secrets = await ReadSecretsAsync(pod, cancellation);
-        if (ImageNames.FaultOf(name) is { } fault)
+        if (ImageNames.Validate(name) is { } error)
         {
-            agent.Events.Warning(pod, container.Name, "InspectFailed", fault);
-            return (null, new StartFault("InvalidImageName", fault, Now + ContainerBackoff.Max), pull);
+            agent.Events.Warning(pod, container.Name, "InspectFailed", error);
+            return (null, new StartError("InvalidImageName", error, Now + ContainerBackoff.Max), pull);
         }
 
         try
@@ -51,7 +51,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
             {
                 string message = $"Container image \"{name}\" is not present with pull policy of Never";
                 agent.Events.Warning(pod, container.Name, "ErrImageNeverPull", message);
-                return (null, new StartFault("ErrImageNeverPull", message, Now + ContainerBackoff.Initial), pull);
+                return (null, new StartError("ErrImageNeverPull", message, Now + ContainerBackoff.Initial), pull);
             }
 
             return (await PullAsync(pod, container, secrets, cancellation), null, default);
@@ -61,7 +61,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
             agent.Events.Warning(
                 pod, container.Name, "Failed", $"Failed to pull image \"{name}\": {exception.Message}");
             ContainerBackoff next = pull.Next(Now, Now);
-            return (null, FaultOf(name, exception.Message, next.Delay), next);
+            return (null, ErrorOf(name, exception.Message, next.Delay), next);
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
     /// </summary>
     private async Task PullAsync(string name, IReadOnlyList<RegistryLogin> logins, CancellationToken cancellation)
     {
-        List<string> faults = [];
+        List<string> errors = [];
         RegistryLogin?[] tries = logins.Count > 0 ? [.. logins] : [null];
         foreach (RegistryLogin? login in tries)
         {
@@ -101,11 +101,11 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
             }
             catch (RuntimeException exception)
             {
-                faults.Add(exception.Message);
+                errors.Add(exception.Message);
             }
         }
 
-        string[] all = [.. faults.Distinct()];
+        string[] all = [.. errors.Distinct()];
         throw new RuntimeException(all is [var only] ? only : $"[{string.Join(", ", all)}]");
     }
 
@@ -150,17 +150,17 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
         }
     }
 
-    private StartFault FaultOf(string image, string message, TimeSpan delay)
+    private StartError ErrorOf(string image, string message, TimeSpan delay)
     {
         (string reason, string? text) =
-            Array.Find(Known, one => message.StartsWith(one.Reason, StringComparison.Ordinal));
+            Array.Find(Known, entry => message.StartsWith(entry.Reason, StringComparison.Ordinal));
         string shown = text is null ? message
             : $"image pull failed for {image} because {text}{message[reason.Length..]}";
         reason ??= "ErrImagePull";
         string backoff = $"Back-off pulling image \"{image}\": {reason}: {shown}";
-        return new StartFault(reason, shown, Now + delay)
+        return new StartError(reason, shown, Now + delay)
         {
-            Later = new StartFault("ImagePullBackOff", backoff, Now + delay),
+            Later = new StartError("ImagePullBackOff", backoff, Now + delay),
             LaterFrom = Now + ErrorShownFor,
         };
     }

@@ -17,12 +17,12 @@ internal static class RegistryLogins
     public static IReadOnlyList<RegistryLogin> Find(string image, IEnumerable<Secret> secrets)
     {
         ILookup<string, RegistryLogin> all = secrets.SelectMany(Read).ToLookup(
-            static one => one.Place, static one => one.Login, StringComparer.Ordinal);
+            static entry => entry.Place, static entry => entry.Login, StringComparer.Ordinal);
         string repository = RepositoryOf(image);
         RegistryLogin[] found =
         [
-            .. all.Where(one => Covers(one.Key, repository))
-                .OrderByDescending(static one => one.Key, StringComparer.Ordinal).SelectMany(static one => one),
+            .. all.Where(group => Covers(group.Key, repository))
+                .OrderByDescending(static group => group.Key, StringComparer.Ordinal).SelectMany(static group => group),
         ];
         return found.Length > 0 || !repository.StartsWith("docker.io/", StringComparison.Ordinal)
             ? found : [.. all[DefaultRegistry]];
@@ -81,7 +81,7 @@ internal static class RegistryLogins
             using var document = JsonDocument.Parse(content);
             JsonElement root = document.RootElement;
             return (secret.Type == "kubernetes.io/dockerconfigjson" ? PropertyOf(root, "auths") : root) is { } all
-                ? [.. all.EnumerateObject().Select(static one => (PatternOf(one.Name), LoginOf(one.Value)))] : [];
+                ? [.. all.EnumerateObject().Select(static item => (PatternOf(item.Name), LoginOf(item.Value)))] : [];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {
@@ -113,8 +113,8 @@ internal static class RegistryLogins
 
     /// <summary>Go's decoder of JSON ignores the case of names.</summary>
     private static JsonElement? PropertyOf(JsonElement owner, string name) => owner.EnumerateObject()
-        .Where(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        .Select(static one => (JsonElement?)one.Value).LastOrDefault();
+        .Where(item => item.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        .Select(static item => (JsonElement?)item.Value).LastOrDefault();
 
     /// <summary>Base64, whose padding some tools leave out.</summary>
     private static byte[] Decode(string text)

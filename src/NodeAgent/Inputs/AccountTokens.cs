@@ -18,23 +18,23 @@ internal sealed class AccountTokens(AgentContext agent)
     public async Task<Dictionary<TokenPurpose, string>> ReadAsync(
         Pod pod, IEnumerable<TokenPurpose> wanted, CancellationToken cancellation)
     {
-        foreach (TokenPurpose one in wanted)
+        foreach (TokenPurpose purpose in wanted)
         {
             DateTimeOffset now = agent.Time.GetUtcNow();
             // A token expires by the wall clock, which goes on while the machine sleeps, but may also be set back.
-            if (!_tokens.TryGetValue(one, out CachedToken? known)
+            if (!_tokens.TryGetValue(purpose, out CachedToken? known)
                 || known.RenewAt <= now || known.SteadyRenewAt <= agent.Clock.Now)
             {
-                TokenRequest answer = await RequestAsync(pod, one, cancellation);
-                TimeSpan use = ((answer.Status.ExpirationTimestamp ?? now) - now) * 0.8;
-                _tokens[one] = new CachedToken(answer.Status.Token, now + use, agent.Clock.Now + use)
+                TokenRequest response = await RequestAsync(pod, purpose, cancellation);
+                TimeSpan use = ((response.Status.ExpirationTimestamp ?? now) - now) * 0.8;
+                _tokens[purpose] = new CachedToken(response.Status.Token, now + use, agent.Clock.Now + use)
                 {
-                    End = answer.Status.ExpirationTimestamp ?? now,
+                    End = response.Status.ExpirationTimestamp ?? now,
                 };
             }
         }
 
-        return _tokens.ToDictionary(static one => one.Key, static one => one.Value.Text);
+        return _tokens.ToDictionary(static pair => pair.Key, static pair => pair.Value.Text);
     }
 
     /// <summary>When a token that was read is no longer valid.</summary>

@@ -61,9 +61,11 @@ internal sealed class InputsReader(AgentContext agent)
         try
         {
             await ReadAsync<ConfigMap>(
-                pod, PodReferences.ConfigMapsOf(pod.Spec).Where(one => IsDue(ConfigMap.Definition, one)), cancellation);
+                pod,
+                PodReferences.ConfigMapsOf(pod.Spec).Where(item => IsDue(ConfigMap.Definition, item)),
+                cancellation);
             await ReadAsync<Secret>(
-                pod, PodReferences.SecretsOf(pod.Spec).Where(one => IsDue(Secret.Definition, one)), cancellation);
+                pod, PodReferences.SecretsOf(pod.Spec).Where(item => IsDue(Secret.Definition, item)), cancellation);
         }
         catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {

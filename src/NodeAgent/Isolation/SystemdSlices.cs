@@ -25,8 +25,8 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
     {
         Action<DBusWriter>[] values =
         [
-            .. properties.Select(static one =>
-                (Action<DBusWriter>)(writer => writer.String(one.Key).Signature("t").UInt64(one.Value))),
+            .. properties.Select(static pair =>
+                (Action<DBusWriter>)(writer => writer.String(pair.Key).Signature("t").UInt64(pair.Value))),
         ];
         DBusWriter start = new DBusWriter().String(slice).String("replace").Structs(values).Structs();
         if (!await CallAsync("StartTransientUnit", "ssa(sv)a(sa(sv))", start, "UnitExists", cancellation))

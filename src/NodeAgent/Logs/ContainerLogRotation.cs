@@ -29,13 +29,13 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
 
     internal async Task RotateAsync(CancellationToken cancellation)
     {
-        foreach (RuntimeContainer one in await agent.Runtime.ListContainersAsync("", cancellation))
+        foreach (RuntimeContainer container in await agent.Runtime.ListContainersAsync("", cancellation))
         {
-            if (one.IsRunning && find(one.PodUid) is { } pod)
+            if (container.IsRunning && find(container.PodUid) is { } pod)
             {
                 try
                 {
-                    await CheckAsync(pod, one, cancellation);
+                    await CheckAsync(pod, container, cancellation);
                 }
                 catch (Exception exception)
                     when (exception is RuntimeException or IOException or UnauthorizedAccessException)

@@ -16,8 +16,8 @@ internal sealed class PodLogs(AgentContext agent, Func<string, string, Pod?> fin
     {
         Pod pod = find(identity.Namespace, identity.Name)
             ?? throw new LogException($"pod \"{identity.Name}\" does not exist") { IsNotFound = true };
-        if (!ContainerRules.AllOf(pod.Spec).Any(one => one.Name == container)
-            && pod.Spec.EphemeralContainers?.Exists(one => one.Name == container) != true)
+        if (!ContainerRules.AllOf(pod.Spec).Any(candidate => candidate.Name == container)
+            && pod.Spec.EphemeralContainers?.Exists(candidate => candidate.Name == container) != true)
         {
             string message = $"container \"{container}\" not found in pod \"{identity.Name}\"";
             throw new LogException(message) { IsNotFound = true };

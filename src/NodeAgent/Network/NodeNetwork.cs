@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Balancers;
-using Keelson.NodeAgent.Network.Names;
+using Keelson.NodeAgent.Network.Dns;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Proxy;
 using Keelson.NodeAgent.Network.Routes;
@@ -28,13 +28,13 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly NodeNetworkOptions _options;
     private readonly ProxyMetrics _metrics = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly NameServerOptions? _dns;
+    private readonly DnsServerOptions? _dns;
     private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
     private readonly OpenPorts<IPEndPoint> _pages;
-    private NameServer? _names;
+    private DnsServer? _names;
     private Task _loops = Task.CompletedTask;
 
     private NodeNetwork(NodeNetworkOptions options)
@@ -129,14 +129,15 @@ public sealed class NodeNetwork : IAsyncDisposable
         if (_dns is not null)
         {
             await Task.WhenAny(
-                Task.WhenAll(((IInformer[])[_dns.Services, _dns.Slices]).Select(one => one.WaitForSyncAsync(stop))),
+                Task.WhenAll(
+                    ((IInformer[])[_dns.Services, _dns.Slices]).Select(informer => informer.WaitForSyncAsync(stop))),
                 Task.Delay(DnsSyncTimeout, _options.Time, stop));
             stop.ThrowIfCancellationRequested();
-            _names = Names.NameServer.Start(_dns);
+            _names = Dns.DnsServer.Start(_dns);
         }
     }
 
-    private NameServerOptions? PrepareDns(IPAddress address)
+    private DnsServerOptions? PrepareDns(IPAddress address)
     {
         try
         {
@@ -146,7 +147,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             }
 
             LocalAddresses.Add(address);
-            var names = new NameServerOptions
+            var names = new DnsServerOptions
             {
                 Listen = [new IPEndPoint(address, DnsPort)],
                 ClusterDomain = _options.ClusterDomain,
@@ -169,7 +170,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     }
 
     private Task<IAsyncDisposable> OpenPagesAsync(IPEndPoint address) => PageServer.StartAsync(
-        address, address.Equals(_options.HealthAddress) ? _proxy.Health.AnswerAsync : _metrics.AnswerAsync);
+        address, address.Equals(_options.HealthAddress) ? _proxy.Health.RespondAsync : _metrics.RespondAsync);
 
     private async Task StopAsync()
     {

@@ -1,6 +1,6 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Network.Names;
+using Keelson.Network.Dns;
 using Keelson.Objects.DiscoveryV1;
 
 namespace Keelson.NodeAgent.Network;

@@ -61,11 +61,11 @@ internal static class NodeObjects
 
     /// <param name="node">The object as the API server has it.</param>
     /// <param name="description">What the node is.</param>
-    /// <param name="fault">Why pods cannot run; empty if they can.</param>
+    /// <param name="error">Why pods cannot run; empty if they can.</param>
     /// <param name="pressure">The conditions of what it is short of.</param>
     /// <param name="now">The time of the report.</param>
     public static NodeStatus StatusOf(
-        Node node, NodeDescription description, string fault, IReadOnlyList<string> pressure, DateTimeOffset now)
+        Node node, NodeDescription description, string error, IReadOnlyList<string> pressure, DateTimeOffset now)
     {
         NodeStatus status = node.Status.Clone();
         // Others may have added resources that the agent does not know, such as devices.
@@ -74,12 +74,13 @@ internal static class NodeObjects
         // The node's own addresses are used until the cloud controller sets them.
         status.Addresses = description.Cloud is not null && status.Addresses is { Count: > 0 } ? status.Addresses :
         [
-            .. description.Addresses.Select(static one => new NodeAddress { Type = "InternalIP", Address = one }),
+            .. description.Addresses.Select(
+                static address => new NodeAddress { Type = "InternalIP", Address = address }),
             new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
         ];
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;
         status.NodeInfo = description.System.Clone();
-        status.Conditions = Conditions(status.Conditions ?? [], fault, pressure, PodStatuses.Seconds(now));
+        status.Conditions = Conditions(status.Conditions ?? [], error, pressure, PodStatuses.Seconds(now));
         return status;
     }
 
@@ -90,10 +91,11 @@ internal static class NodeObjects
         status.RuntimeHandlers = support.Handlers.Count == 0 ? null : [.. support.Handlers.Select(Of)];
         status.Images = images.Count == 0 ? null :
         [
-            .. images.OrderByDescending(static one => one.Size).ThenBy(static one => one.Id, StringComparer.Ordinal)
+            .. images.OrderByDescending(static image => image.Size)
+            .ThenBy(static image => image.Id, StringComparer.Ordinal)
                 .Take(ImagesMax)
-                .Select(static one =>
-                    new ContainerImage { Names = [.. one.Names.Take(NamesMax)], SizeBytes = one.Size }),
+                .Select(static image =>
+                    new ContainerImage { Names = [.. image.Names.Take(NamesMax)], SizeBytes = image.Size }),
         ];
     }
 
@@ -104,7 +106,7 @@ internal static class NodeObjects
     private static NodeStatus WithoutHeartbeats(NodeStatus status)
     {
         NodeStatus copy = status.Clone();
-        copy.Conditions?.ForEach(static one => one.LastHeartbeatTime = null);
+        copy.Conditions?.ForEach(static condition => condition.LastHeartbeatTime = null);
         copy.Conditions?.Sort(static (one, other) => string.CompareOrdinal(one.Type, other.Type));
         return copy;
     }
@@ -144,7 +146,7 @@ internal static class NodeObjects
     }
 
     private static List<NodeCondition> Conditions(
-        List<NodeCondition> before, string fault, IReadOnlyList<string> pressure, DateTimeOffset now)
+        List<NodeCondition> before, string error, IReadOnlyList<string> pressure, DateTimeOffset now)
     {
         NodeCondition[] own =
         [
@@ -157,18 +159,18 @@ internal static class NodeObjects
                 ? New(PressureRules.Disk, True, "KubeletHasDiskPressure", "kubelet has disk pressure")
                 : New(PressureRules.Disk, False, "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
             New("PIDPressure", False, "KubeletHasSufficientPID", "kubelet has sufficient PID available"),
-            fault.Length == 0
+            error.Length == 0
                 ? New("Ready", True, "KubeletReady", "kubelet is posting ready status")
-                : New("Ready", False, "KubeletNotReady", fault),
+                : New("Ready", False, "KubeletNotReady", error),
         ];
-        foreach (NodeCondition one in own)
+        foreach (NodeCondition condition in own)
         {
-            one.LastHeartbeatTime = now;
-            NodeCondition? last = before.Find(other => other.Type == one.Type);
-            one.LastTransitionTime = last?.Status == one.Status ? last.LastTransitionTime : now;
+            condition.LastHeartbeatTime = now;
+            NodeCondition? last = before.Find(other => other.Type == condition.Type);
+            condition.LastTransitionTime = last?.Status == condition.Status ? last.LastTransitionTime : now;
         }
 
-        return [.. before.Where(one => !own.Any(other => other.Type == one.Type)), .. own];
+        return [.. before.Where(condition => !own.Any(other => other.Type == condition.Type)), .. own];
     }
 
     private static NodeCondition New(string type, string status, string reason, string message) =>

@@ -28,7 +28,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
     private bool _awaitsRuntime;
-    private (string Fault, DateTimeOffset At)? _lastAnswer;
+    private (string Error, DateTimeOffset At)? _lastResponse;
 
     /// <summary>Called with the node as read at each heartbeat.</summary>
     public required Action<Node> OnNodeRead { get; init; }
@@ -151,10 +151,10 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     private async Task<NodeStatus> StatusOfAsync(Node node, CancellationToken cancellation)
     {
-        string fault = await CheckRuntimeAsync(cancellation);
-        _awaitsRuntime = fault.Length > 0;
+        string error = await CheckRuntimeAsync(cancellation);
+        _awaitsRuntime = error.Length > 0;
         NodeStatus status = NodeObjects.StatusOf(
-            node, description, fault, agent.Pressure.Conditions, agent.Time.GetUtcNow());
+            node, description, error, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
         status.VolumesInUse = agent.Settings.KeepsFiles ? CsiRecord.InUse(agent.Settings.DataDirectory) : null;
         return status;
@@ -167,24 +167,24 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
-            string fault = await agent.Runtime.StatusAsync(either.Token);
+            string error = await agent.Runtime.StatusAsync(either.Token);
             _images = await agent.Runtime.ListImagesAsync(either.Token);
-            _lastAnswer = (fault, agent.Clock.Now);
-            return fault;
+            _lastResponse = (error, agent.Clock.Now);
+            return error;
         }
         catch (RuntimeException exception)
         {
-            return FaultWithoutAnswer(exception.Message);
+            return ErrorWithoutResponse(exception.Message);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return FaultWithoutAnswer("it does not answer");
+            return ErrorWithoutResponse("it does not answer");
         }
     }
 
-    private string FaultWithoutAnswer(string reason) =>
-        _lastAnswer is { } last && agent.Clock.Now - last.At < RuntimeSilenceMax
-            ? last.Fault : $"container runtime is down: {reason}";
+    private string ErrorWithoutResponse(string reason) =>
+        _lastResponse is { } last && agent.Clock.Now - last.At < RuntimeSilenceMax
+            ? last.Error : $"container runtime is down: {reason}";
 
     private async Task ReportAsync(Node node, NodeStatus status, CancellationToken cancellation)
     {

@@ -11,16 +11,16 @@ internal static class InitPlan
 {
     /// <summary>An init container has failed, and the pod does not repeat it.</summary>
     public static bool HasFailed(PodSituation now) => !ContainerRules.RepeatsInit(now.Spec)
-        && (now.Spec.InitContainers ?? []).Exists(one =>
-            !ContainerRules.IsSidecar(one) && now.Runtime.Latest(one.Name) is { HasFailed: true });
+        && (now.Spec.InitContainers ?? []).Exists(container =>
+            !ContainerRules.IsSidecar(container) && now.Runtime.Latest(container.Name) is { HasFailed: true });
 
     /// <summary>For a pod that has not failed.</summary>
     public static InitProgress Add(PlanDraft draft, RuntimeSandbox sandbox)
     {
         PodSituation now = draft.Situation;
         // Main containers of an earlier sandbox do not count: a new one is initialized again.
-        bool isInitialized = now.Runtime.Containers.Any(one => one.SandboxId == sandbox.Id
-            && now.Spec.Containers?.Exists(main => main.Name == one.Name) == true);
+        bool isInitialized = now.Runtime.Containers.Any(container => container.SandboxId == sandbox.Id
+            && now.Spec.Containers?.Exists(main => main.Name == container.Name) == true);
         foreach (Container container in now.Spec.InitContainers ?? [])
         {
             RuntimeContainer? last = now.Runtime.Latest(container.Name);
@@ -60,7 +60,7 @@ internal static class InitPlan
             return InitProgress.InProgress;
         }
 
-        ProbeVerdicts? probes = draft.Situation.Memory[container.Name].Probes;
+        ProbeResults? probes = draft.Situation.State[container.Name].Probes;
         return !draft.ReplaceIfNeeded(container, last, restarts: true)
             && ContainerRules.HasStarted(container, last, probes) ? InitProgress.Done : InitProgress.InProgress;
     }

@@ -7,11 +7,12 @@ namespace Keelson.NodeAgent.Planning;
 internal static class MainPlan
 {
     /// <summary>Every main container has ended for good, or has failed a probe and will not be started again.</summary>
-    public static bool IsOver(PodSituation now, RuntimeSandbox sandbox) => (now.Spec.Containers ?? []).TrueForAll(one =>
+    public static bool IsOver(PodSituation now, RuntimeSandbox sandbox) => (now.Spec.Containers ?? [])
+        .TrueForAll(container =>
     {
-        RuntimeContainer? last = now.Runtime.Latest(one.Name);
+        RuntimeContainer? last = now.Runtime.Latest(container.Name);
         return last is { IsRunning: true } && last.SandboxId == sandbox.Id
-            ? !Restarts(now) && ContainerRules.FailedProbe(last, now.Memory[one.Name].Probes) is not null
+            ? !Restarts(now) && ContainerRules.FailedProbe(last, now.State[container.Name].Probes) is not null
             : !ContainerRules.ShouldStart(now.Spec, last);
     });
 

@@ -27,25 +27,26 @@ internal sealed class PlanDraft(PodSituation situation)
     public void Start(string name)
     {
         RuntimeContainer? last = Situation.Runtime.Latest(name);
-        ContainerMemory memory = Situation.Memory[name].For(ContainerConfigs.Find(Situation.Spec, name).Image);
+        ContainerWorkerState state = Situation.State[name].For(ContainerConfigs.Find(Situation.Spec, name).Image);
         // A failed start that left an exited container is handled like any other crash.
-        if (memory.Fault is { } fault && fault.RetryAt > Situation.Now
-            && !(last is { State: ContainerRunState.Exited } && last.Id == fault.ContainerId))
+        if (state.Error is { } error && error.RetryAt > Situation.Now
+            && !(last is { State: ContainerRunState.Exited } && last.Id == error.ContainerId))
         {
-            Wait(name, fault);
+            Wait(name, error);
             return;
         }
 
         DateTimeOffset? ended = Situation.Runtime.Containers
-            .FirstOrDefault(one => one.Name == name && one.State == ContainerRunState.Exited)?.FinishedAt is { } at
+            .FirstOrDefault(container => container.Name == name
+                && container.State == ContainerRunState.Exited)?.FinishedAt is { } at
                 ? Situation.SteadyTimeOf(at) : null;
-        if (ended is { } end && memory.Crash.RetryAt(end, Situation.Now) is { } retryAt)
+        if (ended is { } end && state.Crash.RetryAt(end, Situation.Now) is { } retryAt)
         {
-            Wait(name, CrashLoop(name, memory.Crash.Delay, retryAt));
+            Wait(name, CrashLoop(name, state.Crash.Delay, retryAt));
             return;
         }
 
-        ContainerBackoff crash = ended is { } time ? memory.Crash.Next(time, Situation.Now) : memory.Crash;
+        ContainerBackoff crash = ended is { } time ? state.Crash.Next(time, Situation.Now) : state.Crash;
         if (last is { State: ContainerRunState.Created })
         {
             // The agent ended before it could start the container: this was no attempt.
@@ -76,7 +77,7 @@ internal sealed class PlanDraft(PodSituation situation)
             return true;
         }
 
-        if (ContainerRules.FailedProbe(last, Situation.Memory[container.Name].Probes) is not { } failed)
+        if (ContainerRules.FailedProbe(last, Situation.State[container.Name].Probes) is not { } failed)
         {
             return false;
         }
@@ -98,7 +99,7 @@ internal sealed class PlanDraft(PodSituation situation)
         graceSeconds is { } seconds ? Seconds.ToTimeSpan(seconds) : ContainerRules.GraceOf(Situation.Pod),
         why));
 
-    private StartFault CrashLoop(string name, TimeSpan delay, DateTimeOffset retryAt) =>
+    private StartError CrashLoop(string name, TimeSpan delay, DateTimeOffset retryAt) =>
         new(
             "CrashLoopBackOff",
             $"back-off {GoText(delay)} restarting failed container={name} pod={PodIdentity.Of(Situation.Pod)}",
@@ -109,12 +110,12 @@ internal sealed class PlanDraft(PodSituation situation)
         ? string.Create(CultureInfo.InvariantCulture, $"{delay.Seconds}s")
         : string.Create(CultureInfo.InvariantCulture, $"{(int)delay.TotalMinutes}m{delay.Seconds}s");
 
-    private void Wait(string name, StartFault fault)
+    private void Wait(string name, StartError error)
     {
-        bool isLater = fault.Later is not null && fault.LaterFrom <= Situation.Now;
-        StartFault shown = isLater && fault.Later is { } later ? later : fault;
+        bool isLater = error.Later is not null && error.LaterFrom <= Situation.Now;
+        StartError shown = isLater && error.Later is { } later ? later : error;
         Waiting[name] = new ContainerStateWaiting { Reason = shown.Reason, Message = shown.Message };
-        Resync(fault.Later is null || isLater ? fault.RetryAt : fault.LaterFrom);
+        Resync(error.Later is null || isLater ? error.RetryAt : error.LaterFrom);
     }
 
     /// <summary>The runtime may have lost containers that the status still lists.</summary>

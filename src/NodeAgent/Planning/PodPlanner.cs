@@ -47,7 +47,7 @@ internal static class PodPlanner
             AddRefresh(draft);
         }
 
-        draft.Resync(situation.Memory.Resize.Delay?.Reason == ResizeDelay.Deferred
+        draft.Resync(situation.State.Resize.Delay?.Reason == ResizeDelay.Deferred
             ? situation.Now + ResizeRetryDelay : null);
         draft.Resync(situation.ActiveUntil);
         return new PodPlan
@@ -66,7 +66,7 @@ internal static class PodPlanner
         // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
         bool mayDelete = isReleased && !now.IsDeleted
             && now.Pod.Metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 };
-        if (isReleased && (now.IsDeleted || (now.HasFinished && now.Memory.FreesDisk)))
+        if (isReleased && (now.IsDeleted || (now.HasFinished && now.State.FreesDisk)))
         {
             Remove(draft);
         }
@@ -83,18 +83,18 @@ internal static class PodPlanner
             ResyncAt = draft.ResyncAt,
             MayDelete = mayDelete,
             IsOver = now.IsDeleted && now.Runtime.IsEmpty
-                && (!now.KeepsFiles || now.Memory.Volumes?.AreRemoved == true),
+                && (!now.KeepsFiles || now.State.Volumes?.AreRemoved == true),
         };
     }
 
     private static void AddContainers(PlanDraft draft, RuntimeSandbox sandbox, bool isInitialized)
     {
-        foreach (EphemeralContainer one in draft.Situation.Spec.EphemeralContainers ?? [])
+        foreach (EphemeralContainer container in draft.Situation.Spec.EphemeralContainers ?? [])
         {
             // Ephemeral containers are never restarted.
-            if (draft.Situation.Runtime.Latest(one.Name) is null)
+            if (draft.Situation.Runtime.Latest(container.Name) is null)
             {
-                draft.Start(one.Name);
+                draft.Start(container.Name);
             }
         }
 
@@ -108,9 +108,9 @@ internal static class PodPlanner
     private static void AddRefresh(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        if (now.Memory.RefreshInputsAt > now.Now)
+        if (now.State.RefreshInputsAt > now.Now)
         {
-            draft.Resync(now.Memory.RefreshInputsAt);
+            draft.Resync(now.State.RefreshInputsAt);
         }
         else if (now.KeepsFiles && PodReferences.ConfigMapsOf(now.Spec).Concat(PodReferences.SecretsOf(now.Spec)).Any())
         {
@@ -122,14 +122,16 @@ internal static class PodPlanner
     private static void Prune(PlanDraft draft)
     {
         RuntimePod runtime = draft.Situation.Runtime;
-        var kept = runtime.Containers.GroupBy(static one => one.Name).SelectMany(static one => one.Take(2)).ToHashSet();
-        foreach (RuntimeContainer old in runtime.Containers.Where(one => !kept.Contains(one) && !one.IsRunning))
+        var kept = runtime.Containers.GroupBy(static container => container.Name)
+            .SelectMany(static group => group.Take(2)).ToHashSet();
+        foreach (RuntimeContainer old in runtime.Containers.Where(
+            container => !kept.Contains(container) && !container.IsRunning))
         {
             draft.Add(new PodStep.RemoveContainer(old.Id));
         }
 
-        foreach (RuntimeSandbox old in runtime.Sandboxes.Where(one =>
-            !one.IsReady && !kept.Any(container => container.SandboxId == one.Id)))
+        foreach (RuntimeSandbox old in runtime.Sandboxes.Where(sandbox =>
+            !sandbox.IsReady && !kept.Any(container => container.SandboxId == sandbox.Id)))
         {
             draft.Add(new PodStep.RemoveSandbox(old.Id));
         }
@@ -137,17 +139,17 @@ internal static class PodPlanner
 
     private static void Remove(PlanDraft draft)
     {
-        foreach (RuntimeContainer one in draft.Situation.Runtime.Containers)
+        foreach (RuntimeContainer container in draft.Situation.Runtime.Containers)
         {
-            draft.Add(new PodStep.RemoveContainer(one.Id));
+            draft.Add(new PodStep.RemoveContainer(container.Id));
         }
 
-        foreach (RuntimeSandbox one in draft.Situation.Runtime.Sandboxes)
+        foreach (RuntimeSandbox sandbox in draft.Situation.Runtime.Sandboxes)
         {
-            draft.Add(new PodStep.RemoveSandbox(one.Id));
+            draft.Add(new PodStep.RemoveSandbox(sandbox.Id));
         }
 
-        if (draft.Situation.KeepsFiles && draft.Situation.Memory.Volumes?.AreRemoved != true)
+        if (draft.Situation.KeepsFiles && draft.Situation.State.Volumes?.AreRemoved != true)
         {
             draft.Add(new PodStep.RemoveVolumes());
         }

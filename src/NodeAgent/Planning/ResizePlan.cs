@@ -18,24 +18,24 @@ internal static class ResizePlan
             return false;
         }
 
-        if (now.Memory.Resize.Fault is { } fault && fault.RetryAt > now.Now)
+        if (now.State.Resize.Error is { } error && error.RetryAt > now.Now)
         {
-            draft.Resync(fault.RetryAt);
+            draft.Resync(error.RetryAt);
             return false;
         }
 
-        Container[] restarted = Array.FindAll(outdated, one => NeedsRestart(now, one));
-        foreach (Container one in restarted)
+        Container[] restarted = Array.FindAll(outdated, container => NeedsRestart(now, container));
+        foreach (Container candidate in restarted)
         {
-            draft.Stop(one, $"Container {one.Name} resize requires restart");
+            draft.Stop(candidate, $"Container {candidate.Name} resize requires restart");
         }
 
         draft.Add(new PodStep.Resize([.. outdated.Except(restarted)]));
-        Array.ForEach(restarted, one => draft.Start(one.Name));
+        Array.ForEach(restarted, container => draft.Start(container.Name));
         return true;
     }
 
-    private static bool NeedsRestart(PodSituation now, Container container) => container.ResizePolicy?.Exists(one =>
-        one.RestartPolicy == "RestartContainer"
-        && Allocation.ChangesOf(now, container).Contains(one.ResourceName)) == true;
+    private static bool NeedsRestart(PodSituation now, Container container) => container.ResizePolicy?.Exists(policy =>
+        policy.RestartPolicy == "RestartContainer"
+        && Allocation.ChangesOf(now, container).Contains(policy.ResourceName)) == true;
 }

@@ -12,7 +12,7 @@ internal static class SandboxPlan
     public static void Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        foreach (RuntimeContainer left in now.Runtime.Containers.Where(static one => one.IsRunning))
+        foreach (RuntimeContainer left in now.Runtime.Containers.Where(static container => container.IsRunning))
         {
             draft.Add(new PodStep.StopContainer(left, ContainerRules.GraceOf(now.Pod), ""));
         }
@@ -22,9 +22,9 @@ internal static class SandboxPlan
             return;
         }
 
-        if (now.Memory.SandboxFault is { } fault && fault.RetryAt > now.Now)
+        if (now.State.SandboxError is { } error && error.RetryAt > now.Now)
         {
-            draft.Resync(fault.RetryAt);
+            draft.Resync(error.RetryAt);
             return;
         }
 
@@ -40,7 +40,7 @@ internal static class SandboxPlan
     /// <summary>For a finished pod. A sandbox that ended by itself holds its address until it is stopped.</summary>
     public static void AddRelease(PlanDraft draft)
     {
-        if (draft.Situation.Runtime.Sandboxes is [var last, ..] && last.Id != draft.Situation.Memory.StoppedSandbox)
+        if (draft.Situation.Runtime.Sandboxes is [var last, ..] && last.Id != draft.Situation.State.StoppedSandbox)
         {
             draft.Add(new PodStep.StopSandbox(last.Id));
         }
@@ -53,8 +53,9 @@ internal static class SandboxPlan
         List<Container> main = now.Spec.Containers ?? [];
         return containers.Count == 0
             || (now.Spec.RestartPolicy != "Never"
-                && (main.Exists(one => ContainerRules.ShouldStart(now.Spec, Ended(now.Runtime.Latest(one.Name))))
-                    || !main.Exists(one => now.Runtime.Latest(one.Name) is not null)));
+                && (main.Exists(
+                    container => ContainerRules.ShouldStart(now.Spec, Ended(now.Runtime.Latest(container.Name))))
+                    || !main.Exists(container => now.Runtime.Latest(container.Name) is not null)));
     }
 
     /// <summary>Without its sandbox a container has ended, even if the runtime has not noticed.</summary>

@@ -16,13 +16,15 @@ internal static class TerminationPlan
         List<string> sidecars =
         [
             .. (draft.Situation.Spec.InitContainers ?? [])
-                .Where(ContainerRules.IsSidecar).Select(static one => one.Name),
+                .Where(ContainerRules.IsSidecar).Select(static container => container.Name),
         ];
-        RuntimeContainer[] running = [.. runtime.Containers.Where(static one => one.MayRun)];
-        foreach (RuntimeContainer one in running
-            .OrderBy(one => sidecars.Contains(one.Name)).ThenByDescending(one => sidecars.IndexOf(one.Name)))
+        RuntimeContainer[] running = [.. runtime.Containers.Where(static container => container.MayRun)];
+        foreach (RuntimeContainer candidate in running
+            .OrderBy(container => sidecars.Contains(container.Name))
+            .ThenByDescending(container => sidecars.IndexOf(container.Name)))
         {
-            draft.Add(new PodStep.StopContainer(one, grace, why) { WaitsForTurn = sidecars.Contains(one.Name) });
+            draft.Add(
+                new PodStep.StopContainer(candidate, grace, why) { WaitsForTurn = sidecars.Contains(candidate.Name) });
         }
 
         if (running.Length > 0)
@@ -30,9 +32,9 @@ internal static class TerminationPlan
             return false;
         }
 
-        foreach (RuntimeSandbox one in runtime.Sandboxes.Where(static one => one.IsReady))
+        foreach (RuntimeSandbox sandbox in runtime.Sandboxes.Where(static sandbox => sandbox.IsReady))
         {
-            draft.Add(new PodStep.StopSandbox(one.Id));
+            draft.Add(new PodStep.StopSandbox(sandbox.Id));
         }
 
         return draft.Steps.Count == 0;

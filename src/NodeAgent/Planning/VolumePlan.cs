@@ -14,9 +14,10 @@ internal static class VolumePlan
             return true;
         }
 
-        VolumeMemory? volumes = now.Memory.Volumes;
+        VolumeWorkerState? volumes = now.State.Volumes;
         // A debug container may mount a volume that no other container does.
-        if (volumes is null || (volumes.Failures == 0 && Needed(now).Any(one => !volumes.Roots.ContainsKey(one.Name))))
+        if (volumes is null
+            || (volumes.Failures == 0 && Needed(now).Any(volume => !volumes.Roots.ContainsKey(volume.Name))))
         {
             draft.Add(new PodStep.PrepareVolumes());
             return false;
@@ -41,7 +42,7 @@ internal static class VolumePlan
     public static bool AddRelease(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        VolumeMemory? volumes = now.Memory.Volumes;
+        VolumeWorkerState? volumes = now.State.Volumes;
         if (!now.KeepsFiles || volumes?.AreReleased == true || now.Spec.Volumes?.Exists(OutlivesPod) != true)
         {
             return true;
@@ -66,7 +67,7 @@ internal static class VolumePlan
     public static void AddClearing(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        if (now.KeepsFiles && now.Spec.Volumes is { Count: > 0 } && !now.Memory.AreVolumesCleared)
+        if (now.KeepsFiles && now.Spec.Volumes is { Count: > 0 } && !now.State.AreVolumesCleared)
         {
             draft.Add(new PodStep.ClearVolumes());
         }
@@ -83,7 +84,8 @@ internal static class VolumePlan
     /// (kubernetes, pkg/kubelet/volumemanager/populator: processPodVolumes).
     /// </summary>
     public static IEnumerable<Volume> Needed(PodSituation now) =>
-        (now.Spec.Volumes ?? []).Where(one => (now.KeepsFiles || IsAwaited(one)) && IsUsed(one.Name, now.Spec));
+        (now.Spec.Volumes ?? [])
+            .Where(volume => (now.KeepsFiles || IsAwaited(volume)) && IsUsed(volume.Name, now.Spec));
 
     /// <summary>
     /// Whether the volume's object must exist even on a node that makes no files. The volume that the API server adds
@@ -97,10 +99,12 @@ internal static class VolumePlan
     private static bool IsUsed(string volume, PodSpec spec)
     {
         bool IsAmong(List<VolumeMount>? mounts, List<VolumeDevice>? devices) =>
-            mounts?.Exists(one => one.Name == volume) == true || devices?.Exists(one => one.Name == volume) == true;
+            mounts?.Exists(mount => mount.Name == volume) == true
+            || devices?.Exists(device => device.Name == volume) == true;
 
-        return ContainerRules.AllOf(spec).Any(one => IsAmong(one.VolumeMounts, one.VolumeDevices))
-            || spec.EphemeralContainers?.Exists(one => IsAmong(one.VolumeMounts, one.VolumeDevices)) == true;
+        return ContainerRules.AllOf(spec).Any(container => IsAmong(container.VolumeMounts, container.VolumeDevices))
+            || spec.EphemeralContainers?.Exists(container => IsAmong(container.VolumeMounts, container.VolumeDevices))
+                == true;
     }
 
     /// <summary>Whether anything that the downward API exposes has changed.</summary>

@@ -7,5 +7,5 @@ internal static class ContainerPorts
     public static int? Find(Container container, IntOrString port) =>
         port.Text is not { } name ? port.Number
         : int.TryParse(name, CultureInfo.InvariantCulture, out int number) ? number
-        : container.Ports?.Find(one => one.Name == name)?.ContainerPortValue;
+        : container.Ports?.Find(port => port.Name == name)?.ContainerPortValue;
 }

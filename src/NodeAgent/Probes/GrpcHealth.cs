@@ -18,7 +18,7 @@ internal static class GrpcHealth
     public static async Task<ProbeAnswer> ProbeAsync(
         ProbeTarget target, GRPCAction grpc, int timeoutSeconds, CancellationToken cancellation)
     {
-        string address = ProbeFaults.AddressOf(target.Address, grpc.Port);
+        string address = ProbeErrors.AddressOf(target.Address, grpc.Port);
         // A proxy in the agent's environment is not the way to a pod.
         using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{address}", new() { HttpHandler = handler });

@@ -32,7 +32,7 @@ internal sealed class HttpGet : IDisposable
     {
         if (ContainerPorts.Find(target.Container, get.Port) is null)
         {
-            return ProbeFaults.NoSuchPort(get.Port);
+            return ProbeErrors.NoSuchPort(get.Port);
         }
 
         var uri = new Uri(UrlOf(target, get));
@@ -42,7 +42,7 @@ internal sealed class HttpGet : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return new ProbeAnswer(false, ProbeFaults.OfRequest(uri, exception));
+            return new ProbeAnswer(false, ProbeErrors.OfRequest(uri, exception));
         }
         catch (IOException exception)
         {
@@ -57,7 +57,8 @@ internal sealed class HttpGet : IDisposable
     {
         HTTPGetAction own = get.Clone();
         own.HttpHeaders ??= [];
-        if (!own.HttpHeaders.Exists(static one => one.Name.Equals("User-Agent", StringComparison.OrdinalIgnoreCase)))
+        if (!own.HttpHeaders.Exists(
+            static header => header.Name.Equals("User-Agent", StringComparison.OrdinalIgnoreCase)))
         {
             own.HttpHeaders.Add(new() { Name = "User-Agent", Value = "kube-lifecycle/1.34" });
         }
@@ -66,7 +67,7 @@ internal sealed class HttpGet : IDisposable
     }
 
     public static string UrlOf(ProbeTarget target, HTTPGetAction get) =>
-        $"{(get.Scheme == "HTTPS" ? "https" : "http")}://{ProbeFaults.AddressOf(target, get.Host, get.Port)}"
+        $"{(get.Scheme == "HTTPS" ? "https" : "http")}://{ProbeErrors.AddressOf(target, get.Host, get.Port)}"
         + $"/{get.Path.TrimStart('/')}";
 
     /// <summary>Follows redirects within the host. One to another host is an answer: the container works.</summary>
@@ -94,8 +95,8 @@ internal sealed class HttpGet : IDisposable
         int code = (int)response.StatusCode;
         if (code is < 300 or >= 400)
         {
-            string fault = string.Create(CultureInfo.InvariantCulture, $"HTTP probe failed with statuscode: {code}");
-            return code is >= 200 and < 300 ? new ProbeAnswer(true) : new(false, fault) { WasReached = true };
+            string error = string.Create(CultureInfo.InvariantCulture, $"HTTP probe failed with statuscode: {code}");
+            return code is >= 200 and < 300 ? new ProbeAnswer(true) : new(false, error) { WasReached = true };
         }
 
         byte[] body = new byte[BodyBytesMax];
@@ -111,9 +112,9 @@ internal sealed class HttpGet : IDisposable
         List<HTTPHeader> own = get.HttpHeaders ?? [];
         var request = new HttpRequestMessage(HttpMethod.Get, uri);
         foreach (HTTPHeader header in DefaultHeaders
-            .Where(usual => !own.Exists(one => one.Name.Equals(usual.Name, StringComparison.OrdinalIgnoreCase)))
-            .Concat(own).Where(static one => one.Value.Length > 0)
-            .OrderBy(static one => !one.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))
+            .Where(usual => !own.Exists(header => header.Name.Equals(usual.Name, StringComparison.OrdinalIgnoreCase)))
+            .Concat(own).Where(static header => header.Value.Length > 0)
+            .OrderBy(static header => !header.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)))
         {
             var value = LineText.Of(header.Value);
             if (!request.Headers.TryAddWithoutValidation(header.Name, value.Text)

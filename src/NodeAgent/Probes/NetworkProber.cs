@@ -33,18 +33,19 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             TcpSocket = hook.TcpSocket,
             TimeoutSeconds = 0,
         };
-        ProbeAnswer answer = await TryRunAsync(target, probe, cancellation);
-        if (probe.HttpGet is { } plain && answer.Output.EndsWith(ProbeFaults.NoTls, StringComparison.Ordinal))
+        ProbeAnswer response = await TryRunAsync(target, probe, cancellation);
+        if (probe.HttpGet is { } plain && response.Output.EndsWith(ProbeErrors.NoTls, StringComparison.Ordinal))
         {
             // Kubelets once ignored the scheme of a hook, so they try again without TLS and credentials.
             plain.Scheme = "HTTP";
             plain.HttpHeaders!.RemoveAll(
-                static one => one.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase));
-            answer = await TryRunAsync(target, probe, cancellation);
+                static header => header.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase));
+            response = await TryRunAsync(target, probe, cancellation);
         }
 
         // Any HTTP response counts as delivered (kubernetes, pkg/kubelet/lifecycle/handlers.go).
-        return answer.IsSuccess || answer.WasReached ? "" : answer.Output.Length > 0 ? answer.Output : "command failed";
+        return response.IsSuccess || response.WasReached ? ""
+            : response.Output.Length > 0 ? response.Output : "command failed";
     }
 
     /// <inheritdoc/>
@@ -58,7 +59,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     {
         Probe expanded = probe.Clone();
         expanded.Exec!.Command = probe.Exec!.Command?.ConvertAll(word =>
-            VariableExpansion.Expand(word, name => container.Env?.FindLast(one => one.Name == name)?.Value));
+            VariableExpansion.Expand(word, name => container.Env?.FindLast(variable => variable.Name == name)?.Value));
         return expanded;
     }
 
@@ -95,7 +96,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         }
         catch (TimeoutException)
         {
-            return new ProbeAnswer(false, ProbeFaults.OfTimeout(target, probe));
+            return new ProbeAnswer(false, ProbeErrors.OfTimeout(target, probe));
         }
         catch (RuntimeException exception)
         {
@@ -108,7 +109,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
     {
         if (ContainerPorts.Find(target.Container, tcp.Port) is not { } port)
         {
-            return ProbeFaults.NoSuchPort(tcp.Port);
+            return ProbeErrors.NoSuchPort(tcp.Port);
         }
 
         string host = HostName.Of(tcp.Host.Length > 0 ? tcp.Host : target.Address).Text;
@@ -120,7 +121,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         }
         catch (SocketException exception)
         {
-            return new ProbeAnswer(false, ProbeFaults.OfDial(ProbeFaults.AddressOf(host, port), exception));
+            return new ProbeAnswer(false, ProbeErrors.OfDial(ProbeErrors.AddressOf(host, port), exception));
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class NodeResources(AgentContext agent)
         IEnumerable<Pod> pods, CancellationToken cancellation)
     {
         ILookup<string, ContainerUsage> usage =
-            (await agent.Runtime.ListUsageAsync(cancellation)).ToLookup(static one => one.PodUid);
+            (await agent.Runtime.ListUsageAsync(cancellation)).ToLookup(static usage => usage.PodUid);
         return [.. pods.Select(pod => new PodUsage(pod, [.. usage[pod.Metadata.Uid]]))];
     }
 
@@ -52,10 +52,11 @@ internal sealed class NodeResources(AgentContext agent)
         string logs = SandboxConfigs.LogFolderOf(usage.Pod, agent.Settings);
         return usage with
         {
-            Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static one => one.EmptyDir is { Medium: "" })
-                .ToDictionary(static one => one.Name, one => DiskUsage.Of(folder.VolumeOf(one.Name))),
+            Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static volume => volume.EmptyDir is { Medium: "" })
+                .ToDictionary(static volume => volume.Name, volume => DiskUsage.Of(folder.VolumeOf(volume.Name))),
             Logs = ContainerRules.AllOf(usage.Pod.Spec)
-                .ToDictionary(static one => one.Name, one => DiskUsage.Of(PathSegment.Of(one.Name).In(logs))),
+                .ToDictionary(static container => container.Name, container =>
+                    DiskUsage.Of(PathSegment.Of(container.Name).In(logs))),
         };
     }
 }

@@ -14,6 +14,6 @@ internal sealed record PodUsage(Pod Pod, IReadOnlyList<ContainerUsage> Container
     public IReadOnlyDictionary<string, long> Logs { get; init; } = new Dictionary<string, long>();
 
     public long Of(string resource) => resource == "memory"
-        ? Containers.Sum(static one => one.Memory)
-        : Containers.Sum(static one => one.Disk) + Volumes.Values.Sum() + Logs.Values.Sum();
+        ? Containers.Sum(static usage => usage.Memory)
+        : Containers.Sum(static usage => usage.Disk) + Volumes.Values.Sum() + Logs.Values.Sum();
 }

@@ -24,7 +24,8 @@ internal static class PressureRules
         bool isAdmitted = conditions.Count == 0
             || CriticalPods.IsCritical(pod)
             || (conditions is [Memory] && (pod.Status.QosClass != "BestEffort"
-                || pod.Spec.Tolerations?.Exists(static one => Tolerations.Tolerates(one, MemoryTaint)) == true));
+                || pod.Spec.Tolerations?.Exists(static toleration => Tolerations.Tolerates(toleration, MemoryTaint))
+                    == true));
         return isAdmitted ? null
             : new Rejection("Evicted", $"The node had condition: [{string.Join(' ', conditions)}]. ");
     }

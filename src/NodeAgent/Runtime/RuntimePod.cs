@@ -12,27 +12,29 @@ public sealed record RuntimePod(IReadOnlyList<RuntimeSandbox> Sandboxes, IReadOn
 
     public static RuntimePod Of(IEnumerable<RuntimeSandbox> sandboxes, IEnumerable<RuntimeContainer> containers) =>
         new(
-            [.. sandboxes.OrderByDescending(static one => one.Attempt).ThenByDescending(static one => one.CreatedAt)],
-            [.. containers.OrderByDescending(static one => one.Attempt).ThenByDescending(static one => one.CreatedAt)]);
+            [.. sandboxes.OrderByDescending(static sandbox => sandbox.Attempt)
+                .ThenByDescending(static sandbox => sandbox.CreatedAt)],
+            [.. containers.OrderByDescending(static container => container.Attempt)
+                .ThenByDescending(static container => container.CreatedAt)]);
 
     /// <summary>Asks the runtime for everything that it has of a pod.</summary>
     public static async Task<RuntimePod> ReadAsync(
         IContainerRuntime runtime, string uid, CancellationToken cancellation)
     {
         List<RuntimeSandbox> sandboxes = [];
-        foreach (RuntimeSandbox one in await runtime.ListPodSandboxAsync(uid, cancellation))
+        foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync(uid, cancellation))
         {
             // One that is gone since the list was made does not matter.
-            if (await runtime.PodSandboxStatusAsync(one.Id, cancellation) is { } status)
+            if (await runtime.PodSandboxStatusAsync(sandbox.Id, cancellation) is { } status)
             {
                 sandboxes.Add(status);
             }
         }
 
         List<RuntimeContainer> containers = [];
-        foreach (RuntimeContainer one in await runtime.ListContainersAsync(uid, cancellation))
+        foreach (RuntimeContainer container in await runtime.ListContainersAsync(uid, cancellation))
         {
-            if (await runtime.ContainerStatusAsync(one, cancellation) is { } status)
+            if (await runtime.ContainerStatusAsync(container, cancellation) is { } status)
             {
                 containers.Add(status);
             }
@@ -42,9 +44,9 @@ public sealed record RuntimePod(IReadOnlyList<RuntimeSandbox> Sandboxes, IReadOn
     }
 
     /// <summary>The last attempt of a container, in whichever sandbox.</summary>
-    public RuntimeContainer? Latest(string name) => Containers.FirstOrDefault(one => one.Name == name);
+    public RuntimeContainer? Latest(string name) => Containers.FirstOrDefault(container => container.Name == name);
 
     /// <summary>The attempt before the last.</summary>
     public RuntimeContainer? Previous(string name) =>
-        Containers.Where(one => one.Name == name).Skip(1).FirstOrDefault();
+        Containers.Where(container => container.Name == name).Skip(1).FirstOrDefault();
 }

@@ -14,5 +14,5 @@ public sealed record RuntimeSupport
 
     /// <summary>A handler that the runtime does not list supports nothing.</summary>
     public HandlerSupport Of(string handler) =>
-        Handlers.FirstOrDefault(one => one.Name == handler) ?? new HandlerSupport(handler);
+        Handlers.FirstOrDefault(support => support.Name == handler) ?? new HandlerSupport(handler);
 }

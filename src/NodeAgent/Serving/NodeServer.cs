@@ -27,7 +27,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private readonly PodWorkers _workers;
     private readonly UsageMeter _usage;
     private readonly TimeProvider _time;
-    private readonly CallerAccess? _access;
+    private readonly CallerAuthorization? _access;
     private readonly HttpServer _server;
 
     public NodeServer(AgentContext agent, PodWorkers workers, NodeServerOptions options)
@@ -37,7 +37,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         _workers = workers;
         _usage = new UsageMeter(agent, workers);
         _time = agent.Time;
-        _access = options.Identify is { } identify ? new CallerAccess(agent, identify) : null;
+        _access = options.Identify is { } identify ? new CallerAuthorization(agent, identify) : null;
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
     }
 

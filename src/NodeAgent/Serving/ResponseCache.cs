@@ -8,22 +8,23 @@ internal sealed class ResponseCache<T>(SteadyClock clock)
 {
     private const int CountMax = 1000;
 
-    private readonly ConcurrentDictionary<string, (T Answer, DateTimeOffset End)> _known = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (T Response, DateTimeOffset End)> _known =
+        new(StringComparer.Ordinal);
 
     public async Task<T> GetAsync(string key, Func<Task<T>> fetch, Func<T, TimeSpan> ttlOf)
     {
-        if (_known.TryGetValue(key, out (T Answer, DateTimeOffset End) known) && clock.Now < known.End)
+        if (_known.TryGetValue(key, out (T Response, DateTimeOffset End) known) && clock.Now < known.End)
         {
-            return known.Answer;
+            return known.Response;
         }
 
-        T answer = await fetch();
+        T response = await fetch();
         if (_known.Count >= CountMax)
         {
             _known.Clear();
         }
 
-        _known[key] = (answer, clock.Now + ttlOf(answer));
-        return answer;
+        _known[key] = (response, clock.Now + ttlOf(response));
+        return response;
     }
 }

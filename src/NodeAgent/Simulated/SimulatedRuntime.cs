@@ -85,13 +85,14 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
             if (_podsBySandbox.GetValueOrDefault(id) is { } pod)
             {
                 StopSandbox(pod, id);
-                foreach (SimulatedContainer one in pod.Containers.FindAll(one => one.Status.SandboxId == id))
+                foreach (SimulatedContainer container in pod.Containers.FindAll(
+                    container => container.Status.SandboxId == id))
                 {
-                    Remove(pod, one);
+                    Remove(pod, container);
                 }
 
                 string uid = pod.Sandboxes[0].Pod.Uid;
-                pod.Sandboxes.RemoveAll(one => one.Id == id);
+                pod.Sandboxes.RemoveAll(sandbox => sandbox.Id == id);
                 _podsBySandbox.Remove(id);
                 if (pod.Sandboxes.Count == 0)
                 {
@@ -116,7 +117,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     {
         lock (_gate)
         {
-            return Task.FromResult(_podsBySandbox.GetValueOrDefault(id)?.Sandboxes.Find(one => one.Id == id));
+            return Task.FromResult(_podsBySandbox.GetValueOrDefault(id)?.Sandboxes.Find(sandbox => sandbox.Id == id));
         }
     }
 
@@ -213,7 +214,8 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         lock (_gate)
         {
             return Task.FromResult<IReadOnlyList<RuntimeContainer>>(
-                [.. PodsOf(podUid).SelectMany(static pod => pod.Containers).Select(static one => one.Status)]);
+                [.. PodsOf(podUid).SelectMany(static pod => pod.Containers)
+                    .Select(static container => container.Status)]);
         }
     }
 
@@ -281,7 +283,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     {
         lock (_gate)
         {
-            return [.. _containers.Values.Where(static one => one.Status.IsRunning)];
+            return [.. _containers.Values.Where(static container => container.Status.IsRunning)];
         }
     }
 
@@ -340,7 +342,7 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
 
     private void StopSandbox(SimulatedPod pod, string id)
     {
-        int index = pod.Sandboxes.FindIndex(one => one.Id == id);
+        int index = pod.Sandboxes.FindIndex(sandbox => sandbox.Id == id);
         RuntimeSandbox sandbox = pod.Sandboxes[index];
         if (!sandbox.IsReady)
         {
@@ -348,7 +350,8 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
         }
 
         const int Killed = 137;
-        pod.Containers.FindAll(one => one.Status.SandboxId == id).ForEach(one => one.End(Killed, time.GetUtcNow()));
+        pod.Containers.FindAll(container => container.Status.SandboxId == id)
+            .ForEach(container => container.End(Killed, time.GetUtcNow()));
         if (sandbox.Addresses is [var address, ..])
         {
             _addresses.Return(address);

@@ -10,13 +10,13 @@ internal static class SimulatedUsage
     public static byte[] Summarize(IReadOnlyList<SimulatedContainer> running) => Encoding.UTF8.GetBytes(new JsonObject
     {
         ["node"] = Sum("", running),
-        ["pods"] = new JsonArray([.. running.GroupBy(static one => one.Status.PodUid).Select(Summarize)]),
+        ["pods"] = new JsonArray([.. running.GroupBy(static container => container.Status.PodUid).Select(Summarize)]),
     }.ToJsonString());
 
     private static JsonObject Summarize(IGrouping<string, SimulatedContainer> pod) => new()
     {
         ["podRef"] = new JsonObject { ["uid"] = pod.Key },
-        ["containers"] = new JsonArray([.. pod.Select(static one => Sum(one.Status.Name, [one]))]),
+        ["containers"] = new JsonArray([.. pod.Select(static container => Sum(container.Status.Name, [container]))]),
     };
 
     private static JsonObject Sum(string name, IReadOnlyList<SimulatedContainer> all) => new()
@@ -24,11 +24,13 @@ internal static class SimulatedUsage
         ["name"] = name,
         ["cpu"] = new JsonObject
         {
-            ["usageNanoCores"] = long.CreateSaturating(all.Sum(static one => one.Behaviour.Cpu.MilliValue * 1e6)),
+            ["usageNanoCores"] =
+                long.CreateSaturating(all.Sum(static container => container.Behaviour.Cpu.MilliValue * 1e6)),
         },
         ["memory"] = new JsonObject
         {
-            ["workingSetBytes"] = long.CreateSaturating(all.Sum(static one => (double)one.Behaviour.Memory.Value)),
+            ["workingSetBytes"] =
+                long.CreateSaturating(all.Sum(static container => (double)container.Behaviour.Memory.Value)),
         },
     };
 }

@@ -10,27 +10,27 @@ internal static class Allocation
     private static readonly string[] Resizable = ["cpu", "memory"];
 
     /// <summary>The pod with what it was granted: the same object if that is what it asks for.</summary>
-    public static Pod Of(Pod pod, PodMemory memory)
+    public static Pod Of(Pod pod, PodWorkerState state)
     {
-        if (!ContainerRules.AllOf(pod.Spec).Any(one =>
-            memory[one.Name].Allocated is { } granted && Changed(granted, one.Resources).Any()))
+        if (!ContainerRules.AllOf(pod.Spec).Any(container =>
+            state[container.Name].Allocated is { } granted && Changed(granted, container.Resources).Any()))
         {
             return pod;
         }
 
         Pod allocated = pod.Clone();
-        foreach (Container one in ContainerRules.AllOf(allocated.Spec))
+        foreach (Container candidate in ContainerRules.AllOf(allocated.Spec))
         {
-            one.Resources = memory[one.Name].Allocated ?? one.Resources;
+            candidate.Resources = state[candidate.Name].Allocated ?? candidate.Resources;
         }
 
         return allocated;
     }
 
     /// <summary>Records that the pod gets what it asks for.</summary>
-    public static PodMemory Grant(Pod pod, PodMemory memory) => ContainerRules.AllOf(pod.Spec).Aggregate(
-        memory with { Resize = new ResizeMemory { IsInProgress = true } },
-        static (all, container) => all.With(container.Name, one => one with { Allocated = container.Resources }));
+    public static PodWorkerState Grant(Pod pod, PodWorkerState state) => ContainerRules.AllOf(pod.Spec).Aggregate(
+        state with { Resize = new ResizeWorkerState { IsInProgress = true } },
+        static (all, container) => all.With(container.Name, state => state with { Allocated = container.Resources }));
 
     /// <summary>The names of the resources whose request or limit differs.</summary>
     public static IEnumerable<string> Changed(ResourceRequirements before, ResourceRequirements after) =>
@@ -39,7 +39,7 @@ internal static class Allocation
 
     /// <summary>The containers that run with other resources than they were granted.</summary>
     public static IEnumerable<Container> Outdated(PodSituation now) =>
-        ContainerRules.LongRunningOf(now.Spec).Where(one => ChangesOf(now, one).Any());
+        ContainerRules.LongRunningOf(now.Spec).Where(container => ChangesOf(now, container).Any());
 
     /// <summary>The names of those resources.</summary>
     public static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>

@@ -21,14 +21,14 @@ internal static class ContainerRules
 
     /// <summary>What the status says of a container of any sort; null if nothing.</summary>
     public static ContainerStatus? StatusOf(PodStatus status, string name) =>
-        StatusesIn(status).FirstOrDefault(one => one.Name == name);
+        StatusesIn(status).FirstOrDefault(status => status.Name == name);
 
     public static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) => (status.InitContainerStatuses ?? [])
         .Concat(status.ContainerStatuses ?? []).Concat(status.EphemeralContainerStatuses ?? []);
 
     /// <summary>By its status, some container of the pod has been started.</summary>
-    public static bool HasRun(Pod pod) => StatusesIn(pod.Status).Any(static one =>
-        one.State is not { Running: null, Terminated: null } || one.LastState.Terminated is not null);
+    public static bool HasRun(Pod pod) => StatusesIn(pod.Status).Any(static status =>
+        status.State is not { Running: null, Terminated: null } || status.LastState.Terminated is not null);
 
     /// <summary>
     /// A container that does not run is to be started (kubernetes, pkg/kubelet/container/helpers.go:
@@ -52,15 +52,15 @@ internal static class ContainerRules
     public static bool RepeatsInit(PodSpec spec) => spec.RestartPolicy != Never;
 
     /// <summary>The startup probe has passed, or there is none.</summary>
-    public static bool HasStarted(Container container, RuntimeContainer last, ProbeVerdicts? probes) =>
+    public static bool HasStarted(Container container, RuntimeContainer last, ProbeResults? probes) =>
         last.IsRunning && (container.StartupProbe is null || Of(last, probes)?.Startup == true);
 
     /// <summary>The verdicts, if they are about this attempt.</summary>
-    public static ProbeVerdicts? Of(RuntimeContainer last, ProbeVerdicts? probes) =>
+    public static ProbeResults? Of(RuntimeContainer last, ProbeResults? probes) =>
         probes?.ContainerId == last.Id ? probes : null;
 
     /// <summary>Null for a container that may run on; else which probe it failed.</summary>
-    public static string? FailedProbe(RuntimeContainer last, ProbeVerdicts? probes) => Of(last, probes) switch
+    public static string? FailedProbe(RuntimeContainer last, ProbeResults? probes) => Of(last, probes) switch
     {
         { Liveness: false } => "liveness",
         { Startup: false } => "startup",

@@ -5,22 +5,22 @@ namespace Keelson.NodeAgent.Situation;
 /// <summary>Records values that must be kept as first seen: allocations, applied specs and event times.</summary>
 internal static class Observation
 {
-    public static PodMemory Add(PodMemory memory, PodSituation now)
+    public static PodWorkerState Add(PodWorkerState state, PodSituation now)
     {
         foreach (Container container in ContainerRules.AllOf(now.Spec))
         {
-            ContainerMemory known = memory[container.Name];
-            ContainerMemory next = Add(known, container, now);
-            memory = next == known ? memory : memory.With(container.Name, _ => next);
+            ContainerWorkerState known = state[container.Name];
+            ContainerWorkerState next = Add(known, container, now);
+            state = next == known ? state : state.With(container.Name, _ => next);
         }
 
-        IEnumerable<DateTimeOffset> times = now.Runtime.Containers.Select(static one => one.FinishedAt)
+        IEnumerable<DateTimeOffset> times = now.Runtime.Containers.Select(static container => container.FinishedAt)
             .Append(now.Pod.Status.StartTime).OfType<DateTimeOffset>().Distinct();
-        return memory with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };
+        return state with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };
     }
 
     /// <summary>After an agent restart, the allocated resources are recovered from the pod's status.</summary>
-    private static ContainerMemory Add(ContainerMemory known, Container container, PodSituation now)
+    private static ContainerWorkerState Add(ContainerWorkerState known, Container container, PodSituation now)
     {
         ResourceRequirements allocated = known.Allocated
             ?? ContainerRules.StatusOf(now.Pod.Status, container.Name)?.Resources

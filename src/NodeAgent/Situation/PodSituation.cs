@@ -16,7 +16,7 @@ internal sealed record PodSituation
 
     public required RuntimePod Runtime { get; init; }
 
-    public PodMemory Memory { get; init; } = PodMemory.Empty;
+    public PodWorkerState State { get; init; } = PodWorkerState.Empty;
 
     /// <summary>The node keeps files of its pods.</summary>
     public bool KeepsFiles { get; init; }
@@ -50,10 +50,10 @@ internal sealed record PodSituation
         ? SteadyTimeOf(start).AddSeconds(seconds) : null;
 
     /// <summary>Why the node terminates the pod; null if it does not.</summary>
-    public PodTermination? Termination => Memory.Termination ?? (ActiveUntil <= Now ? PodTermination.Expired : null);
+    public PodTermination? Termination => State.Termination ?? (ActiveUntil <= Now ? PodTermination.Expired : null);
 
     /// <summary>How long the containers may take when the whole pod ends.</summary>
-    public TimeSpan Grace => Memory.Termination?.Grace ?? ContainerRules.GraceOf(Pod);
+    public TimeSpan Grace => State.Termination?.Grace ?? ContainerRules.GraceOf(Pod);
 
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
@@ -68,12 +68,12 @@ internal sealed record PodSituation
     /// setting the clock changes no duration.
     /// </summary>
     public DateTimeOffset SteadyTimeOf(DateTimeOffset past) =>
-        Memory.SteadyTimes.TryGetValue(past, out DateTimeOffset known) ? known
+        State.SteadyTimes.TryGetValue(past, out DateTimeOffset known) ? known
         : past < WallTime ? Now - (WallTime - past)
         : Now;
 
     /// <summary>What a running container has of its spec; null for one that does not run.</summary>
     public AppliedSpec? AppliedTo(string container) =>
-        Runtime.Latest(container) is { IsRunning: true } last && Memory[container].Applied is { } applied
+        Runtime.Latest(container) is { IsRunning: true } last && State[container].Applied is { } applied
             && applied.ContainerId == last.Id ? applied : null;
 }

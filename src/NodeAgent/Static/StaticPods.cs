@@ -13,7 +13,7 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    private Dictionary<string, string> _faults = new(StringComparer.Ordinal);
+    private Dictionary<string, string> _errors = new(StringComparer.Ordinal);
     private Dictionary<string, Manifest> _pods = new(StringComparer.Ordinal);
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -66,7 +66,7 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
     private Dictionary<string, Manifest> Read()
     {
         Dictionary<string, Manifest> found = new(StringComparer.Ordinal);
-        Dictionary<string, string> faults = new(StringComparer.Ordinal);
+        Dictionary<string, string> errors = new(StringComparer.Ordinal);
         IEnumerable<string> files = Directory.Exists(agent.Settings.StaticPodDirectory)
             ? Directory.GetFiles(agent.Settings.StaticPodDirectory).Order(StringComparer.Ordinal) : [];
         foreach (string path in files.Where(static path => Path.GetFileName(path)[0] != '.'))
@@ -81,17 +81,17 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
             catch (Exception exception) when (exception is IOException or FormatException
                 or UnauthorizedAccessException or Objects.Json.ObjectFormatException)
             {
-                faults[path] = exception.Message;
+                errors[path] = exception.Message;
             }
         }
 
         // Report each error once, not on every scan.
-        foreach ((string path, string reason) in faults.Except(_faults))
+        foreach ((string path, string reason) in errors.Except(_errors))
         {
             agent.Logger.ManifestUnreadable(path, reason);
         }
 
-        _faults = faults;
+        _errors = errors;
         return found;
     }
 

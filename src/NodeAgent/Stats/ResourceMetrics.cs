@@ -12,9 +12,9 @@ internal static class ResourceMetrics
 {
     private static readonly Metric[] OfContainersAndPods =
     [
-        new("cpu_usage_seconds_total", "Processor time since the start", static one => one.CpuTime.TotalSeconds),
-        new("memory_working_set_bytes", "Memory that cannot be taken back at once", static one => one.Memory),
-        new("swap_usage_bytes", "Swap in use", static one => one.Swap),
+        new("cpu_usage_seconds_total", "Processor time since the start", static usage => usage.CpuTime.TotalSeconds),
+        new("memory_working_set_bytes", "Memory that cannot be taken back at once", static usage => usage.Memory),
+        new("swap_usage_bytes", "Swap in use", static usage => usage.Swap),
     ];
 
     public static string Of(NodeUsage usage)
@@ -44,8 +44,8 @@ internal static class ResourceMetrics
 
     private static IEnumerable<(string, double)> OfContainers(NodeUsage usage, Func<Pod, ContainerUsage, double> of) =>
         from pod in usage.Pods
-        from one in pod.Containers
-        select ($"{{container=\"{one.Name}\",{LabelsOf(pod.Pod)}}}", of(pod.Pod, one));
+        from container in pod.Containers
+        select ($"{{container=\"{container.Name}\",{LabelsOf(pod.Pod)}}}", of(pod.Pod, container));
 
     private sealed record Metric(string Name, string Help, Func<ContainerUsage, double> ValueOf);
 

@@ -49,8 +49,8 @@ internal sealed class StatsSummary(NodeUsage usage)
             ["uid"] = pod.Pod.Metadata.Uid,
         };
         json["startTime"] = Text(pod.Pod.Status.StartTime ?? usage.Time);
-        json["containers"] = new JsonArray([.. pod.Containers.Select(one => OfContainer(pod, one))]);
-        json["volume"] = new JsonArray([.. pod.Volumes.Select(one => OfVolume(one.Key, one.Value))]);
+        json["containers"] = new JsonArray([.. pod.Containers.Select(usage => OfContainer(pod, usage))]);
+        json["volume"] = new JsonArray([.. pod.Volumes.Select(pair => OfVolume(pair.Key, pair.Value))]);
         json["ephemeral-storage"] = Disk(EvictionThreshold.NodeDisk, pod.Of(EvictionPlan.Disk));
         return json;
     }
@@ -74,12 +74,12 @@ internal sealed class StatsSummary(NodeUsage usage)
 
     private JsonObject OfAll(IReadOnlyList<ContainerUsage> all) => new()
     {
-        ["cpu"] = Cpu(all.Sum(one => usage.Cores[one.Id]), all.Sum(static one => one.CpuTime.Ticks)),
+        ["cpu"] = Cpu(all.Sum(candidate => usage.Cores[candidate.Id]), all.Sum(static usage => usage.CpuTime.Ticks)),
         ["memory"] = Numbers(
-            ("usageBytes", all.Sum(static one => one.MemoryWithCaches)),
-            ("workingSetBytes", all.Sum(static one => one.Memory)),
-            ("rssBytes", all.Sum(static one => one.ResidentMemory))),
-        ["swap"] = Numbers(("swapUsageBytes", all.Sum(static one => one.Swap))),
+            ("usageBytes", all.Sum(static usage => usage.MemoryWithCaches)),
+            ("workingSetBytes", all.Sum(static usage => usage.Memory)),
+            ("rssBytes", all.Sum(static usage => usage.ResidentMemory))),
+        ["swap"] = Numbers(("swapUsageBytes", all.Sum(static usage => usage.Swap))),
     };
 
     private JsonObject Cpu(double cores, long ticks)
@@ -92,7 +92,7 @@ internal sealed class StatsSummary(NodeUsage usage)
 
     /// <summary>Null if it was not measured. Without a number of bytes, all that is used of it.</summary>
     private JsonObject? Disk(string signal, long? used = null) =>
-        usage.Disks.FirstOrDefault(one => one.Name == signal) is not { Capacity: > 0 } disk ? null : Numbers(
+        usage.Disks.FirstOrDefault(disk => disk.Name == signal) is not { Capacity: > 0 } disk ? null : Numbers(
             ("availableBytes", disk.Available),
             ("capacityBytes", disk.Capacity),
             ("usedBytes", used ?? (disk.Capacity - disk.Available)));

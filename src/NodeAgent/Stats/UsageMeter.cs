@@ -19,7 +19,7 @@ internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
     /// <param name="cancellation">Cancels the measurement.</param>
     public async Task<NodeUsage> ReadAsync(bool withFiles, CancellationToken cancellation)
     {
-        IEnumerable<Pod> pods = workers.List().Select(static one => one.Pod);
+        IEnumerable<Pod> pods = workers.List().Select(static worker => worker.Pod);
         IReadOnlyList<PodUsage> all = withFiles
             ? await _resources.ReadPodsAsync(pods, cancellation)
             : await _resources.ReadContainersAsync(pods, cancellation);
@@ -37,8 +37,8 @@ internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
     {
         ContainerUsage[] running =
         [
-            .. pod.Containers.Where(one => ContainerRules.StatusOf(pod.Pod.Status, one.Name) is
-            { State.Running: not null } status && status.ContainerID.EndsWith(one.Id, StringComparison.Ordinal)),
+            .. pod.Containers.Where(usage => ContainerRules.StatusOf(pod.Pod.Status, usage.Name) is
+            { State.Running: not null } status && status.ContainerID.EndsWith(usage.Id, StringComparison.Ordinal)),
         ];
         return running.Length > 0 ? pod with { Containers = running } : null;
     }
@@ -60,7 +60,7 @@ internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
             .ToDictionary();
         samples[usage.Name] = Next(usage.Name, usage.Machine.CpuTime, usage.Machine.StartedAt);
         Volatile.Write(ref _samples, samples);
-        return samples.ToDictionary(static one => one.Key, static one => Math.Max(0, one.Value.Cores));
+        return samples.ToDictionary(static pair => pair.Key, static pair => Math.Max(0, pair.Value.Cores));
     }
 
     private sealed record Sample(DateTimeOffset Time, TimeSpan Cpu, double Cores);

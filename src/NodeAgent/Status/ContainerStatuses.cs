@@ -48,7 +48,7 @@ internal sealed class ContainerStatuses(
 
     private ContainerStatus Of(Container container, List<ContainerStatus>? statuses)
     {
-        ContainerStatus? before = statuses?.Find(one => one.Name == container.Name);
+        ContainerStatus? before = statuses?.Find(status => status.Name == container.Name);
         ContainerStatus status = now.Runtime.Latest(container.Name) is { } last
             ? Of(container, last)
             : WithoutContainer(container, before);
@@ -117,7 +117,7 @@ internal sealed class ContainerStatuses(
             MountPath = mount.MountPath,
             ReadOnly = mount.ReadOnly,
             RecursiveReadOnly = !mount.ReadOnly ? null
-                : mount.RecursiveReadOnly is "Enabled" or "IfPossible" && now.Memory.HasRecursiveReadOnlyMounts
+                : mount.RecursiveReadOnly is "Enabled" or "IfPossible" && now.State.HasRecursiveReadOnlyMounts
                     ? "Enabled" : "Disabled",
         }),
     };
@@ -169,13 +169,13 @@ internal sealed class ContainerStatuses(
     private void SetStarted(Container container, ContainerStatus status) =>
         status.Started = status.State.Running is not null
             && now.Runtime.Latest(container.Name) is { } last
-            && ContainerRules.HasStarted(container, last, now.Memory[container.Name].Probes);
+            && ContainerRules.HasStarted(container, last, now.State[container.Name].Probes);
 
     /// <summary>For a container that has started.</summary>
     private bool IsReady(Container container) =>
         container.ReadinessProbe is null
         || (now.Runtime.Latest(container.Name) is { } last
-            && ContainerRules.Of(last, now.Memory[container.Name].Probes)?.Readiness == true);
+            && ContainerRules.Of(last, now.State[container.Name].Probes)?.Readiness == true);
 
     private static DateTimeOffset? Seconds(DateTimeOffset? time) => time is { } at ? PodStatuses.Seconds(at) : null;
 }

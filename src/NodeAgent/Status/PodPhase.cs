@@ -11,26 +11,28 @@ internal static class PodPhase
     {
         List<ContainerStatus> init = status.InitContainerStatuses ?? [];
         List<ContainerStatus> main = status.ContainerStatuses ?? [];
-        bool hasStarted = main.Exists(static one => EndOf(one) is not null || one.State.Running is not null);
+        bool hasStarted = main.Exists(static status => EndOf(status) is not null || status.State.Running is not null);
         List<(Container Spec, ContainerStatus Status)> inits = [.. (spec.InitContainers ?? []).Zip(init)];
-        if (inits.Exists(one => !ContainerRules.IsSidecar(one.Spec) && HasFailed(spec, one.Status)))
+        if (inits.Exists(entry => !ContainerRules.IsSidecar(entry.Spec) && HasFailed(spec, entry.Status)))
         {
             return PodPhases.Failed;
         }
 
-        bool isInitializing = inits.Exists(one => ContainerRules.IsSidecar(one.Spec)
-            ? !hasStarted && one.Status.Started != true && EndOf(one.Status) is null
-            : EndOf(one.Status) is null);
-        if (isInitializing || main.Exists(static one => one.State.Running is null && EndOf(one) is null))
+        bool isInitializing = inits.Exists(entry => ContainerRules.IsSidecar(entry.Spec)
+            ? !hasStarted && entry.Status.Started != true && EndOf(entry.Status) is null
+            : EndOf(entry.Status) is null);
+        if (isInitializing || main.Exists(static status => status.State.Running is null && EndOf(status) is null))
         {
             return PodPhases.Pending;
         }
 
-        bool isRunning = main.Exists(static one => one.State.Running is not null)
-            || inits.Exists(static one => ContainerRules.IsSidecar(one.Spec) && one.Status.State.Running is not null);
-        return isRunning || (!hasEnded && main.Exists(one => ContainerRules.RestartsAfter(spec, EndOf(one)!.ExitCode)))
+        bool isRunning = main.Exists(static status => status.State.Running is not null)
+            || inits.Exists(
+                static entry => ContainerRules.IsSidecar(entry.Spec) && entry.Status.State.Running is not null);
+        return isRunning
+            || (!hasEnded && main.Exists(status => ContainerRules.RestartsAfter(spec, EndOf(status)!.ExitCode)))
             ? PodPhases.Running
-            : main.TrueForAll(static one => one.State.Terminated is { ExitCode: 0 }) ? PodPhases.Succeeded
+            : main.TrueForAll(static status => status.State.Terminated is { ExitCode: 0 }) ? PodPhases.Succeeded
             : PodPhases.Failed;
     }
 

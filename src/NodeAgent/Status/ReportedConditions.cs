@@ -20,8 +20,8 @@ internal static class ReportedConditions
     public static void Set(PodStatus status, PodSituation now)
     {
         List<PodCondition> before = status.Conditions ?? [];
-        List<PodCondition> others = before.FindAll(static one =>
-            !Own.Contains(one.Type) && one.Type is not (ResizePending or ResizeInProgress));
+        List<PodCondition> others = before.FindAll(static condition =>
+            !Own.Contains(condition.Type) && condition.Type is not (ResizePending or ResizeInProgress));
         ConditionState containers = ContainersReady(now.Spec, status);
         ConditionState[] verdicts =
         [
@@ -34,13 +34,13 @@ internal static class ReportedConditions
         status.Conditions =
         [
             .. others,
-            .. OfResize(now).Select(one =>
-                Condition(one.Type, one.Verdict, before.Find(other => other.Type == one.Type), now)),
+            .. OfResize(now).Select(entry =>
+                Condition(entry.Type, entry.Verdict, before.Find(other => other.Type == entry.Type), now)),
             .. Own.Zip(verdicts, (type, verdict) =>
-                Condition(type, verdict, before.Find(one => one.Type == type), now)),
+                Condition(type, verdict, before.Find(condition => condition.Type == type), now)),
         ];
         if (now.Termination is { Disruption.Length: > 0 } termination
-            && !others.Exists(static one => one.Type == Disruption))
+            && !others.Exists(static condition => condition.Type == Disruption))
         {
             var disrupted = new ConditionState(true, "TerminationByKubelet", termination.Disruption);
             status.Conditions.Add(Condition(Disruption, disrupted, before: null, now));
@@ -48,16 +48,17 @@ internal static class ReportedConditions
     }
 
     /// <summary>Removes them from the status of a pod that never began; others' conditions stay.</summary>
-    public static void Clear(PodStatus status) => status.Conditions?.RemoveAll(static one => Own.Contains(one.Type));
+    public static void Clear(PodStatus status) =>
+        status.Conditions?.RemoveAll(static condition => Own.Contains(condition.Type));
 
     /// <summary>The node has reported that the pod's sandbox is gone.</summary>
     public static bool ReportsNoSandbox(PodStatus status) =>
-        status.Conditions?.Exists(static one => one.Type == Own[0] && one.Status == False) == true;
+        status.Conditions?.Exists(static condition => condition.Type == Own[0] && condition.Status == False) == true;
 
     /// <summary>The resize conditions are present only while they are true.</summary>
     private static IEnumerable<(string Type, ConditionState Verdict)> OfResize(PodSituation now)
     {
-        ResizeMemory resize = now.Memory.Resize;
+        ResizeWorkerState resize = now.State.Resize;
         if (resize.Delay is { } delay && !now.IsTerminating)
         {
             yield return (ResizePending, new ConditionState(true, delay.Reason, delay.Message));
@@ -66,7 +67,7 @@ internal static class ReportedConditions
         if (Allocation.Outdated(now).Any())
         {
             yield return (
-                ResizeInProgress, new ConditionState(true, resize.Fault?.Reason ?? "", resize.Fault?.Message ?? ""));
+                ResizeInProgress, new ConditionState(true, resize.Error?.Reason ?? "", resize.Error?.Message ?? ""));
         }
     }
 
@@ -93,11 +94,13 @@ internal static class ReportedConditions
         }
 
         IEnumerable<ContainerStatus> sidecars = (spec.InitContainers ?? []).Zip(status.InitContainerStatuses ?? [])
-            .Where(static one => ContainerRules.IsSidecar(one.First)).Select(static one => one.Second);
+            .Where(static status => ContainerRules.IsSidecar(status.First)).Select(static entry => entry.Second);
         // The containers come in the order of the spec.
         IEnumerable<ContainerStatus> main = (spec.Containers ?? [])
-            .Select(one => status.ContainerStatuses?.Find(other => other.Name == one.Name)).OfType<ContainerStatus>();
-        string[] unready = [.. sidecars.Concat(main).Where(static one => !one.Ready).Select(static one => one.Name)];
+            .Select(container => status.ContainerStatuses?.Find(other => other.Name == container.Name))
+            .OfType<ContainerStatus>();
+        string[] unready =
+            [.. sidecars.Concat(main).Where(static status => !status.Ready).Select(static status => status.Name)];
         return unready.Length == 0
             ? new ConditionState(true)
             : new ConditionState(
@@ -112,14 +115,14 @@ internal static class ReportedConditions
         }
 
         // Once a main container has started, a sidecar that restarts changes nothing.
-        bool hasStarted = status.ContainerStatuses?.Exists(static one => one.Started == true
-            || one.State.Terminated is not null || one.LastState.Terminated is not null) == true;
+        bool hasStarted = status.ContainerStatuses?.Exists(static status => status.Started == true
+            || status.State.Terminated is not null || status.LastState.Terminated is not null) == true;
         string[] missing =
         [
             .. (spec.InitContainers ?? []).Zip(status.InitContainerStatuses ?? [])
-                .Where(static one =>
-                    ContainerRules.IsSidecar(one.First) ? one.Second.Started != true : !one.Second.Ready)
-                .Select(static one => one.First.Name),
+                .Where(static status =>
+                    ContainerRules.IsSidecar(status.First) ? status.Second.Started != true : !status.Second.Ready)
+                .Select(static entry => entry.First.Name),
         ];
         return hasStarted || missing.Length == 0
             ? new ConditionState(true)
@@ -129,18 +132,19 @@ internal static class ReportedConditions
 
     private static ConditionState GatesReady(PodSpec spec, List<PodCondition> conditions)
     {
-        string[] faults =
+        string[] errors =
         [
             .. (spec.ReadinessGates ?? [])
-                .Select(gate => FaultOf(gate.ConditionType, conditions.Find(one => one.Type == gate.ConditionType)))
+                .Select(gate =>
+                    Validate(gate.ConditionType, conditions.Find(condition => condition.Type == gate.ConditionType)))
                 .OfType<string>(),
         ];
-        return faults.Length == 0
+        return errors.Length == 0
             ? new ConditionState(true)
-            : new ConditionState(false, "ReadinessGatesNotReady", string.Join(", ", faults));
+            : new ConditionState(false, "ReadinessGatesNotReady", string.Join(", ", errors));
     }
 
-    private static string? FaultOf(string gate, PodCondition? condition) =>
+    private static string? Validate(string gate, PodCondition? condition) =>
         condition is null ? $"corresponding condition of pod readiness gate \"{gate}\" does not exist."
         : condition.Status == True ? null
         : $"the status of pod readiness gate \"{gate}\" is not \"True\", but {condition.Status}";

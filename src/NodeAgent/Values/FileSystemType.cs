@@ -8,7 +8,8 @@ internal sealed record FileSystemType
     public string Text { get; }
 
     public static bool IsValid(string text) =>
-        text is [not ('-' or '.'), ..] && text.All(static one => char.IsAsciiLetterOrDigit(one) || "._-".Contains(one));
+        text is [not ('-' or '.'), ..]
+        && text.All(static character => char.IsAsciiLetterOrDigit(character) || "._-".Contains(character));
 
     /// <exception cref="InvalidTextException">It is not valid.</exception>
     public static FileSystemType Of(string text) => IsValid(text) ? new(text)

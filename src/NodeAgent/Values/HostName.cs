@@ -13,7 +13,7 @@ internal sealed record HostName
 
     public static bool IsValid(string text) =>
         text is [not '-', ..] and { Length: <= 254 }
-        && text.All(static one => char.IsLetterOrDigit(one) || "._-:%".Contains(one))
+        && text.All(static character => char.IsLetterOrDigit(character) || "._-:%".Contains(character))
         && (!text.Contains(':') || Uri.CheckHostName(text) == UriHostNameType.IPv6);
 
     /// <exception cref="InvalidTextException">It is not valid.</exception>

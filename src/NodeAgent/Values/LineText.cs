@@ -7,7 +7,8 @@ internal sealed record LineText
 
     public string Text { get; }
 
-    public static bool IsValid(string text) => !text.Any(static one => char.IsControl(one) && one != '\t');
+    public static bool IsValid(string text) =>
+        !text.Any(static character => char.IsControl(character) && character != '\t');
 
     /// <exception cref="InvalidTextException">It is not valid.</exception>
     public static LineText Of(string text) => IsValid(text) ? new(text)

@@ -25,9 +25,10 @@ internal sealed class ClaimReader(AgentContext agent)
         string subject = $"PVC {pod.Metadata.Namespace}/{name}";
         PersistentVolumeClaim claim = await ReadAsync<PersistentVolumeClaim>(
             pod.Metadata.Namespace, name, $"error processing {subject}: failed to fetch PVC", cancellation);
-        Refuse(subject, FaultOf(claim));
+        Refuse(subject, Validate(claim));
         if (source.Ephemeral is not null
-            && claim.Metadata.OwnerReferences?.Exists(one => one.Controller == true && one.Uid == pod.Metadata.Uid)
+            && claim.Metadata.OwnerReferences?.Exists(
+                reference => reference.Controller == true && reference.Uid == pod.Metadata.Uid)
                 != true)
         {
             throw new ConfigException($"{subject} was not created for pod {pod.Metadata.Namespace}/"
@@ -37,7 +38,7 @@ internal sealed class ClaimReader(AgentContext agent)
         string bound = claim.Spec.VolumeName;
         PersistentVolume persistent = await ReadAsync<PersistentVolume>(
             "", bound, $"error processing {subject}: failed to fetch PV {bound}", cancellation);
-        Refuse(subject, FaultOf(persistent, claim));
+        Refuse(subject, Validate(persistent, claim));
         volume = volume with { Claim = claim, Persistent = persistent };
         return !IsUsedInOtherMode(volume) ? volume : throw new ConfigException(volume.IsBlock
             ? $"volume {source.Name} has volumeMode Block, but is specified in volumeMounts"
@@ -60,23 +61,23 @@ internal sealed class ClaimReader(AgentContext agent)
         }
     }
 
-    private static void Refuse(string subject, string? fault)
+    private static void Refuse(string subject, string? error)
     {
-        if (fault is not null)
+        if (error is not null)
         {
-            throw new ConfigException($"error processing {subject}: {fault}");
+            throw new ConfigException($"error processing {subject}: {error}");
         }
     }
 
     /// <summary>A claim that is being deleted serves its pods for as long as it is protected.</summary>
-    private static string? FaultOf(PersistentVolumeClaim claim) =>
+    private static string? Validate(PersistentVolumeClaim claim) =>
         claim.Metadata.DeletionTimestamp is not null
             && claim.Metadata.Finalizers?.Contains(WellKnown.ClaimFinalizer) != true ? "PVC is being deleted"
         : claim.Status.Phase != "Bound" ? "PVC is not bound"
         : claim.Spec.VolumeName.Length == 0 ? "PVC has empty pvc.Spec.VolumeName"
         : null;
 
-    private static string? FaultOf(PersistentVolume volume, PersistentVolumeClaim claim) => volume.Spec.ClaimRef switch
+    private static string? Validate(PersistentVolume volume, PersistentVolumeClaim claim) => volume.Spec.ClaimRef switch
     {
         null => $"found PV object {volume.Metadata.Name} but it has a nil pv.Spec.ClaimRef indicating it is not yet "
             + "bound to the claim",
@@ -87,8 +88,8 @@ internal sealed class ClaimReader(AgentContext agent)
 
     private static bool IsUsedInOtherMode(PodVolume volume) => ContainerRules.AllOf(volume.Pod.Spec).Any(container =>
         (volume.IsBlock
-            ? container.VolumeMounts?.Exists(one => one.Name == volume.Source.Name)
-            : container.VolumeDevices?.Exists(one => one.Name == volume.Source.Name)) == true);
+            ? container.VolumeMounts?.Exists(mount => mount.Name == volume.Source.Name)
+            : container.VolumeDevices?.Exists(device => device.Name == volume.Source.Name)) == true);
 
     private async Task<T> ReadAsync<T>(string ns, string name, string failure, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind

@@ -22,7 +22,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         List<ContainerMount> mounts =
             [.. (container.VolumeMounts ?? []).Select((one, index) => Of(one, index, inputs))];
         bool isLabelled = inputs.Machine.HasSELinux;
-        if (!mounts.Exists(static one => one.ContainerPath == HostsPath))
+        if (!mounts.Exists(static mount => mount.ContainerPath == HostsPath))
         {
             mounts.Add(new ContainerMount(folder.Hosts, HostsPath) { IsRelabelled = isLabelled });
         }
@@ -68,22 +68,23 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         static string FolderOf(ContainerMount mount) => Path.GetFullPath(mount.ContainerPath + "/", "/");
 
         HashSet<string> written =
-            [.. (now.Spec.Volumes ?? []).Where(VolumeFiles.IsWrittenByAgent).Select(one => folder.VolumeOf(one.Name))];
+            [.. (now.Spec.Volumes ?? []).Where(VolumeFiles.IsWrittenByAgent)
+                .Select(volume => folder.VolumeOf(volume.Name))];
         foreach (ContainerMount inner in mounts)
         {
             string path = FolderOf(inner).TrimEnd('/');
-            ContainerMount? outer = mounts.Where(one => path.StartsWith(FolderOf(one), StringComparison.Ordinal))
-                .MaxBy(static one => FolderOf(one).Length);
+            ContainerMount? outer = mounts.Where(mount => path.StartsWith(FolderOf(mount), StringComparison.Ordinal))
+                .MaxBy(static mount => FolderOf(mount).Length);
             if (outer is not null && written.Contains(outer.HostPath))
             {
-                AtomicFolder.MakeMountPoint(
+                AtomicWriter.MakeMountPoint(
                     outer.HostPath, path[FolderOf(outer).Length..], isFolder: !File.Exists(inner.HostPath));
             }
         }
     }
 
     private ContainerDevice Of(VolumeDevice device) =>
-        now.Memory.Volumes?.Roots.GetValueOrDefault(device.Name) is { } root
+        now.State.Volumes?.Roots.GetValueOrDefault(device.Name) is { } root
             && NativeFiles.TypeOf(root.Path) == FileType.BlockDevice
             ? new ContainerDevice(root.Path, device.DevicePath, root.IsReadOnly)
             : throw new ConfigException(
@@ -91,9 +92,9 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
 
     private ContainerMount Of(VolumeMount mount, int index, PodInputs inputs)
     {
-        Volume volume = now.Spec.Volumes?.Find(one => one.Name == mount.Name)
+        Volume volume = now.Spec.Volumes?.Find(volume => volume.Name == mount.Name)
             ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
-        VolumeRoot root = now.Memory.Volumes?.Roots.GetValueOrDefault(volume.Name)
+        VolumeRoot root = now.State.Volumes?.Roots.GetValueOrDefault(volume.Name)
             ?? throw new ConfigException(
                 $"cannot find volume \"{volume.Name}\" to mount into container \"{config.Name}\"");
         if (root.ErrorIfMissing is { } error && !Path.Exists(root.Path))
@@ -139,7 +140,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         }
 
         var below = RelativePath.Of(subPath);
-        if (VolumeFiles.IsWrittenByAgent(volume) && AtomicFolder.CurrentOf(root) is { } current)
+        if (VolumeFiles.IsWrittenByAgent(volume) && AtomicWriter.CurrentOf(root) is { } current)
         {
             return below.In(current);
         }

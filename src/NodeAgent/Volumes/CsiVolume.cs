@@ -26,7 +26,7 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
         var source = new CsiSource(volume, Settings: null);
         CSIDriver? driver = await agent.Client.FindAsync<CSIDriver>("", source.Spec.Driver, cancellation);
         source = source with { Settings = driver?.Spec };
-        CsiRecord record = source.Fault is { } fault ? throw new ConfigException(fault) : source.Record;
+        CsiRecord record = source.Error is { } error ? throw new ConfigException(error) : source.Record;
         await LockedAsync(record, () => BeginAsync(record), cancellation);
         var mount = new CsiMount(
             agent, source, record.IsAttached ? await new NodeAttachments(agent).WaitAsync(record, cancellation) : []);
@@ -57,9 +57,9 @@ internal sealed class CsiVolume(AgentContext agent) : IVolumeType
     public async Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
     {
         CsiRecord[] records = [.. CsiRecord.AllOf(folder)];
-        await Task.WhenAll(records.Select(one => agent.Drivers.Loops.StopAsync(one.RecordFolder)));
-        await Task.WhenAll(records.Select(one => RemoveAsync(one, cancellation)));
-        if (Array.Exists(records, static one => one.IsAttached))
+        await Task.WhenAll(records.Select(record => agent.Drivers.Loops.StopAsync(record.RecordFolder)));
+        await Task.WhenAll(records.Select(record => RemoveAsync(record, cancellation)));
+        if (Array.Exists(records, static record => record.IsAttached))
         {
             await new NodeAttachments(agent).TryReportAsync(cancellation);
         }

@@ -37,9 +37,9 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     }
 
     private static IEnumerable<string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
-        .Where(static one => one.Value == NodeDirectories.Requested
-            && one.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
-        .Select(static one => one.Key[NodeDirectories.RemovalPrefix.Length..])
+        .Where(static pair => pair.Value == NodeDirectories.Requested
+            && pair.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
+        .Select(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..])
         .Where(PathSegment.IsValid);
 
     /// <summary>What fails or has to wait is tried again with the next heartbeat.</summary>

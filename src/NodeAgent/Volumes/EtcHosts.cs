@@ -37,7 +37,7 @@ internal static class EtcHosts
         if (pod.Spec.HostAliases is { Count: > 0 } aliases)
         {
             text.Append("\n# Entries added by HostAliases.\n");
-            aliases.ForEach(one => AddLine(LineText.Of($"{one.Ip}\t{string.Join('\t', one.Hostnames ?? [])}")));
+            aliases.ForEach(alias => AddLine(LineText.Of($"{alias.Ip}\t{string.Join('\t', alias.Hostnames ?? [])}")));
         }
 
         return text.ToString();

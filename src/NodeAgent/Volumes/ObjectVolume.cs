@@ -17,7 +17,7 @@ internal sealed class ObjectVolume(AgentContext agent) : IVolumeType
     {
         (Pod pod, Volume source, _, PodInputs inputs) = volume;
         IEnumerable<TokenPurpose> purposes = (source.Projected?.Sources ?? [])
-            .Select(static one => one.ServiceAccountToken)
+            .Select(static projection => projection.ServiceAccountToken)
             .OfType<ServiceAccountTokenProjection>().Select(TokenPurpose.Of);
         inputs = inputs with { Tokens = await _tokens.ReadAsync(pod, purposes, cancellation) };
         IReadOnlyList<VolumeFile> files = VolumeFiles.Of(source, pod, inputs)!;
@@ -32,7 +32,7 @@ internal sealed class ObjectVolume(AgentContext agent) : IVolumeType
             folders.MakeOnDisk(path);
         }
 
-        AtomicFolder.Write(path, files, (uint?)pod.Spec.SecurityContext?.FsGroup, agent.Time.GetUtcNow());
+        AtomicWriter.Write(path, files, (uint?)pod.Spec.SecurityContext?.FsGroup, agent.Time.GetUtcNow());
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>

@@ -30,11 +30,12 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     public string? ClaimName => ClaimNameOf(Source);
 
     /// <summary>A claim is mounted once for a pod, so it is writable if any of its listings is.</summary>
-    public bool IsReadOnly => Listings.All(static one => one.PersistentVolumeClaim?.ReadOnly == true);
+    public bool IsReadOnly => Listings.All(static volume => volume.PersistentVolumeClaim?.ReadOnly == true);
 
     /// <summary>Some container's mounts in it shall appear on the machine.</summary>
-    public bool IsBidirectional => ContainerRules.AllOf(Pod.Spec).SelectMany(static one => one.VolumeMounts ?? [])
-        .Any(mount => mount.MountPropagation == "Bidirectional" && Listings.Any(one => one.Name == mount.Name));
+    public bool IsBidirectional => ContainerRules.AllOf(Pod.Spec)
+        .SelectMany(static container => container.VolumeMounts ?? [])
+        .Any(mount => mount.MountPropagation == "Bidirectional" && Listings.Any(volume => volume.Name == mount.Name));
 
     /// <summary>Containers get a device, not files.</summary>
     public bool IsBlock => Persistent?.Spec.VolumeMode == "Block";
@@ -42,7 +43,7 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     public IReadOnlyList<string> MountOptions => Persistent?.Spec.MountOptions ?? [];
 
     private IEnumerable<Volume> Listings =>
-        ClaimName is { } claim ? Pod.Spec.Volumes!.Where(one => ClaimNameOf(one) == claim) : [Source];
+        ClaimName is { } claim ? Pod.Spec.Volumes!.Where(volume => ClaimNameOf(volume) == claim) : [Source];
 
     /// <summary>Where a type mounts it.</summary>
     /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>

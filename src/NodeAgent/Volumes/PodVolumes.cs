@@ -14,7 +14,8 @@ namespace Keelson.NodeAgent.Volumes;
 /// Makes the volumes of a pod, each by its type, keeps those up to date that show objects of the API, and releases them
 /// (kubernetes, pkg/kubelet/volumemanager).
 /// </summary>
-internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class PodVolumes(
+    AgentContext agent, InputsReader reader, Action<Func<PodWorkerState, PodWorkerState>> remember)
 {
     private const string Failed = "FailedMount";
 
@@ -24,12 +25,13 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
     public async Task<bool> PrepareAsync(PodSituation now, CancellationToken cancellation)
     {
         ImmutableDictionary<string, VolumeRoot> roots =
-            now.Memory.Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
+            now.State.Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
         Volume[] volumes =
-            [.. VolumePlan.Needed(now).Where(one => !VolumePlan.OutlivesPod(one) || !roots.ContainsKey(one.Name))];
+            [.. VolumePlan.Needed(now)
+                .Where(volume => !VolumePlan.OutlivesPod(volume) || !roots.ContainsKey(volume.Name))];
         PodInputs inputs = await reader.ReadAsync(
             now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
-        bool isInUse = now.Runtime.Containers.Any(static one => one.IsRunning);
+        bool isInUse = now.Runtime.Containers.Any(static container => container.IsRunning);
         bool hasFailed = false;
         foreach (Volume source in volumes)
         {
@@ -40,38 +42,39 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
             hasFailed |= root is null;
         }
 
-        bool areReady = !hasFailed || now.Memory.Volumes?.AreReady == true;
+        bool areReady = !hasFailed || now.State.Volumes?.AreReady == true;
         bool showObjects = now.KeepsFiles && volumes.Any(VolumeFiles.IsWrittenByAgent);
-        int failures = hasFailed ? (now.Memory.Volumes?.Failures ?? 0) + 1 : 0;
+        int failures = hasFailed ? (now.State.Volumes?.Failures ?? 0) + 1 : 0;
         DateTimeOffset? next = hasFailed ? RetryTimeAfter(failures)
             : showObjects ? agent.Clock.Now + agent.Settings.VolumeRefreshPeriod
             : null;
-        var made = new VolumeMemory(areReady, next)
+        var made = new VolumeWorkerState(areReady, next)
         {
             Roots = roots,
             Failures = failures,
             WrittenFrom = showObjects ? now.Pod : null,
         };
-        remember(memory => memory with { Volumes = made });
+        remember(state => state with { Volumes = made });
         return areReady;
     }
 
     /// <summary>Releases the volumes that outlive the pod, or records when to retry.</summary>
     public async Task ReleaseAsync(PodSituation now, CancellationToken cancellation)
     {
-        var released = new VolumeMemory(false, null) { IsReleasing = true, AreReleased = true };
+        var released = new VolumeWorkerState(false, null) { IsReleasing = true, AreReleased = true };
         try
         {
             await ReleaseAsync(FolderOf(now.Pod), cancellation);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            int failures = now.Memory.Volumes is { IsReleasing: true } before ? before.Failures + 1 : 1;
+            int failures = now.State.Volumes is { IsReleasing: true } before ? before.Failures + 1 : 1;
             WarnOfFailedUnmount(now.Pod, exception);
-            released = new VolumeMemory(false, RetryTimeAfter(failures)) { IsReleasing = true, Failures = failures };
+            released =
+                new VolumeWorkerState(false, RetryTimeAfter(failures)) { IsReleasing = true, Failures = failures };
         }
 
-        remember(memory => memory with { Volumes = released });
+        remember(state => state with { Volumes = released });
     }
 
     /// <summary>
@@ -89,7 +92,7 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
             WarnOfFailedUnmount(pod, exception);
         }
 
-        remember(static memory => memory with { AreVolumesCleared = true });
+        remember(static state => state with { AreVolumesCleared = true });
     }
 
     /// <summary>A pod that the API server has forgotten has no spec, and may still have volumes.</summary>
@@ -97,8 +100,8 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
     {
         await ReleaseAsync(FolderOf(pod), cancellation);
         FolderOf(pod).Remove();
-        remember(static memory =>
-            memory with { Volumes = new VolumeMemory(false, null) { AreReleased = true, AreRemoved = true } });
+        remember(static state =>
+            state with { Volumes = new VolumeWorkerState(false, null) { AreReleased = true, AreRemoved = true } });
     }
 
     /// <summary>
@@ -189,7 +192,7 @@ internal sealed class PodVolumes(AgentContext agent, InputsReader reader, Action
 
     private async Task<VolumeRoot> MakeAsync(PodVolume volume, CancellationToken cancellation)
     {
-        IVolumeType type = Array.Find(_types, one => one.Serves(volume))
+        IVolumeType type = Array.Find(_types, type => type.Serves(volume))
             ?? throw new ConfigException("no volume plugin matched");
         volume.Folder.Create();
         if (volume.Persistent is { } persistent)

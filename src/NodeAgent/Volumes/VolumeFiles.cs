@@ -21,7 +21,7 @@ internal static class VolumeFiles
         { Secret: { } secret } => [.. Of(secret, secret.DefaultMode, inputs)],
         { DownwardAPI: { } downward } => [.. Of(downward.Items, downward.DefaultMode, pod, inputs)],
         { Projected: { } projected } =>
-            [.. (projected.Sources ?? []).SelectMany(one => Of(one, projected.DefaultMode, pod, inputs))],
+            [.. (projected.Sources ?? []).SelectMany(projection => Of(projection, projected.DefaultMode, pod, inputs))],
         _ => null,
     };
 
@@ -34,14 +34,14 @@ internal static class VolumeFiles
 
     /// <summary>The ConfigMaps that volumes show.</summary>
     public static IEnumerable<string> ConfigMapsOf(IEnumerable<Volume> volumes) => volumes
-        .SelectMany(static one => (one.Projected?.Sources ?? []).Select(static source => source.ConfigMap?.Name)
-            .Append(one.ConfigMap?.Name))
+        .SelectMany(static volume => (volume.Projected?.Sources ?? []).Select(static source => source.ConfigMap?.Name)
+            .Append(volume.ConfigMap?.Name))
         .OfType<string>().Distinct();
 
     /// <inheritdoc cref="ConfigMapsOf"/>
     public static IEnumerable<string> SecretsOf(IEnumerable<Volume> volumes) => volumes
-        .SelectMany(static one => (one.Projected?.Sources ?? []).Select(static source => source.Secret?.Name)
-            .Append(one.Secret?.SecretName))
+        .SelectMany(static volume => (volume.Projected?.Sources ?? []).Select(static source => source.Secret?.Name)
+            .Append(volume.Secret?.SecretName))
         .OfType<string>().Distinct();
 
     private static IEnumerable<VolumeFile> Of(VolumeProjection source, int? mode, Pod pod, PodInputs inputs) =>
@@ -77,7 +77,7 @@ internal static class VolumeFiles
     {
         ConfigMap? map = PodReferences.Find(inputs.ConfigMaps, "configmap", source.Name, source.Optional);
         var contents = (map?.Data ?? []).ToDictionary(
-            static one => one.Key, static one => Encoding.UTF8.GetBytes(one.Value));
+            static pair => pair.Key, static pair => Encoding.UTF8.GetBytes(pair.Value));
         foreach ((string key, byte[] value) in map?.BinaryData ?? [])
         {
             contents[key] = value;
@@ -98,7 +98,7 @@ internal static class VolumeFiles
     {
         if (items is not { Count: > 0 })
         {
-            return contents.Select(one => new VolumeFile(one.Key, one.Value, ModeOf(null, mode)));
+            return contents.Select(pair => new VolumeFile(pair.Key, pair.Value, ModeOf(null, mode)));
         }
 
         List<VolumeFile> files = [];

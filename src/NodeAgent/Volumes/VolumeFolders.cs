@@ -77,7 +77,7 @@ internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
         }
 
         long[] limits = [nodeMemory, ResourceLimits.OfPod(spec).MemoryLimit, sizeLimit];
-        string size = Option("size", limits.Where(static one => one > 0).DefaultIfEmpty().Min());
+        string size = Option("size", limits.Where(static limit => limit > 0).DefaultIfEmpty().Min());
         try
         {
             NativeFiles.MountMemory("tmpfs", path, $"{size},noswap");

@@ -10,20 +10,21 @@ namespace Keelson.NodeAgent.Workers;
 /// Changes the limits of running containers and of their pod (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_manager.go: doPodResizeAction).
 /// </summary>
-internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class ContainerResize(
+    AgentContext agent, PodLimits limits, Action<Func<PodWorkerState, PodWorkerState>> remember)
 {
     public async Task RunAsync(PodSituation now, IReadOnlyList<Container> containers, CancellationToken cancellation)
     {
-        StartFault? fault = null;
+        StartError? error = null;
         try
         {
             await CheckMemoryAsync(now, containers, cancellation);
             // No container may have more than its pod at any moment, and some may grow while others shrink.
             ContainerResources whole = ResourceLimits.OfPod(now.Spec);
             await limits.SetAsync(now.Pod, whole with { CpuQuota = 0, MemoryLimit = 0 }, cancellation);
-            foreach (Container one in containers)
+            foreach (Container container in containers)
             {
-                await ResizeAsync(now, one, cancellation);
+                await ResizeAsync(now, container, cancellation);
             }
 
             await limits.SetAsync(now.Pod, whole, cancellation);
@@ -31,10 +32,10 @@ internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Acti
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)
         {
-            fault = new StartFault("Error", exception.Message, agent.Clock.Now + RetryDelays.AfterLastingFailure);
+            error = new StartError("Error", exception.Message, agent.Clock.Now + RetryDelays.AfterLastingFailure);
         }
 
-        remember(memory => memory with { Resize = memory.Resize with { Fault = fault } });
+        remember(state => state with { Resize = state.Resize with { Error = error } });
     }
 
     private async Task ResizeAsync(PodSituation now, Container container, CancellationToken cancellation)
@@ -42,8 +43,8 @@ internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Acti
         AppliedSpec applied = now.AppliedTo(container.Name)!;
         await agent.Runtime.UpdateContainerResourcesAsync(
             applied.ContainerId, ResourceLimits.Of(now.Pod, container, agent.Allocatable, agent.Machine), cancellation);
-        remember(memory => memory.With(
-            container.Name, one => one with { Applied = applied with { Resources = container.Resources } }));
+        remember(state => state.With(
+            container.Name, state => state with { Applied = applied with { Resources = container.Resources } }));
     }
 
     /// <summary>The kernel would end a container whose new limit is below what it uses.</summary>
@@ -56,7 +57,7 @@ internal sealed class ContainerResize(AgentContext agent, PodLimits limits, Acti
             AppliedSpec applied = now.AppliedTo(container.Name)!;
             long limit = ResourceLimits.LimitOf(now.Spec, container, "memory").Value;
             long before = applied.Resources.Limits?.GetValueOrDefault("memory").Value ?? 0;
-            long used = usage.FirstOrDefault(one => one.Id == applied.ContainerId)?.Memory ?? 0;
+            long used = usage.FirstOrDefault(usage => usage.Id == applied.ContainerId)?.Memory ?? 0;
             if (limit > 0 && (before == 0 || limit < before) && used >= limit)
             {
                 throw new ConfigException(string.Create(

@@ -23,7 +23,7 @@ internal sealed class ContainerStart(
     InputsReader reader,
     SandboxStart sandboxes,
     PodLimits limits,
-    Action<Func<PodMemory, PodMemory>> remember)
+    Action<Func<PodWorkerState, PodWorkerState>> remember)
 {
     private const string HookFailed = "PostStartHookError";
 
@@ -36,25 +36,26 @@ internal sealed class ContainerStart(
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
     {
         Container container = ContainerConfigs.Find(now.Spec, step.Name);
-        (RuntimeImage? image, StartFault? fault, ContainerBackoff pull) = await _images.EnsureAsync(
-            now.Pod, container, now.Memory[step.Name].For(container.Image).Pull, cancellation);
+        (RuntimeImage? image, StartError? error, ContainerBackoff pull) = await _images.EnsureAsync(
+            now.Pod, container, now.State[step.Name].For(container.Image).Pull, cancellation);
         if (image is not null)
         {
-            fault = await StartAsync(now, container, step.Attempt, image, cancellation);
+            error = await StartAsync(now, container, step.Attempt, image, cancellation);
         }
 
         // A hook that failed has had its event.
-        if (fault is { Reason: not HookFailed })
+        if (error is { Reason: not HookFailed })
         {
             bool isPull = image is null;
-            agent.Events.Warning(now.Pod, step.Name, "Failed", $"Error: {(isPull ? fault.Reason : fault.Message)}");
+            agent.Events.Warning(now.Pod, step.Name, "Failed", $"Error: {(isPull ? error.Reason : error.Message)}");
         }
 
         remember(all => all.With(
-            step.Name, one => one with { Image = container.Image, Crash = step.Crash, Pull = pull, Fault = fault }));
+            step.Name,
+            state => state with { Image = container.Image, Crash = step.Crash, Pull = pull, Error = error }));
     }
 
-    private async Task<StartFault?> StartAsync(
+    private async Task<StartError?> StartAsync(
         PodSituation now, Container container, int attempt, RuntimeImage image, CancellationToken cancellation)
     {
         string reason = "CreateContainerConfigError";
@@ -83,7 +84,7 @@ internal sealed class ContainerStart(
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException or InvalidTextException)
         {
-            return new StartFault(reason, exception.Message, agent.Clock.Now + StartFault.RetryDelay)
+            return new StartError(reason, exception.Message, agent.Clock.Now + StartError.RetryDelay)
             {
                 ContainerId = id,
             };
@@ -94,7 +95,7 @@ internal sealed class ContainerStart(
         PodSituation now, Container container, PodSandboxConfig sandbox, CancellationToken cancellation)
     {
         HandlerSupport handler = agent.RuntimeSupport.Of(sandbox.Handler);
-        remember(memory => memory with { HasRecursiveReadOnlyMounts = handler.HasRecursiveReadOnlyMounts });
+        remember(state => state with { HasRecursiveReadOnlyMounts = handler.HasRecursiveReadOnlyMounts });
         return await reader.ReadAsync(now, container, cancellation) with
         {
             Handler = handler,
@@ -129,7 +130,7 @@ internal sealed class ContainerStart(
 
     /// <summary>The container whose processes a debugger sees; empty for none.</summary>
     private static string TargetOf(PodSituation now, Container container) =>
-        now.Spec.EphemeralContainers?.Find(one => one.Name == container.Name)?.TargetContainerName
+        now.Spec.EphemeralContainers?.Find(candidate => candidate.Name == container.Name)?.TargetContainerName
             is not { Length: > 0 } name ? ""
         : now.Runtime.Latest(name)?.Id ?? throw new ConfigException($"unable to find target container {name}");
 
@@ -171,14 +172,14 @@ internal sealed class ContainerStart(
             return;
         }
 
-        string fault = await agent.Prober.RunHookAsync(
+        string error = await agent.Prober.RunHookAsync(
             new ProbeTarget(container, id, now.PodAddress), hook, cancellation);
-        if (fault.Length > 0)
+        if (error.Length > 0)
         {
             agent.Events.Warning(now.Pod, container.Name, "FailedPostStartHook", "PostStartHook failed");
             agent.Events.Normal(now.Pod, container.Name, "Killing", "FailedPostStartHook");
             await agent.Runtime.StopContainerAsync(id, ContainerRules.GraceOf(now.Pod), cancellation);
-            throw new RuntimeException(fault);
+            throw new RuntimeException(error);
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ContainerStop(AgentContext agent)
             now.Pod, name, "Killing", step.Why.Length > 0 ? step.Why : $"Stopping container {name}");
         long start = agent.Time.GetTimestamp();
         TimeSpan Left() => step.Grace - TimeSpan.FromSeconds((long)agent.Time.GetElapsedTime(start).TotalSeconds);
-        Container? container = ContainerRules.AllOf(now.Spec).FirstOrDefault(one => one.Name == name);
+        Container? container = ContainerRules.AllOf(now.Spec).FirstOrDefault(container => container.Name == name);
         if (container?.Lifecycle?.PreStop is { } hook && step.Container.IsRunning && step.Grace > TimeSpan.Zero)
         {
             await RunHookAsync(now, container, step, hook, cancellation);

@@ -26,7 +26,7 @@ internal sealed class NodeShutdown(AgentContext agent)
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     public async Task RunAsync(IEnumerable<Pod> pods)
     {
-        foreach (IGrouping<int, Pod> group in pods.GroupBy(RankOf).OrderBy(static one => one.Key))
+        foreach (IGrouping<int, Pod> group in pods.GroupBy(RankOf).OrderBy(static group => group.Key))
         {
             await Task.WhenAll(group.Select(EndAsync));
             await Task.WhenAny(agent.Drivers.Unstagings.WaitAsync().WaitAsync(ReleaseTimeout, agent.Time));
@@ -45,7 +45,8 @@ internal sealed class NodeShutdown(AgentContext agent)
     {
         var paths = new KubeletPaths(agent.Settings.DataDirectory);
         bool isDriver =
-            pod.Spec.Volumes?.Exists(one => one.HostPath is { } on && paths.IsOwn(paths.ToMachine(on.Path))) == true;
+            pod.Spec.Volumes?.Exists(volume => volume.HostPath is { } on && paths.IsOwn(paths.ToMachine(on.Path)))
+            == true;
         return isDriver ? 2 : CriticalPods.IsCritical(pod) ? 1 : 0;
     }
 

@@ -43,15 +43,16 @@ internal sealed class PodAdmission(AgentContext agent)
         }
 
         IReadOnlyList<Rejection> rejections = Take(worker, agent.Node.Latest);
-        if (rejections.Count > 0 && rejections.All(static one => one.DependsOnNode))
+        if (rejections.Count > 0 && rejections.All(static rejection => rejection.DependsOnNode))
         {
             rejections = Take(worker, await agent.Node.ReadAsync(cancellation));
         }
 
         return rejections.Count == 0 ? null
             : !CriticalPods.IsCritical(worker.Pod) ? rejections[0]
-            : rejections.FirstOrDefault(static one => one.Shortage is null)
-                ?? await PreemptAsync(worker, [.. rejections.Select(static one => one.Shortage!.Value)], cancellation);
+            : rejections.FirstOrDefault(static rejection => rejection.Shortage is null)
+                ?? await PreemptAsync(
+                    worker, [.. rejections.Select(static rejection => rejection.Shortage!.Value)], cancellation);
     }
 
     /// <summary>Grants new resources to a running pod, if the node has them.</summary>
@@ -78,7 +79,8 @@ internal sealed class PodAdmission(AgentContext agent)
     /// pkg/kubelet/kubelet_pods.go: GetActivePods).
     /// </summary>
     private Pod[] OthersThan(PodWorker worker) =>
-        [.. Running().Where(one => one != worker && !one.IsDeleted).Select(static one => one.AllocatedPod)];
+        [.. Running().Where(candidate => candidate != worker && !candidate.IsDeleted)
+            .Select(static worker => worker.AllocatedPod)];
 
     private IReadOnlyList<Rejection> Take(PodWorker worker, Node node)
     {
@@ -94,7 +96,7 @@ internal sealed class PodAdmission(AgentContext agent)
         }
     }
 
-    private IEnumerable<PodWorker> Running() => _taken.Values.Where(static one => !one.HasFinished);
+    private IEnumerable<PodWorker> Running() => _taken.Values.Where(static worker => !worker.HasFinished);
 
     /// <summary>
     /// Checks the admitted set, because a pod deleted from the API server never reports a final phase.
@@ -120,10 +122,10 @@ internal sealed class PodAdmission(AgentContext agent)
                     "UnexpectedAdmissionError",
                     "Unexpected error while attempting to recover from admission failure: preemption: error finding a "
                     + "set of pods to preempt: no set of running pods found to reclaim resources: "
-                    + $"[{string.Concat(shortages.Select(static one => $"{one}, "))}]");
+                    + $"[{string.Concat(shortages.Select(static shortage => $"{shortage}, "))}]");
             }
 
-            victims = [.. Running().Where(one => chosen.Any(pod => pod.Metadata.Uid == one.Pod.Metadata.Uid))];
+            victims = [.. Running().Where(worker => chosen.Any(pod => pod.Metadata.Uid == worker.Pod.Metadata.Uid))];
             _taken[worker.Pod.Metadata.Uid] = worker;
         }
 

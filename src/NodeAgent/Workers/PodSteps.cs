@@ -13,7 +13,7 @@ namespace Keelson.NodeAgent.Workers;
 internal sealed class PodSteps
 {
     private readonly AgentContext _agent;
-    private readonly Action<Func<PodMemory, PodMemory>> _remember;
+    private readonly Action<Func<PodWorkerState, PodWorkerState>> _remember;
     private readonly InputsReader _reader;
     private readonly SandboxStart _sandbox;
     private readonly ContainerStart _start;
@@ -22,7 +22,7 @@ internal sealed class PodSteps
     private readonly LogFiles _logs;
     private readonly PodVolumes _volumes;
 
-    public PodSteps(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember)
+    public PodSteps(AgentContext agent, Action<Func<PodWorkerState, PodWorkerState>> remember)
     {
         var limits = new PodLimits(agent);
         _agent = agent;
@@ -81,13 +81,13 @@ internal sealed class PodSteps
                 return true;
             case PodStep.RefreshInputs:
                 DateTimeOffset next = await _reader.RefreshAsync(now.Pod, cancellation);
-                _remember(memory => memory with { RefreshInputsAt = next });
+                _remember(state => state with { RefreshInputsAt = next });
                 return true;
             case PodStep.RunSandbox run:
                 return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);
             case PodStep.StopSandbox stop:
                 await _agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
-                _remember(memory => memory with { StoppedSandbox = stop.Id });
+                _remember(state => state with { StoppedSandbox = stop.Id });
                 return true;
             case PodStep.RemoveSandbox remove:
                 await _agent.Runtime.RemovePodSandboxAsync(remove.Id, cancellation);
@@ -99,7 +99,7 @@ internal sealed class PodSteps
                 await _resize.RunAsync(now, resize.Containers, cancellation);
                 return true;
             case PodStep.RemoveContainer remove:
-                RuntimeContainer container = now.Runtime.Containers.First(one => one.Id == remove.Id);
+                RuntimeContainer container = now.Runtime.Containers.First(container => container.Id == remove.Id);
                 RemoveLogs(now.Pod, () => _logs.Remove(now.Pod, container));
                 await _agent.Runtime.RemoveContainerAsync(remove.Id, cancellation);
                 return true;
@@ -110,7 +110,7 @@ internal sealed class PodSteps
 
     /// <summary>Earlier releases gave the slices of their pods no weights and limits.</summary>
     private Task LimitAdoptedAsync(PodSituation now, CancellationToken cancellation) =>
-        _agent.RuntimeSupport.UsesSystemd && now is { Memory.Volumes: null, Runtime.ReadySandbox: not null }
+        _agent.RuntimeSupport.UsesSystemd && now is { State.Volumes: null, Runtime.ReadySandbox: not null }
             ? new PodLimits(_agent).TryFollowAsync(now.Pod, cancellation) : Task.CompletedTask;
 
     /// <summary>Logs may be on a disk of their own, whose failure must not keep containers and volumes.</summary>

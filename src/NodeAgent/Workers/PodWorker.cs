@@ -25,7 +25,7 @@ internal sealed class PodWorker
     private readonly Lock _gate = new();
     private Pod _pod;
     private bool _isDeleted;
-    private PodMemory _memory = PodMemory.Empty;
+    private PodWorkerState _state = PodWorkerState.Empty;
     private volatile bool _isAdmitted;
     private CancellationTokenSource? _acting;
 
@@ -50,7 +50,7 @@ internal sealed class PodWorker
     public Pod Pod => Volatile.Read(ref _pod);
 
     /// <summary>The same with the resources that the node has granted it.</summary>
-    public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _memory));
+    public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _state));
 
     public bool IsStatic => StaticPodAnnotations.IsStatic(Pod);
 
@@ -64,23 +64,23 @@ internal sealed class PodWorker
     public bool IsAdmitted => _isAdmitted;
 
     /// <summary>The containers and logs go when the pod has ended, not when it is deleted.</summary>
-    public bool FreesDisk => Volatile.Read(ref _memory).FreesDisk;
+    public bool FreesDisk => Volatile.Read(ref _state).FreesDisk;
 
     /// <summary>Nothing of the pod is left on the disk.</summary>
-    public bool HasFreedDisk => Volatile.Read(ref _memory).Volumes?.AreRemoved == true;
+    public bool HasFreedDisk => Volatile.Read(ref _state).Volumes?.AreRemoved == true;
 
     /// <summary>The node has decided to terminate the pod, which may still be running.</summary>
-    public bool IsTerminatedByNode => Volatile.Read(ref _memory).Termination is not null;
+    public bool IsTerminatedByNode => Volatile.Read(ref _state).Termination is not null;
 
     public void Wake() => _wake.Set();
 
     /// <summary>Removes what the pod has on the disk, once it has ended.</summary>
-    public void FreeDisk() => Remember(static memory => memory with { FreesDisk = true });
+    public void FreeDisk() => Remember(static state => state with { FreesDisk = true });
 
     /// <summary>Has the worker terminate the pod on the node's own decision, such as an eviction.</summary>
     public void Terminate(PodTermination termination)
     {
-        Remember(memory => memory with { Termination = memory.Termination ?? termination });
+        Remember(state => state with { Termination = state.Termination ?? termination });
         lock (_gate)
         {
             _acting?.Cancel();
@@ -110,7 +110,7 @@ internal sealed class PodWorker
     {
         await using var probes = new ProbeLoops(_agent, Remember);
         bool isOver = false;
-        string? lastFault = null;
+        string? lastError = null;
         while (!isOver)
         {
             // Nothing else checks the token in a round whose steps all complete synchronously.
@@ -118,16 +118,16 @@ internal sealed class PodWorker
             try
             {
                 isOver = await SyncAsync(probes, cancellation);
-                lastFault = null;
+                lastError = null;
             }
             catch (Exception exception) when (IsTransient(exception))
             {
-                if (exception.Message != lastFault)
+                if (exception.Message != lastError)
                 {
                     _agent.Logger.PodSyncFailed(PodIdentity.Of(Pod).ToString(), exception.Message);
                 }
 
-                lastFault = exception.Message;
+                lastError = exception.Message;
                 await Task.Delay(RetryDelays.AfterFailure, _agent.Time, cancellation);
             }
         }
@@ -145,11 +145,11 @@ internal sealed class PodWorker
 
     private bool EndsSoonerThan(PodSituation now) => (_isDeleted && !now.IsDeleted)
         || EndsSooner(now.Pod, _pod)
-        || (Volatile.Read(ref _memory).Termination is not null && now.Memory.Termination is null);
+        || (Volatile.Read(ref _state).Termination is not null && now.State.Termination is null);
 
-    private void Remember(Func<PodMemory, PodMemory> change)
+    private void Remember(Func<PodWorkerState, PodWorkerState> change)
     {
-        ImmutableInterlocked.Update(ref _memory, change);
+        ImmutableInterlocked.Update(ref _state, change);
         Wake();
     }
 
@@ -221,21 +221,21 @@ internal sealed class PodWorker
     /// </summary>
     private PodSituation Allocate(PodSituation observed)
     {
-        void Note(Func<PodMemory, PodMemory> change) => ImmutableInterlocked.Update(ref _memory, change);
+        void Note(Func<PodWorkerState, PodWorkerState> change) => ImmutableInterlocked.Update(ref _state, change);
         Pod wanted = observed.Pod;
-        Note(memory => Observation.Add(memory, observed));
+        Note(state => Observation.Add(state, observed));
         bool isAsking = !observed.IsTerminating
-            && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _memory)), wanted);
+            && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _state)), wanted);
         ResizeDelay? delay = !isAsking ? null
-            : _admission.Resize(this, wanted, () => Note(memory => Allocation.Grant(wanted, memory)));
-        Note(memory => memory with { Resize = memory.Resize with { Delay = delay } });
+            : _admission.Resize(this, wanted, () => Note(state => Allocation.Grant(wanted, state)));
+        Note(state => state with { Resize = state.Resize with { Delay = delay } });
 
-        PodMemory known = Volatile.Read(ref _memory);
-        PodSituation now = observed with { Pod = Allocation.Of(wanted, known), Memory = known };
+        PodWorkerState known = Volatile.Read(ref _state);
+        PodSituation now = observed with { Pod = Allocation.Of(wanted, known), State = known };
         if (known.Resize.IsInProgress && !Allocation.Outdated(now).Any())
         {
             _agent.Events.Resized(now.Pod);
-            Note(static memory => memory with { Resize = memory.Resize with { IsInProgress = false } });
+            Note(static state => state with { Resize = state.Resize with { IsInProgress = false } });
         }
 
         return now;
@@ -246,7 +246,7 @@ internal sealed class PodWorker
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
         // The hosts file is written before any container is created.
         bool hasStaleMounts = _agent.Settings.KeepsFiles
-            && runtime.Containers.Any(one => one.SandboxId == runtime.ReadySandbox?.Id)
+            && runtime.Containers.Any(container => container.SandboxId == runtime.ReadySandbox?.Id)
             && !File.Exists(new PodFolder(_agent.Settings.DataDirectory, Pod.Metadata.Uid).Hosts);
         lock (_gate)
         {
@@ -255,7 +255,7 @@ internal sealed class PodWorker
                 Pod = _pod,
                 IsDeleted = _isDeleted,
                 Runtime = runtime,
-                Memory = Volatile.Read(ref _memory),
+                State = Volatile.Read(ref _state),
                 KeepsFiles = _agent.Settings.KeepsFiles,
                 HasStaleMounts = hasStaleMounts,
                 RuntimeName = _agent.RuntimeName,
@@ -311,12 +311,12 @@ internal sealed class PodWorker
     /// </summary>
     private async Task ReportProbesAsync(PodSituation now, CancellationToken cancellation)
     {
-        PodMemory reported = now.Memory;
+        PodWorkerState reported = now.State;
         while (Volatile.Read(ref _acting) is not null)
         {
-            PodMemory probed = reported.WithProbesOf(Volatile.Read(ref _memory));
+            PodWorkerState probed = reported.WithProbesOf(Volatile.Read(ref _state));
             bool isReported = ReferenceEquals(probed, reported)
-                || await TryReportAgainAsync(now with { Memory = probed }, cancellation);
+                || await TryReportAgainAsync(now with { State = probed }, cancellation);
             reported = isReported ? probed : reported;
             await _wake.WaitAsync(isReported ? null : _agent.Clock.Now + RetryDelays.AfterFailure, cancellation);
         }

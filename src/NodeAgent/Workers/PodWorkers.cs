@@ -56,8 +56,8 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     {
         lock (_gate)
         {
-            bool isFree = !_workers.Values.Any(one => one.Worker.Pod.Metadata.Name == pod.Metadata.Name
-                && one.Worker.Pod.Metadata.Namespace == pod.Metadata.Namespace);
+            bool isFree = !_workers.Values.Any(worker => worker.Worker.Pod.Metadata.Name == pod.Metadata.Name
+                && worker.Worker.Pod.Metadata.Namespace == pod.Metadata.Namespace);
             if (isFree)
             {
                 Start(pod, isDeleted: false, new MirrorReporter(agent, manifest));
@@ -71,7 +71,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     {
         lock (_gate)
         {
-            return [.. _workers.Values.Select(static one => one.Worker)];
+            return [.. _workers.Values.Select(static worker => worker.Worker)];
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     {
         lock (_gate)
         {
-            return _workers.Values.Select(static one => one.Worker.Pod)
+            return _workers.Values.Select(static worker => worker.Worker.Pod)
                 .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == ns)
                 // One that was deleted may still be terminating.
                 .MaxBy(static pod => pod.Metadata.CreationTimestamp);
@@ -129,8 +129,9 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
 
         var own = new ListOptions { FieldSelector = $"spec.nodeName={agent.NodeName}" };
         IReadOnlyList<Pod> known = (await agent.Client.ListAsync<Pod>("", own, cancellation)).Items;
-        foreach (PodIdentity left in sandboxes.Select(static one => one.Pod)
-            .Concat(folders.Select(static one => new PodIdentity("", "", one.Uid))).DistinctBy(static one => one.Uid))
+        foreach (PodIdentity left in sandboxes.Select(static sandbox => sandbox.Pod)
+            .Concat(folders.Select(static folder => new PodIdentity("", "", folder.Uid)))
+            .DistinctBy(static identity => identity.Uid))
         {
             // A sandbox that was made by hand may have any UID, or none.
             if (PathSegment.IsValid(left.Uid) && !known.Any(pod => pod.Metadata.Uid == left.Uid))
@@ -155,7 +156,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         Task[] tasks;
         lock (_gate)
         {
-            tasks = [.. _workers.Values.Select(static one => one.Task)];
+            tasks = [.. _workers.Values.Select(static worker => worker.Task)];
         }
 
         await Task.WhenAll(tasks);

@@ -69,7 +69,7 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return new ProbeAnswer(false, ProbeFaults.OfTimeout(target, probe));
+            return new ProbeAnswer(false, ProbeErrors.OfTimeout(target, probe));
         }
     }
 }

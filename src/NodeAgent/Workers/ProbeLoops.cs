@@ -6,7 +6,8 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>The probes of a pod that run now.</summary>
-internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodMemory>> remember) : IAsyncDisposable
+internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodWorkerState, PodWorkerState>> remember)
+    : IAsyncDisposable
 {
     private readonly Dictionary<(string ContainerId, ProbeKind Kind), Running> _running = [];
 
@@ -47,9 +48,9 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Running one in _running.Values)
+        foreach (Running running in _running.Values)
         {
-            await one.StopAsync();
+            await running.StopAsync();
         }
 
         _running.Clear();
@@ -59,7 +60,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
         PodSituation now, Container container, RuntimeContainer last)
     {
         bool isDeleting = now.IsDeleted || now.Pod.Metadata.DeletionTimestamp is not null;
-        if (!ContainerRules.HasStarted(container, last, now.Memory[container.Name].Probes))
+        if (!ContainerRules.HasStarted(container, last, now.State[container.Name].Probes))
         {
             return isDeleting || container.StartupProbe is not { } startup ? [] : [(ProbeKind.Startup, startup)];
         }
@@ -100,10 +101,10 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodMemory, PodM
     }
 
     private void Decide(RuntimeContainer last, ProbeKind kind, bool verdict) =>
-        remember(memory => memory.With(last.Name, one =>
+        remember(state => state.With(last.Name, state =>
         {
-            ProbeVerdicts known = ContainerRules.Of(last, one.Probes) ?? new ProbeVerdicts(last.Id, null, null, null);
-            return one with
+            ProbeResults known = ContainerRules.Of(last, state.Probes) ?? new ProbeResults(last.Id, null, null, null);
+            return state with
             {
                 Probes = kind switch
                 {

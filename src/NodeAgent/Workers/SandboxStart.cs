@@ -12,7 +12,8 @@ namespace Keelson.NodeAgent.Workers;
 /// Makes the sandbox of a pod, or says why the pod cannot have what it asks for (kubernetes,
 /// pkg/kubelet/kuberuntime/kuberuntime_sandbox.go: createPodSandbox).
 /// </summary>
-internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<Func<PodMemory, PodMemory>> remember)
+internal sealed class SandboxStart(
+    AgentContext agent, PodLimits limits, Action<Func<PodWorkerState, PodWorkerState>> remember)
 {
     private const string Failed = "FailedCreatePodSandBox";
 
@@ -27,7 +28,7 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
             agent.Events.Normal(pod, "", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
         }
 
-        StartFault? fault = null;
+        StartError? error = null;
         try
         {
             _inputs = await ReadInputsAsync(pod, cancellation);
@@ -42,11 +43,11 @@ internal sealed class SandboxStart(AgentContext agent, PodLimits limits, Action<
         catch (Exception exception) when (exception is RuntimeException or ConfigException or InvalidTextException)
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
-            fault = new StartFault(Failed, exception.Message, agent.Clock.Now + StartFault.RetryDelay);
+            error = new StartError(Failed, exception.Message, agent.Clock.Now + StartError.RetryDelay);
         }
 
-        remember(memory => memory with { SandboxFault = fault });
-        return fault is null;
+        remember(state => state with { SandboxError = error });
+        return error is null;
     }
 
     /// <summary>The runtime gets the same configuration for the sandbox and for each of its containers.</summary>

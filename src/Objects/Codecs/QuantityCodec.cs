@@ -15,9 +15,9 @@ internal static class QuantityCodec
             return default;
         }
 
-        return QuantityText.TryParse(json.TextOrNumber().AsSpan().Trim(), out Quantity value, out string fault)
+        return QuantityText.TryParse(json.TextOrNumber().AsSpan().Trim(), out Quantity value, out string error)
             ? value
-            : throw new ObjectFormatException(fault, json.Offset);
+            : throw new ObjectFormatException(error, json.Offset);
     }
 
     public static void WriteJson(JsonWriter json, Quantity value) => json.Text(value.ToString());
@@ -39,8 +39,8 @@ internal static class QuantityCodec
         }
 
         return text.Length == 0 ? default
-            : QuantityText.TryParse(text, out Quantity value, out string fault) ? value
-            : throw new ObjectFormatException(fault);
+            : QuantityText.TryParse(text, out Quantity value, out string error) ? value
+            : throw new ObjectFormatException(error);
     }
 
     public static void WriteProto(ProtoBuffer proto, int field, Quantity value)

@@ -15,9 +15,9 @@ internal static class UsageColumns
     public static string Window(Duration window) => window.ToString();
 
     private static IEnumerable<Dictionary<string, Quantity>?> UsagesOf(List<ContainerMetrics>? containers) =>
-        (containers ?? []).Select(static one => one.Usage);
+        (containers ?? []).Select(static metrics => metrics.Usage);
 
     private static string Sum(IEnumerable<Dictionary<string, Quantity>?> usages, string resource) =>
-        usages.Select(one => one?.GetValueOrDefault(resource) ?? default).DefaultIfEmpty().Aggregate(Quantity.Add)
+        usages.Select(usage => usage?.GetValueOrDefault(resource) ?? default).DefaultIfEmpty().Aggregate(Quantity.Add)
             .ToString();
 }

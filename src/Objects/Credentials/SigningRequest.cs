@@ -37,7 +37,8 @@ internal sealed class SigningRequest
                 | CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions);
         Key = request.PublicKey;
         ReadSubject(request.SubjectName.RawData);
-        foreach (X509Extension names in request.CertificateExtensions.Where(one => one.Oid?.Value == NamesId))
+        foreach (X509Extension names in request.CertificateExtensions.Where(
+            extension => extension.Oid?.Value == NamesId))
         {
             ReadNames(names.RawData);
         }
@@ -46,11 +47,11 @@ internal sealed class SigningRequest
     public PublicKey Key { get; }
 
     /// <summary>The user. Of several, the last counts.</summary>
-    public string CommonName => _subject.FindLast(static one => one.Id == CommonNameId).Text ?? "";
+    public string CommonName => _subject.FindLast(static entry => entry.Id == CommonNameId).Text ?? "";
 
     /// <summary>The groups.</summary>
     public IEnumerable<string> Organizations =>
-        _subject.Where(static one => one.Id == OrganizationId).Select(static one => one.Text);
+        _subject.Where(static entry => entry.Id == OrganizationId).Select(static entry => entry.Text);
 
     /// <summary>Null if it is not a valid request.</summary>
     public static SigningRequest? Read(byte[]? pem)
@@ -67,10 +68,10 @@ internal sealed class SigningRequest
     }
 
     /// <param name="tag">Such as <see cref="Dns"/>.</param>
-    public bool HasNames(int tag) => _names.Exists(one => one.Tag == tag);
+    public bool HasNames(int tag) => _names.Exists(name => name.Tag == tag);
 
     /// <summary>Why the request does not prove that its author has the key; null if it does.</summary>
-    public string? FindSignatureFault()
+    public string? FindSignatureError()
     {
         try
         {
@@ -93,8 +94,8 @@ internal sealed class SigningRequest
         using (writer.PushSequence())
         {
             foreach ((string id, string text) in SubjectIds.SelectMany(id => id == CommonNameId
-                ? _subject.Where(one => one.Id == id).TakeLast(1)
-                : _subject.Where(one => one.Id == id)))
+                ? _subject.Where(entry => entry.Id == id).TakeLast(1)
+                : _subject.Where(entry => entry.Id == id)))
             {
                 using AsnWriter.Scope set = writer.PushSetOf();
                 using AsnWriter.Scope attribute = writer.PushSequence();

@@ -60,7 +60,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
             return new JSONSchemaProps
             {
                 Type = type ?? "string",
-                Enum = [.. values.Select(static one => RawJson.Parse(Encoding.UTF8.GetBytes(one.ToJsonString()))!)],
+                Enum = [.. values.Select(static item => RawJson.Parse(Encoding.UTF8.GetBytes(item.ToJsonString()))!)],
             };
         }
 
@@ -91,7 +91,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
     private JSONSchemaProps OfObject(JsonTypeInfo info, string path)
     {
         var schema = new JSONSchemaProps { Type = "object", Properties = [], Required = [] };
-        if (info.PolymorphismOptions is not null || info.Properties.Any(static one => one.IsExtensionData))
+        if (info.PolymorphismOptions is not null || info.Properties.Any(static property => property.IsExtensionData))
         {
             // The server must not prune the fields of derived types, or those that the class collects.
             schema.XKubernetesPreserveUnknownFields = true;
@@ -99,7 +99,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
 
         // A property that JSON ignores has no getter.
         foreach (JsonPropertyInfo property in info.Properties
-            .Where(static one => one is { Get: { }, IsExtensionData: false }))
+            .Where(static property => property is { Get: { }, IsExtensionData: false }))
         {
             string fieldPath = $"{path}.{property.Name}";
             JsonTypeInfo ofValue = PropertyInitializers.InfoOf(property);

@@ -9,17 +9,17 @@ namespace Keelson.Objects.Custom;
 internal static class DottedPaths
 {
     /// <summary>Both are null if there is no such value.</summary>
-    public static (long? Value, string? Fault) ReadNumber(DocumentObject root, string path) => Find(root, path) switch
+    public static (long? Value, string? Error) ReadNumber(DocumentObject root, string path) => Find(root, path) switch
     {
-        (null, var fault) => (null, fault),
+        (null, var error) => (null, error),
         (DocumentScalar number, _) when Documents.IntegerOf(number) is { } whole => (whole, null),
         ({ } other, _) => (null, Mismatch(path, other, "int64")),
     };
 
     /// <inheritdoc cref="ReadNumber"/>
-    public static (string? Value, string? Fault) ReadText(DocumentObject root, string path) => Find(root, path) switch
+    public static (string? Value, string? Error) ReadText(DocumentObject root, string path) => Find(root, path) switch
     {
-        (null, var fault) => (null, fault),
+        (null, var error) => (null, error),
         (DocumentScalar { Kind: ScalarKind.Text } text, _) => (text.Text, null),
         ({ } other, _) => (null, Mismatch(path, other, "string")),
     };
@@ -36,7 +36,7 @@ internal static class DottedPaths
         root.Members[names[^1]] = value;
     }
 
-    private static (DocumentNode? Value, string? Fault) Find(DocumentObject root, string path)
+    private static (DocumentNode? Value, string? Error) Find(DocumentObject root, string path)
     {
         string[] names = path.Split('.');
         DocumentNode? value = root;

@@ -52,12 +52,12 @@ internal sealed class JsonPathText(string text)
     /// <summary>Parses the content of brackets: a name, an index, a slice, or several of them.</summary>
     private static Step? ReadBrackets(string choice)
     {
-        Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static one => one switch
+        Step?[] all = [.. choice.Split(',', StringSplitOptions.TrimEntries).Select(static item => item switch
         {
             "*" => ReadSlice(":"),
             "" => ReadSlice("0"),
             ['\'', .. var name, '\''] => Member(name.Replace("\\", "", StringComparison.Ordinal)),
-            _ => ReadSlice(one),
+            _ => ReadSlice(item),
         })];
         return all.Contains(null) ? null : value => all.SelectMany(step => step!(value));
     }

@@ -37,28 +37,30 @@ internal static class PropertyInitializers
         else if (info.ElementType is { } type && info.Kind != JsonTypeInfoKind.None)
         {
             IEnumerable<JsonNode?>? values = (json as JsonObject)?.Select(static pair => pair.Value);
-            foreach (JsonNode? one in values ?? json as JsonArray ?? [])
+            foreach (JsonNode? item in values ?? json as JsonArray ?? [])
             {
-                Apply(one, info.Options.GetTypeInfo(type));
+                Apply(item, info.Options.GetTypeInfo(type));
             }
         }
     }
 
     private static JsonTypeInfo DerivedOf(JsonObject json, JsonTypeInfo info) => info.PolymorphismOptions is { } family
         && json[family.TypeDiscriminatorPropertyName] is { } name
-        && family.DerivedTypes.FirstOrDefault(one => $"{one.TypeDiscriminator}" == $"{name}").DerivedType is { } type
+        && family.DerivedTypes.FirstOrDefault(type => $"{type.TypeDiscriminator}" == $"{name}").DerivedType is { } type
             ? info.Options.GetTypeInfo(type) : info;
 
     private static void ApplyToObject(JsonObject json, JsonTypeInfo info)
     {
-        JsonPropertyInfo[] properties = [.. info.Properties.Where(static one => one.Get is not null)];
-        foreach (JsonPropertyInfo property in properties.Where(one => json[one.Name] is JsonObject or JsonArray))
+        JsonPropertyInfo[] properties = [.. info.Properties.Where(static property => property.Get is not null)];
+        foreach (JsonPropertyInfo property in properties.Where(
+            property => json[property.Name] is JsonObject or JsonArray))
         {
             Apply(json[property.Name], InfoOf(property));
         }
 
-        JsonPropertyInfo[] missing = Array.FindAll(properties, one =>
-            one is { AssociatedParameter.IsMemberInitializer: true, IsRequired: false } && !json.ContainsKey(one.Name));
+        JsonPropertyInfo[] missing = Array.FindAll(properties, property =>
+            property is { AssociatedParameter.IsMemberInitializer: true, IsRequired: false }
+            && !json.ContainsKey(property.Name));
         if (missing.Length == 0 || info.ConstructorAttributeProvider is not ConstructorInfo constructor)
         {
             return;

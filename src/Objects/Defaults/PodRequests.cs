@@ -13,7 +13,8 @@ internal static class PodRequests
     /// sidecars that were started before it. Then all containers run together with the sidecars. For example, an init
     /// container with 2 CPUs and two containers with 0.5 each need 2.
     /// </summary>
-    public static Dictionary<string, Quantity> Sum(PodSpec spec) => Sum(spec, static one => one.Requests);
+    public static Dictionary<string, Quantity> Sum(PodSpec spec) =>
+        Sum(spec, static requirements => requirements.Requests);
 
     /// <summary>The same for requests or limits.</summary>
     public static Dictionary<string, Quantity> Sum(

@@ -13,8 +13,8 @@ public sealed partial class Duration
         string.Create(CultureInfo.InvariantCulture, $"{ToTimeSpan().TotalSeconds:0.#######}s");
 
     internal static Duration ReadJson(ref JsonObjectReader json) => json.IsNull ? new Duration()
-        : GoDuration.FaultOf(json.Text(), out TimeSpan length) is { } fault
-            ? throw new ObjectFormatException($"time: {fault}", json.Offset)
+        : GoDuration.FaultOf(json.Text(), out TimeSpan length) is { } error
+            ? throw new ObjectFormatException($"time: {error}", json.Offset)
         : new Duration { Nanoseconds = length.Ticks * TimeSpan.NanosecondsPerTick };
 
     internal static void WriteJson(JsonWriter json, Duration value) => json.Text(value.ToString());

@@ -52,7 +52,7 @@ internal abstract class DocumentNode
         if (depth > JsonObjectReader.DepthMax)
         {
             throw new PatchException(
-                PatchFault.Inapplicable,
+                PatchError.Inapplicable,
                     $"the patched object is nested deeper than {JsonObjectReader.DepthMax} levels");
         }
     }

@@ -61,7 +61,7 @@ internal sealed class JsonPatch
     };
 
     private static PatchException Mismatch(DocumentNode found, string expected) => new(
-        PatchFault.Malformed,
+        PatchError.Malformed,
         $"error decoding patch: json: cannot unmarshal {GoText.JsonTypeOf(found)} into Go {expected}");
 
     private void Add(DocumentObject operation)

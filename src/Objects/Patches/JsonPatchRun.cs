@@ -37,28 +37,28 @@ internal sealed class JsonPatchRun(DocumentNode document)
                 Test(operation);
                 break;
             default:
-                throw Fault($"Unexpected kind: {operation.Kind}");
+                throw Error($"Unexpected kind: {operation.Kind}");
         }
     }
 
-    private static PatchException Fault(string message) => new(PatchFault.Inapplicable, message);
+    private static PatchException Error(string message) => new(PatchError.Inapplicable, message);
 
     private static string PathOf(JsonPatchOperation operation) =>
-        operation.Path ?? throw Fault($"{operation.Kind} operation failed to decode path: {Missing}");
+        operation.Path ?? throw Error($"{operation.Kind} operation failed to decode path: {Missing}");
 
     /// <summary>Throws if there is an error.</summary>
-    private static void Check(string? fault, string where)
+    private static void Check(string? error, string where)
     {
-        if (fault is not null)
+        if (error is not null)
         {
-            throw Fault($"{where}: {fault}");
+            throw Error($"{where}: {error}");
         }
     }
 
     private void Add(JsonPatchOperation operation)
     {
         string path = PathOf(operation);
-        JsonPatchTarget target = Find(path) ?? throw Fault(
+        JsonPatchTarget target = Find(path) ?? throw Error(
             $"add operation does not apply: doc is missing path: \"{path}\": {Missing}");
         Check(target.Add(operation.Value), $"error in add for path: '{path}'");
     }
@@ -66,7 +66,7 @@ internal sealed class JsonPatchRun(DocumentNode document)
     private void Remove(JsonPatchOperation operation)
     {
         string path = PathOf(operation);
-        JsonPatchTarget target = Find(path) ?? throw Fault(
+        JsonPatchTarget target = Find(path) ?? throw Error(
             $"remove operation does not apply: doc is missing path: \"{path}\": {Missing}");
         Check(target.Remove(), $"error in remove for path: '{path}'");
     }
@@ -78,15 +78,15 @@ internal sealed class JsonPatchRun(DocumentNode document)
         {
             Document = operation.Value is not DocumentScalar
                 ? operation.Value
-                : throw Fault("replace operation value must be object or array");
+                : throw Error("replace operation value must be object or array");
             return;
         }
 
-        JsonPatchTarget target = Find(path) ?? throw Fault(
+        JsonPatchTarget target = Find(path) ?? throw Error(
             $"replace operation does not apply: doc is missing path: {path}: {Missing}");
         if (target.Replace(operation.Value) is not null)
         {
-            throw Fault($"replace operation does not apply: doc is missing key: {path}: {Missing}");
+            throw Error($"replace operation does not apply: doc is missing key: {path}: {Missing}");
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class JsonPatchRun(DocumentNode document)
         DocumentNode copy = (value ?? DocumentScalar.Null).Clone(depth: 1, ref _copiedBytes);
         if (_copiedBytes > CopiedBytesMax)
         {
-            throw Fault(
+            throw Error(
                 $"Unable to complete the copy, the accumulated size increase of copy is {_copiedBytes}, "
                 + $"exceeding the limit {CopiedBytesMax}");
         }
@@ -122,29 +122,29 @@ internal sealed class JsonPatchRun(DocumentNode document)
         DocumentNode? value = Document;
         if (path.Length > 0)
         {
-            JsonPatchTarget target = Find(path) ?? throw Fault(
+            JsonPatchTarget target = Find(path) ?? throw Error(
                 $"test operation does not apply: is missing path: {path}: {Missing}");
             Check(target.Get(out value), $"error in test for path: '{path}'");
         }
 
         if (!(value ?? DocumentScalar.Null).DeepEquals(operation.Value))
         {
-            throw Fault($"testing value {path} failed: test failed");
+            throw Error($"testing value {path} failed: test failed");
         }
     }
 
     private JsonPatchTarget FindSource(JsonPatchOperation operation)
     {
-        string from = operation.From ?? throw Fault(
+        string from = operation.From ?? throw Error(
             $"{operation.Kind} operation failed to decode from: operation, missing from field: {Missing}");
-        return Find(from) ?? throw Fault(
+        return Find(from) ?? throw Error(
             $"{operation.Kind} operation does not apply: doc is missing from path: {from}: {Missing}");
     }
 
     private JsonPatchTarget FindDestination(JsonPatchOperation operation)
     {
         string path = PathOf(operation);
-        return Find(path) ?? throw Fault(
+        return Find(path) ?? throw Error(
             $"{operation.Kind} operation does not apply: doc is missing destination path: {path}: {Missing}");
     }
 
@@ -160,8 +160,8 @@ internal sealed class JsonPatchRun(DocumentNode document)
         int begin = 1;
         for (int end = path.IndexOf('/', begin); end >= 0; end = path.IndexOf('/', begin))
         {
-            string? fault = new JsonPatchTarget(container, Unescape(path[begin..end])).Get(out container);
-            if (fault is not null || container is null or DocumentScalar)
+            string? error = new JsonPatchTarget(container, Unescape(path[begin..end])).Get(out container);
+            if (error is not null || container is null or DocumentScalar)
             {
                 return null;
             }

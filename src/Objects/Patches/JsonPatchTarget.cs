@@ -17,9 +17,9 @@ internal readonly record struct JsonPatchTarget(DocumentNode Container, string K
             return null;
         }
 
-        string? fault = Locate(list.Elements.Count, out int index);
-        value = fault is null ? list.Elements[index] : null;
-        return fault;
+        string? error = Locate(list.Elements.Count, out int index);
+        value = error is null ? list.Elements[index] : null;
+        return error;
     }
 
     /// <summary>In a list the value is inserted before the index; "-" is the end.</summary>
@@ -32,13 +32,13 @@ internal readonly record struct JsonPatchTarget(DocumentNode Container, string K
         }
 
         int index = list.Elements.Count;
-        string? fault = Key == "-" ? null : Locate(list.Elements.Count + 1, out index);
-        if (fault is null)
+        string? error = Key == "-" ? null : Locate(list.Elements.Count + 1, out index);
+        if (error is null)
         {
             list.Elements.Insert(index, value);
         }
 
-        return fault;
+        return error;
     }
 
     public string? Replace(DocumentNode value)
@@ -49,13 +49,13 @@ internal readonly record struct JsonPatchTarget(DocumentNode Container, string K
             return null;
         }
 
-        string? fault = Locate(list.Elements.Count, out int index);
-        if (fault is null)
+        string? error = Locate(list.Elements.Count, out int index);
+        if (error is null)
         {
             list.Elements[index] = value;
         }
 
-        return fault;
+        return error;
     }
 
     public string? Remove()
@@ -67,13 +67,13 @@ internal readonly record struct JsonPatchTarget(DocumentNode Container, string K
                 : $"Unable to remove nonexistent key: {Key}: missing value";
         }
 
-        string? fault = Locate(list.Elements.Count, out int index);
-        if (fault is null)
+        string? error = Locate(list.Elements.Count, out int index);
+        if (error is null)
         {
             list.Elements.RemoveAt(index);
         }
 
-        return fault;
+        return error;
     }
 
     private string? Locate(int count, out int index)

@@ -6,15 +6,15 @@ namespace Keelson.Objects.Patches;
 /// </summary>
 internal static class StrategicErrors
 {
-    public static PatchException BadRetainKeys => new(PatchFault.Malformed, "invalid patch format of retainKeys");
+    public static PatchException BadRetainKeys => new(PatchError.Malformed, "invalid patch format of retainKeys");
 
     public static PatchException BadPrimitiveList =>
-        new(PatchFault.Malformed, "invalid patch format of primitive list");
+        new(PatchError.Malformed, "invalid patch format of primitive list");
 
     public static PatchException BadElementOrder =>
-        new(PatchFault.Malformed, "invalid patch format of setElementOrder list");
+        new(PatchError.Malformed, "invalid patch format of setElementOrder list");
 
-    public static PatchException ListOfLists => new(PatchFault.Inapplicable, "lists of lists are not supported");
+    public static PatchException ListOfLists => new(PatchError.Inapplicable, "lists of lists are not supported");
 
     public static PatchException NoMergeKey(DocumentObject element, string key) =>
         Unnamed($"map: {GoText.Of(element)} does not contain declared merge key: {key}");
@@ -25,5 +25,5 @@ internal static class StrategicErrors
     public static PatchException Directive(DocumentNode directive, DocumentObject patch) =>
         Unnamed($"unknown patch type: {GoText.Of(directive)} in map: {GoText.Of(patch)}");
 
-    public static PatchException Unnamed(string message) => new(PatchFault.Unnamed, message);
+    public static PatchException Unnamed(string message) => new(PatchError.Unnamed, message);
 }

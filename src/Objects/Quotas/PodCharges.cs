@@ -32,8 +32,9 @@ internal static class PodCharges
         where (After(Requests, resource) ?? After(Limits, resource) ?? resource) is "cpu" or "memory"
         where spec.Resources is not ({ Requests.Count: > 0 } or { Limits.Count: > 0 })
         let names = (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
-            .Where(one => Name(one.Resources.Requests, one.Resources.Limits).All(part => part.Resource != resource))
-            .Select(static one => one.Name).Order(StringComparer.Ordinal).ToArray()
+            .Where(container =>
+                Name(container.Resources.Requests, container.Resources.Limits).All(part => part.Resource != resource))
+            .Select(static container => container.Name).Order(StringComparer.Ordinal).ToArray()
         where names.Length > 0
         select $"{resource} for: {string.Join(',', names)}";
 
@@ -50,8 +51,8 @@ internal static class PodCharges
     /// <summary>Amounts under the names that quotas have for them.</summary>
     private static IEnumerable<(string Resource, Quantity Amount)> Name(
         Dictionary<string, Quantity>? requests, Dictionary<string, Quantity>? limits) => (requests ?? [])
-        .SelectMany(static one => new[] { (one.Key, one.Value), (Requests + one.Key, one.Value) })
-        .Concat((limits ?? []).Select(static one => (Limits + one.Key, one.Value)))
+        .SelectMany(static pair => new[] { (pair.Key, pair.Value), (Requests + pair.Key, pair.Value) })
+        .Concat((limits ?? []).Select(static pair => (Limits + pair.Key, pair.Value)))
         .Where(static part => Counts(part.Item1));
 
     /// <summary>What a pod holds, which differs from its spec during a resize.</summary>
@@ -61,9 +62,11 @@ internal static class PodCharges
         {
             Resources = pod.Spec.Resources,
             Overhead = pod.Spec.Overhead,
-            Containers = pod.Spec.Containers?.ConvertAll(one => Held(one, pod.Status.ContainerStatuses)),
+            Containers = pod.Spec.Containers?.ConvertAll(container => Held(container, pod.Status.ContainerStatuses)),
             InitContainers = pod.Spec.InitContainers?.ConvertAll(
-                one => one.RestartPolicy == "Always" ? Held(one, pod.Status.InitContainerStatuses) : one),
+                container => container.RestartPolicy == "Always"
+                    ? Held(container, pod.Status.InitContainerStatuses)
+                    : container),
         };
 
         Container Held(Container container, List<ContainerStatus>? statuses) =>

@@ -11,7 +11,7 @@ internal static class QuotaScopes
     public static bool Cover(ResourceQuotaSpec quota, KubernetesObject value) =>
         (quota.Scopes ?? []).TrueForAll(scope => IsIn(value, scope, "Exists", null))
         && (quota.ScopeSelector?.MatchExpressions ?? [])
-            .TrueForAll(one => IsIn(value, one.ScopeName, one.Operator, one.Values));
+            .TrueForAll(requirement => IsIn(value, requirement.ScopeName, requirement.Operator, requirement.Values));
 
     private static bool IsIn(KubernetesObject value, string scope, string test, List<string>? names) =>
         (value, scope) switch

@@ -107,8 +107,10 @@ internal static class QuotaUsage
     {
         IEnumerable<(string Class, string Mode, long Count)> choices = request.Exactly is { } exact
             ? [(exact.DeviceClassName, exact.AllocationMode, exact.Count)]
-            : (request.FirstAvailable ?? []).Select(static one => (one.DeviceClassName, one.AllocationMode, one.Count));
-        return choices.GroupBy(static one => one.Class, static one => one.Mode == "All" ? DevicesMax : one.Count)
+            : (request.FirstAvailable ?? [])
+                .Select(static request => (request.DeviceClassName, request.AllocationMode, request.Count));
+        return choices.GroupBy(
+            static choice => choice.Class, static entry => entry.Mode == "All" ? DevicesMax : entry.Count)
             .Select(static counts => (counts.Key + OfDeviceClass, Quantity.Of(counts.Max())));
     }
 }

@@ -8,22 +8,22 @@ public sealed class FieldFaults
     /// <summary>Limit of all messages together. A large object can have tens of thousands of errors.</summary>
     private const int LengthMax = 256 * 1024;
 
-    private readonly List<FieldFault> _faults = [];
+    private readonly List<FieldFault> _errors = [];
     private HashSet<(string Reason, string Field)>? _reported;
     private long _length;
     private int _omitted;
 
     /// <summary>In the order of their discovery. The last one may give the number of omitted errors.</summary>
-    public IReadOnlyList<FieldFault> All => _omitted == 0 ? _faults :
+    public IReadOnlyList<FieldFault> All => _omitted == 0 ? _errors :
     [
-        .. _faults,
+        .. _errors,
         new FieldFault("FieldValueTooMany", "[]", $"Too many: {_omitted} more errors are not shown"),
     ];
 
     /// <summary>Further errors are only counted, so their messages need not be formatted.</summary>
     public bool IsFull => _length >= LengthMax;
 
-    public int Count => _faults.Count + _omitted;
+    public int Count => _errors.Count + _omitted;
 
     /// <summary>
     /// Runs rules that may repeat errors added since <paramref name="start"/>; a second error for the same field is
@@ -31,7 +31,7 @@ public sealed class FieldFaults
     /// </summary>
     public void Overlap(int start, Action rules)
     {
-        _reported = [.. _faults.Skip(start).Select(static fault => (fault.Reason, fault.Field))];
+        _reported = [.. _errors.Skip(start).Select(static error => (error.Reason, error.Field))];
         rules();
         _reported = null;
     }
@@ -41,9 +41,9 @@ public sealed class FieldFaults
     /// </summary>
     public void Repeat(int start)
     {
-        foreach (FieldFault fault in _faults[Math.Min(start, _faults.Count)..])
+        foreach (FieldFault error in _errors[Math.Min(start, _errors.Count)..])
         {
-            Add(fault);
+            Add(error);
         }
     }
 
@@ -108,9 +108,9 @@ public sealed class FieldFaults
     /// <summary>Adds all errors of a value.</summary>
     public void InvalidIf(FieldPath field, string value, IReadOnlyList<string> found)
     {
-        foreach (string fault in found)
+        foreach (string error in found)
         {
-            Invalid(field, value, fault);
+            Invalid(field, value, error);
         }
     }
 
@@ -151,7 +151,7 @@ public sealed class FieldFaults
     }
 
     /// <summary>Adds an error that was found elsewhere.</summary>
-    internal void Add(FieldFault fault)
+    internal void Add(FieldFault error)
     {
         if (IsFull)
         {
@@ -159,7 +159,7 @@ public sealed class FieldFaults
             return;
         }
 
-        _length += fault.Field.Length + fault.Message.Length;
-        _faults.Add(fault);
+        _length += error.Field.Length + error.Message.Length;
+        _errors.Add(error);
     }
 }

@@ -29,19 +29,19 @@ internal sealed class Re2
 
     /// <param name="pattern">In RE2's syntax.</param>
     /// <param name="expression">Null if there is a fault.</param>
-    /// <param name="fault">In Go's words: "error parsing regexp: missing closing ): `(`".</param>
-    public static bool TryParse(string pattern, [NotNullWhen(true)] out Re2? expression, out string fault)
+    /// <param name="error">In Go's words: "error parsing regexp: missing closing ): `(`".</param>
+    public static bool TryParse(string pattern, [NotNullWhen(true)] out Re2? expression, out string error)
     {
         try
         {
             expression = new Re2(pattern, Re2Parser.Parse(pattern));
-            fault = "";
+            error = "";
             return true;
         }
         catch (FormatException exception)
         {
             expression = null;
-            fault = exception.Message;
+            error = exception.Message;
             return false;
         }
     }

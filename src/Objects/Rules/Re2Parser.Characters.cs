@@ -27,7 +27,7 @@ internal sealed partial class Re2Parser
             int from = _offset;
             if (Rest.IsEmpty)
             {
-                throw FaultFrom(start, "missing closing ]");
+                throw ErrorFrom(start, "missing closing ]");
             }
 
             if ((ReadPosixClass() ?? ReadNamedClass()) is { } part)
@@ -38,7 +38,7 @@ internal sealed partial class Re2Parser
 
             int first = ReadCharacter();
             int last = Rest is ['-', not ']', ..] && Take("-") ? ReadCharacter() : first;
-            ranges.Add(first <= last ? (first, last) : throw FaultFrom(from, WrongRange));
+            ranges.Add(first <= last ? (first, last) : throw ErrorFrom(from, WrongRange));
         }
         while (!Take("]"));
 
@@ -57,7 +57,7 @@ internal sealed partial class Re2Parser
         string name = _text.Substring(start + 2, length);
         _offset += length + 4;
         bool isNegated = name.StartsWith('^');
-        return Re2Classes.OfPosix(isNegated ? name[1..] : name, isNegated) ?? throw FaultFrom(start, WrongRange);
+        return Re2Classes.OfPosix(isNegated ? name[1..] : name, isNegated) ?? throw ErrorFrom(start, WrongRange);
     }
 
     private Re2Set.Subset? ReadNamedClass()
@@ -88,7 +88,7 @@ internal sealed partial class Re2Parser
 
         bool hasCaret = name.StartsWith('^');
         return Re2Classes.OfUnicode(hasCaret ? name[1..] : name, hasCaret != (_text[start + 1] == 'P'))
-            ?? throw FaultFrom(start, WrongRange);
+            ?? throw ErrorFrom(start, WrongRange);
     }
 
     private int ReadCharacter()
@@ -99,7 +99,7 @@ internal sealed partial class Re2Parser
             return ReadCodePoint();
         }
 
-        int letter = Rest.IsEmpty ? throw Fault("trailing backslash at end of expression", "") : ReadCodePoint();
+        int letter = Rest.IsEmpty ? throw Error("trailing backslash at end of expression", "") : ReadCodePoint();
         int? value = letter switch
         {
             '0' => ReadOctal(0),
@@ -116,7 +116,7 @@ internal sealed partial class Re2Parser
             < 128 when !char.IsAsciiLetterOrDigit((char)letter) => letter,
             _ => null,
         };
-        return value ?? throw FaultFrom(start, "invalid escape sequence");
+        return value ?? throw ErrorFrom(start, "invalid escape sequence");
     }
 
     private int ReadOctal(int value)

@@ -39,14 +39,14 @@ internal sealed partial class Re2Parser
     public static Re2Node Parse(string text)
     {
         var parser = new Re2Parser(text);
-        Re2Node root = text.Length > SizeMax ? throw Fault("expression too large", text) : parser.ReadAlternation(0);
-        return parser.Rest.IsEmpty ? root : throw Fault("unexpected )", text);
+        Re2Node root = text.Length > SizeMax ? throw Error("expression too large", text) : parser.ReadAlternation(0);
+        return parser.Rest.IsEmpty ? root : throw Error("unexpected )", text);
     }
 
-    private static FormatException Fault(string what, ReadOnlySpan<char> where) =>
+    private static FormatException Error(string what, ReadOnlySpan<char> where) =>
         new($"error parsing regexp: {what}: `{where}`");
 
-    private FormatException FaultFrom(int start, string what) => Fault(what, _text.AsSpan(start.._offset));
+    private FormatException ErrorFrom(int start, string what) => Error(what, _text.AsSpan(start.._offset));
 
     private bool Take(string expected)
     {
@@ -59,7 +59,7 @@ internal sealed partial class Re2Parser
     {
         if (depth > DepthMax || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
-            throw Fault("expression nests too deeply", _text);
+            throw Error("expression nests too deeply", _text);
         }
 
         List<Re2Node> choices = [];
@@ -76,7 +76,7 @@ internal sealed partial class Re2Parser
         while (Take("|"));
 
         Re2Node choice = choices.Count == 1 ? choices[0] : new Re2Node.Alternation(choices);
-        return choice.Size <= SizeMax ? choice : throw Fault("expression too large", _text);
+        return choice.Size <= SizeMax ? choice : throw Error("expression too large", _text);
     }
 
     private void ReadPart(List<Re2Node> parts, int depth)
@@ -107,27 +107,27 @@ internal sealed partial class Re2Parser
     {
         if (counts.Least > RepeatsMax || counts.Most > RepeatsMax || counts.Least > counts.Most)
         {
-            throw FaultFrom(start, "invalid repeat count");
+            throw ErrorFrom(start, "invalid repeat count");
         }
 
         bool isGreedy = Take("?") == _flags.HasFlag(ParseFlags.NonGreedy);
         if (parts.Count == 0)
         {
-            throw FaultFrom(start, "missing argument to repetition operator");
+            throw ErrorFrom(start, "missing argument to repetition operator");
         }
 
         parts[^1] = _flagChanges > DepthMax
-            ? throw Fault("expression nests too deeply", _text)
+            ? throw Error("expression nests too deeply", _text)
             : new Re2Node.Repetition(parts[^1], counts.Least, counts.Most, isGreedy);
         if (parts[^1].Repeats > RepeatsMax)
         {
-            throw FaultFrom(start, "invalid repeat count");
+            throw ErrorFrom(start, "invalid repeat count");
         }
 
         if (ReadCounts() is not null)
         {
             Take("?");
-            throw FaultFrom(start, "invalid nested repetition operator");
+            throw ErrorFrom(start, "invalid nested repetition operator");
         }
     }
 
@@ -182,7 +182,7 @@ internal sealed partial class Re2Parser
         }
 
         parts.Add(ReadAlternation(depth + 1));
-        _flags = Take(")") ? outside : throw Fault("missing closing )", _text);
+        _flags = Take(")") ? outside : throw Error("missing closing )", _text);
     }
 
     private void ReadName(int start)
@@ -192,7 +192,7 @@ internal sealed partial class Re2Parser
         _offset = length < 0 ? _text.Length : _offset + length + 1;
         if (name.Length == 0 || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
         {
-            throw FaultFrom(start, "invalid named capture");
+            throw ErrorFrom(start, "invalid named capture");
         }
     }
 
@@ -224,7 +224,7 @@ internal sealed partial class Re2Parser
             }
         }
 
-        throw FaultFrom(start, "invalid or unsupported Perl syntax");
+        throw ErrorFrom(start, "invalid or unsupported Perl syntax");
     }
 
     private Re2Anchor? ReadAnchor() =>

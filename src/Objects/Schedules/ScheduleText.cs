@@ -29,16 +29,16 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
     private static readonly SearchValues<char> Decimals = SearchValues.Create("0123456789.");
 
     /// <summary>Null if it is a schedule.</summary>
-    public static string? FaultOf(string schedule)
+    public static string? Validate(string schedule)
     {
         try
         {
             Read(schedule);
             return null;
         }
-        catch (FormatException fault)
+        catch (FormatException error)
         {
-            return fault.Message;
+            return error.Message;
         }
     }
 
@@ -131,15 +131,15 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
             : ends.Length <= 2 ? ReadNumber(ends[^1], bounds)
             : throw new FormatException($"too many hyphens: {range}");
         int step = steps.Length == 2 ? ReadNumber(steps[1], bounds with { Names = [] }) : 1;
-        string? fault = steps.Length > 2 ? "too many slashes"
+        string? error = steps.Length > 2 ? "too many slashes"
             : first < bounds.Lowest ? $"beginning of range ({first}) below minimum ({bounds.Lowest})"
             : last > bounds.Highest ? $"end of range ({last}) above maximum ({bounds.Highest})"
             : first > last ? $"beginning of range ({first}) beyond end of range ({last})"
             : step == 0 ? "step of range should be a positive number"
             : null;
-        if (fault is not null)
+        if (error is not null)
         {
-            throw new FormatException($"{fault}: {range}");
+            throw new FormatException($"{error}: {range}");
         }
 
         ulong bits = isAll && step == 1 ? 1UL << Star : 0;

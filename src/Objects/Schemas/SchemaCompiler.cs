@@ -86,8 +86,8 @@ internal sealed class SchemaCompiler
             IsEmbedded = source.XKubernetesEmbeddedResource,
             Limits = BuildLimits(source),
             Rules = source.XKubernetesValidations?.ToArray() ?? [],
-            HasRules = source.XKubernetesValidations is { Count: > 0 } || below.Any(static one => one.HasRules),
-            HasDefaults = below.Any(static one => one.HasDefaults || one.Default is not null),
+            HasRules = source.XKubernetesValidations is { Count: > 0 } || below.Any(static schema => schema.HasRules),
+            HasDefaults = below.Any(static schema => schema.HasDefaults || schema.Default is not null),
         };
     }
 

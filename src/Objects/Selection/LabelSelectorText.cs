@@ -64,12 +64,12 @@ public static class LabelSelectorText
             ['!', '=', ..] => (LabelOperator.NotIn, 2),
             ['>', ..] => (LabelOperator.GreaterThan, 1),
             ['<', ..] => (LabelOperator.LessThan, 1),
-            _ => throw Fault(text, "expected an operator behind the key"),
+            _ => throw Error(text, "expected an operator behind the key"),
         };
         string value = text[(sign + length)..].Trim();
         bool isOrder = operation is LabelOperator.GreaterThan or LabelOperator.LessThan;
         return isOrder && !long.TryParse(value, CultureInfo.InvariantCulture, out _)
-            ? throw Fault(text, "for 'Gt', 'Lt' operators, the value must be an integer")
+            ? throw Error(text, "for 'Gt', 'Lt' operators, the value must be an integer")
             : new LabelRequirement(Key(text[..sign], text), operation, [Value(value, text)]);
     }
 
@@ -80,7 +80,7 @@ public static class LabelSelectorText
         {
             "in" => LabelOperator.In,
             "notin" => LabelOperator.NotIn,
-            _ => throw Fault(text, "expected \"in\" or \"notin\" before the brackets"),
+            _ => throw Error(text, "expected \"in\" or \"notin\" before the brackets"),
         };
         IEnumerable<string> values = rest[(open + 1)..^1].Split(',').Select(value => Value(value.Trim(), text));
         return new LabelRequirement(Key(key, text), operation, [.. values]);
@@ -89,14 +89,14 @@ public static class LabelSelectorText
     private static string Key(string key, string text)
     {
         key = key.Trim();
-        return Names.FaultsOfQualifiedName(key) is { Count: > 0 } faults
-            ? throw Fault(text, string.Join("; ", faults))
+        return Names.FaultsOfQualifiedName(key) is { Count: > 0 } errors
+            ? throw Error(text, string.Join("; ", errors))
             : key;
     }
 
     private static string Value(string value, string text) =>
-        Names.FaultsOfLabelValue(value) is { Count: > 0 } faults ? throw Fault(text, string.Join("; ", faults)) : value;
+        Names.FaultsOfLabelValue(value) is { Count: > 0 } errors ? throw Error(text, string.Join("; ", errors)) : value;
 
-    private static FormatException Fault(string text, string why) =>
+    private static FormatException Error(string text, string why) =>
         new($"unable to parse requirement \"{text}\": {why}");
 }

@@ -38,12 +38,12 @@ public static class VolumeMatching
     /// is no other.
     /// </summary>
     public static StorageClass? DefaultOf(IEnumerable<StorageClass> classes) => classes
-        .Where(static one => one.Metadata.Annotations?.GetValueOrDefault(DefaultClassAnnotation) == "true"
-            || one.Metadata.Annotations?.GetValueOrDefault(OldDefaultClassAnnotation) == "true")
-        .OrderBy(static one =>
-            one is { Metadata.Name: NodeDirectories.ClassName, Provisioner: NodeDirectories.Provisioner })
-        .ThenByDescending(static one => one.Metadata.CreationTimestamp)
-        .ThenBy(static one => one.Metadata.Name, StringComparer.Ordinal)
+        .Where(static candidate => candidate.Metadata.Annotations?.GetValueOrDefault(DefaultClassAnnotation) == "true"
+            || candidate.Metadata.Annotations?.GetValueOrDefault(OldDefaultClassAnnotation) == "true")
+        .OrderBy(static candidate =>
+            candidate is { Metadata.Name: NodeDirectories.ClassName, Provisioner: NodeDirectories.Provisioner })
+        .ThenByDescending(static candidate => candidate.Metadata.CreationTimestamp)
+        .ThenBy(static candidate => candidate.Metadata.Name, StringComparer.Ordinal)
         .FirstOrDefault();
 
     /// <summary>Whether the class may make volumes for a node.</summary>
@@ -100,7 +100,8 @@ public static class VolumeMatching
 
     /// <summary>Why a claim cannot be an ephemeral volume of the pod; null if it was made for it.</summary>
     public static string? FaultOfEphemeral(Pod pod, PersistentVolumeClaim claim) =>
-        claim.Metadata.OwnerReferences?.Exists(one => one.Controller == true && one.Uid == pod.Metadata.Uid) == true
+        claim.Metadata.OwnerReferences?.Exists(reference => reference.Controller == true
+            && reference.Uid == pod.Metadata.Uid) == true
             ? null
             : $"PVC {claim.Metadata.Namespace}/{claim.Metadata.Name} was not created for pod "
                 + $"{pod.Metadata.Namespace}/{pod.Metadata.Name} (pod is not owner)";

@@ -46,12 +46,12 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     public bool ProbeSent { get; set; }
 
     /// <summary>Records a heartbeat response; one for an earlier round than the last is ignored.</summary>
-    public void AnswerRound(long round, long answer)
+    public void RespondToRound(long round, long response)
     {
         if (round > Round)
         {
             Round = round;
-            RoundAnswered = answer;
+            RoundAnswered = response;
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class CertificateFile<T>
     private readonly Func<IReadOnlyList<byte[]>, T> _parse;
     private readonly CertificateFileChanged? _changed;
     private byte[][] _contents;
-    private string _fault = "";
+    private string _error = "";
     private T _value;
 
     /// <param name="paths">The files, in the order in which <paramref name="parse"/> takes their content.</param>
@@ -62,16 +62,16 @@ public sealed class CertificateFile<T>
                 _changed?.Invoke(Names, null);
             }
 
-            _fault = "";
+            _error = "";
         }
-        catch (IOException exception) when (exception.Message == _fault)
+        catch (IOException exception) when (exception.Message == _error)
         {
             // The same error was already reported.
         }
         catch (IOException exception)
         {
-            _fault = exception.Message;
-            _changed?.Invoke(Names, _fault);
+            _error = exception.Message;
+            _changed?.Invoke(Names, _error);
         }
     }
 

@@ -28,13 +28,13 @@ public static class CertificatePem
     /// <exception cref="CryptographicException">There is none, or one is invalid.</exception>
     public static X509Certificate2Collection ReadAuthorities(IReadOnlyList<byte[]> files)
     {
-        X509Certificate2Collection authorities = [];
+        X509Certificate2Collection caBundle = [];
         foreach (byte[] file in files)
         {
-            authorities.ImportFromPem(Encoding.UTF8.GetString(file));
+            caBundle.ImportFromPem(Encoding.UTF8.GetString(file));
         }
 
-        return authorities.Count > 0 ? authorities : throw new CryptographicException("there is no certificate in it");
+        return caBundle.Count > 0 ? caBundle : throw new CryptographicException("there is no certificate in it");
     }
 
     private static X509Certificate2 ReadOwn(string certificates, string key)

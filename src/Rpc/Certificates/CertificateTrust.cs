@@ -45,7 +45,7 @@ public sealed class CertificateTrust(X509Certificate2Collection? authorities)
                 + string.Join(' ', chain.ChainStatus.Select(Describe));
         }
 
-        if (!EndsAtAuthority(chain))
+        if (!EndsAtCA(chain))
         {
             return $"certificate of {certificate.Subject}: signed by unknown authority";
         }
@@ -59,7 +59,7 @@ public sealed class CertificateTrust(X509Certificate2Collection? authorities)
         ? "it was not made for this use (extended key usage)"
         : status.StatusInformation.Trim();
 
-    private bool EndsAtAuthority(X509Chain chain) =>
+    private bool EndsAtCA(X509Chain chain) =>
         authorities is null || chain.ChainElements.Any(element => authorities.Any(each => IsSame(each, element)));
 
     // .NET's Equals compares only issuer and serial number, which anybody can choose.

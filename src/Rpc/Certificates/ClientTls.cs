@@ -69,12 +69,12 @@ public static class ClientTls
         // This policy is fixed now. The callback builds the chain again with the authorities at connection time.
         options.CertificateChainPolicy = new CertificateTrust(file.Current).CreatePolicy();
         options.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
-            FindFault(new CertificateTrust(file.Current), presented as X509Certificate2, chain, errors) is { } fault
-                ? throw new AuthenticationException(fault)
+            FindError(new CertificateTrust(file.Current), presented as X509Certificate2, chain, errors) is { } error
+                ? throw new AuthenticationException(error)
                 : true;
     }
 
-    private static string? FindFault(
+    private static string? FindError(
         CertificateTrust trust, X509Certificate2? presented, X509Chain? known, SslPolicyErrors errors)
     {
         using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };

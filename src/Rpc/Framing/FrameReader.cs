@@ -107,15 +107,15 @@ internal sealed class FrameReader
         Span<byte> prefix = stackalloc byte[PrefixBytes];
         buffer.Slice(0, PrefixBytes).CopyTo(prefix);
         uint length = BinaryPrimitives.ReadUInt32BigEndian(prefix[1..]);
-        RpcStatus fault = CheckPrefix(prefix[0], length);
-        if (!fault.IsOK)
+        RpcStatus error = CheckPrefix(prefix[0], length);
+        if (!error.IsOK)
         {
-            return Break(buffer, fault);
+            return Break(buffer, error);
         }
 
         if (buffer.Length < PrefixBytes + length)
         {
-            return result.IsCompleted ? Break(buffer, FrameFaults.UnexpectedEnd) : WaitForMore(buffer);
+            return result.IsCompleted ? Break(buffer, FrameErrors.UnexpectedEnd) : WaitForMore(buffer);
         }
 
         return TakeBody(buffer.Slice(PrefixBytes, length), isCompressed: prefix[0] == 1);
@@ -123,9 +123,9 @@ internal sealed class FrameReader
 
     private RpcStatus CheckPrefix(byte flag, uint length) => flag switch
     {
-        > 1 => FrameFaults.UnknownFlag(flag),
-        1 when _encoding is null or "identity" => FrameFaults.CompressedWithoutEncoding,
-        1 when _encoding != Gunzip.EncodingName => FrameFaults.UnknownEncoding(_encoding),
+        > 1 => FrameErrors.UnknownFlag(flag),
+        1 when _encoding is null or "identity" => FrameErrors.CompressedWithoutEncoding,
+        1 when _encoding != Gunzip.EncodingName => FrameErrors.UnknownEncoding(_encoding),
         _ when length > _messageBytesMax => RpcStatus.RequestTooLarge(length, _messageBytesMax),
         _ => default,
     };
@@ -160,16 +160,16 @@ internal sealed class FrameReader
     {
         if (!rest.IsEmpty)
         {
-            return Break(rest, FrameFaults.UnexpectedEnd);
+            return Break(rest, FrameErrors.UnexpectedEnd);
         }
 
         _pipe!.AdvanceTo(rest.End);
         return FrameOutcome.End;
     }
 
-    private FrameOutcome Break(in ReadOnlySequence<byte> rest, RpcStatus fault)
+    private FrameOutcome Break(in ReadOnlySequence<byte> rest, RpcStatus error)
     {
-        Failure = fault;
+        Failure = error;
         _pipe!.AdvanceTo(rest.End);
         return FrameOutcome.Broken;
     }

@@ -28,11 +28,11 @@ internal static class Gunzip
                 output = length == output.Length ? Grow(output) : output;
             }
 
-            status = length > lengthMax ? FrameFaults.TooLargeExpanded(lengthMax) : default;
+            status = length > lengthMax ? FrameErrors.TooLargeExpanded(lengthMax) : default;
         }
         catch (InvalidDataException)
         {
-            status = FrameFaults.DamagedCompression;
+            status = FrameErrors.DamagedCompression;
         }
 
         if (!status.IsOK)

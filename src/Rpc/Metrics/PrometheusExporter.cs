@@ -44,9 +44,9 @@ public sealed class PrometheusExporter : IDisposable
             {
                 text.Append("# HELP ").Append(name).Append(' ').Append(series[0].Help).Append('\n');
                 text.Append("# TYPE ").Append(name).Append(' ').Append(series[0].Kind).Append('\n');
-                foreach (MetricSeries one in series)
+                foreach (MetricSeries candidate in series)
                 {
-                    one.Write(text);
+                    candidate.Write(text);
                 }
             }
         }

@@ -8,13 +8,13 @@ public sealed class MessageServerStreamHandler<TRequest> : IStreamHandler
     where TRequest : class, IMessage<TRequest>
 {
     private readonly MessageParser<TRequest> _parser;
-    private readonly Func<RpcCall, TRequest, IMessageWriter, ValueTask<RpcStatus>> _answer;
+    private readonly Func<RpcCall, TRequest, IMessageWriter, ValueTask<RpcStatus>> _response;
 
     public MessageServerStreamHandler(
         MessageParser<TRequest> parser, Func<RpcCall, TRequest, IMessageWriter, ValueTask<RpcStatus>> answer)
     {
         _parser = parser;
-        _answer = answer;
+        _response = answer;
     }
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
@@ -25,6 +25,6 @@ public sealed class MessageServerStreamHandler<TRequest> : IStreamHandler
             return status;
         }
 
-        return request is null ? FrameFaults.UnexpectedEnd : await _answer(call, request, responses);
+        return request is null ? FrameErrors.UnexpectedEnd : await _response(call, request, responses);
     }
 }

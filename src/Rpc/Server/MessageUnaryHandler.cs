@@ -9,13 +9,13 @@ public sealed class MessageUnaryHandler<TRequest, TResponse> : IUnaryHandler
     where TResponse : class, IMessage<TResponse>
 {
     private readonly MessageParser<TRequest> _parser;
-    private readonly Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> _answer;
+    private readonly Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> _response;
 
     public MessageUnaryHandler(
         MessageParser<TRequest> parser, Func<RpcCall, TRequest, ValueTask<RpcResult<TResponse>>> answer)
     {
         _parser = parser;
-        _answer = answer;
+        _response = answer;
     }
 
     public async ValueTask<RpcStatus> HandleAsync(
@@ -26,7 +26,7 @@ public sealed class MessageUnaryHandler<TRequest, TResponse> : IUnaryHandler
             return RpcStatus.MalformedRequest;
         }
 
-        RpcResult<TResponse> result = await _answer(call, message);
+        RpcResult<TResponse> result = await _response(call, message);
         if (result.IsOK)
         {
             ProtobufSerializer.Write(result.Value, response);

@@ -13,7 +13,7 @@ namespace Keelson.Rpc.Server;
 /// </summary>
 internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefApplication
 {
-    private static readonly RpcStatus HandlerFault = new(StatusCode.Internal, "internal error");
+    private static readonly RpcStatus HandlerError = new(StatusCode.Internal, "internal error");
 
     private readonly RpcServerOptions _options;
     private readonly Router _router;
@@ -80,11 +80,11 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         }
 
         _options.Observer?.Started(route);
-        RpcStatus fault = context.Open(route, _options.ReceiveMessageBytesMax);
-        fault = fault.IsOK && _options.Gate is { } gate ? gate.Enter(route, context) : fault;
-        if (!fault.IsOK)
+        RpcStatus error = context.Open(route, _options.ReceiveMessageBytesMax);
+        error = error.IsOK && _options.Gate is { } gate ? gate.Enter(route, context) : error;
+        if (!error.IsOK)
         {
-            EndUnary(context, fault);
+            EndUnary(context, error);
             return Task.CompletedTask;
         }
 
@@ -115,13 +115,13 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
                 return RunUnaryAsync(exchange, handler, read);
             }
 
-            ValueTask<RpcStatus> answer = Answer(exchange, handler, read.Result);
-            if (!answer.IsCompletedSuccessfully)
+            ValueTask<RpcStatus> response = Respond(exchange, handler, read.Result);
+            if (!response.IsCompletedSuccessfully)
             {
-                return EndUnaryAsync(exchange, answer);
+                return EndUnaryAsync(exchange, response);
             }
 
-            status = answer.Result;
+            status = response.Result;
         }
         catch (Exception exception)
         {
@@ -137,7 +137,7 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         RpcStatus status;
         try
         {
-            status = await Answer(exchange, handler, await read);
+            status = await Respond(exchange, handler, await read);
         }
         catch (Exception exception)
         {
@@ -147,12 +147,12 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         EndUnary(exchange, status);
     }
 
-    private async Task EndUnaryAsync(RpcExchange exchange, ValueTask<RpcStatus> answer)
+    private async Task EndUnaryAsync(RpcExchange exchange, ValueTask<RpcStatus> response)
     {
         RpcStatus status;
         try
         {
-            status = await answer;
+            status = await response;
         }
         catch (Exception exception)
         {
@@ -162,12 +162,12 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         EndUnary(exchange, status);
     }
 
-    private ValueTask<RpcStatus> Answer(RpcExchange exchange, IUnaryHandler handler, FrameOutcome outcome)
+    private ValueTask<RpcStatus> Respond(RpcExchange exchange, IUnaryHandler handler, FrameOutcome outcome)
     {
         if (outcome != FrameOutcome.Message)
         {
             RpcStatus failure = exchange.Input.Failure;
-            return new ValueTask<RpcStatus>(failure.IsOK ? FrameFaults.UnexpectedEnd : failure);
+            return new ValueTask<RpcStatus>(failure.IsOK ? FrameErrors.UnexpectedEnd : failure);
         }
 
         _options.Observer?.MessageReceived(exchange.Route!, exchange.Input.Message.Length);
@@ -228,7 +228,7 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         }
 
         _options.Observer?.Faulted(exchange.Route!, exception);
-        return HandlerFault;
+        return HandlerError;
     }
 
     private Task RunPlainAsync(RpcExchange exchange)

@@ -149,7 +149,7 @@ internal sealed class RpcExchange : RpcCall
     }
 
     /// <summary>The final status of the call: the server's reason to end it, or that of the handler.</summary>
-    public RpcStatus FinalStatus(RpcStatus answer) => _reason.IsOK ? answer : _reason;
+    public RpcStatus FinalStatus(RpcStatus response) => _reason.IsOK ? response : _reason;
 
     /// <summary>Ends the call and resets this object for the next one.</summary>
     public void Close()

@@ -16,7 +16,8 @@ internal sealed record PodRow(string Uid, PodProfile Profile, int Node)
 
     /// <summary>It is being deleted to make room for another pod.</summary>
     public bool IsPreempted => IsTerminating && Pod.Status.Conditions?.Exists(
-        static one => one is { Type: "DisruptionTarget", Status: "True", Reason: "PreemptionByScheduler" }) == true;
+        static condition => condition is { Type: "DisruptionTarget", Status: "True", Reason: "PreemptionByScheduler" })
+        == true;
 
     public int Priority => Profile.Needs.Priority;
 }

@@ -16,7 +16,7 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
 
     /// <summary>The smallest claim chooses first.</summary>
     private readonly UnboundClaim[] _unbound =
-        [.. claims.Unbound.OrderBy(static one => VolumeMatching.RequestOf(one.Claim))];
+        [.. claims.Unbound.OrderBy(static claim => VolumeMatching.RequestOf(claim.Claim))];
 
     /// <summary>The volume chosen for each claim on the node that was checked last.</summary>
     private readonly PersistentVolume?[] _chosen = new PersistentVolume?[claims.Unbound.Count];
@@ -38,7 +38,7 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
         Choose(nodes.Objects[node]!);
         return _unbound.Length == 0
             ? null
-            : new Reservation(pod, nodes.Names[node], [.. _unbound.Select(static one => one.Claim).Zip(_chosen)]);
+            : new Reservation(pod, nodes.Names[node], [.. _unbound.Select(static claim => claim.Claim).Zip(_chosen)]);
     }
 
     private bool Reaches(Node node)

@@ -36,7 +36,7 @@ internal sealed class VolumeLimitFilter : NodeFilter
 
     private bool Fits(string driver, int limit, int node)
     {
-        if (!Array.Exists(_wanted, one => one.Driver == driver))
+        if (!Array.Exists(_wanted, entry => entry.Driver == driver))
         {
             return true;
         }
@@ -48,8 +48,8 @@ internal sealed class VolumeLimitFilter : NodeFilter
         ];
         // The volumes of pods that are gone count until they are detached.
         used.UnionWith(_storage.Attachments(_nodes.Names[node])
-            .SelectMany(one => VolumeOf(_storage.Volume(one.Spec.Source.PersistentVolumeName ?? ""))));
-        int added = _wanted.Count(one => one.Driver == driver && !used.Contains(one));
-        return added == 0 || added + used.Count(one => one.Driver == driver) <= limit;
+            .SelectMany(attachment => VolumeOf(_storage.Volume(attachment.Spec.Source.PersistentVolumeName ?? ""))));
+        int added = _wanted.Count(entry => entry.Driver == driver && !used.Contains(entry));
+        return added == 0 || added + used.Count(entry => entry.Driver == driver) <= limit;
     }
 }

@@ -152,12 +152,12 @@ internal sealed class PodQueue
     public void WakeClaimants(Func<ObjectKey, bool> helps, TimeSpan now)
     {
         foreach (QueuedPod queued in _claimants.Where(
-            one => one.Queue == QueueKind.Unschedulable && PodClaims.KeysOf(one.Pod).Any(helps)))
+            pod => pod.Queue == QueueKind.Unschedulable && PodClaims.KeysOf(pod.Pod).Any(helps)))
         {
             Ready(queued, now);
         }
 
-        _claimants.RemoveWhere(static one => one.Queue != QueueKind.Unschedulable);
+        _claimants.RemoveWhere(static pod => pod.Queue != QueueKind.Unschedulable);
     }
 
     /// <summary>How long until a pod that is not ready now may become ready; null if none is waiting.</summary>

@@ -16,9 +16,9 @@ internal sealed class PodClaims
             .. (pod.Spec.Volumes ?? []).Where(IsClaim).Select(volume => (volume, storage.Claim(KeyOf(pod, volume)))),
         ];
         // Missing non-ephemeral claims come first: upstream's VolumeRestrictions runs first and reports those.
-        Problem = all.OrderByDescending(static one => one is { Claim: null, Source.Ephemeral: null })
-            .Select(one => FaultOf(pod, one.Source, one.Claim)).FirstOrDefault(static one => one is not null);
-        All = [.. all.Select(static one => one.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
+        Problem = all.OrderByDescending(static entry => entry is { Claim: null, Source.Ephemeral: null })
+            .Select(entry => Validate(pod, entry.Source, entry.Claim)).FirstOrDefault(static item => item is not null);
+        All = [.. all.Select(static entry => entry.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
         foreach (PersistentVolumeClaim claim in All.OrderBy(VolumeMatching.IsBound))
         {
             Add(claim, storage);
@@ -47,7 +47,7 @@ internal sealed class PodClaims
     private static ObjectKey KeyOf(Pod pod, Volume volume) =>
         new(pod.Metadata.Namespace, volume.PersistentVolumeClaim?.ClaimName ?? $"{pod.Metadata.Name}-{volume.Name}");
 
-    private static string? FaultOf(Pod pod, Volume source, PersistentVolumeClaim? claim)
+    private static string? Validate(Pod pod, Volume source, PersistentVolumeClaim? claim)
     {
         string subject = $"persistentvolumeclaim \"{KeyOf(pod, source).Name}\"";
         bool isEphemeral = source.Ephemeral is not null;

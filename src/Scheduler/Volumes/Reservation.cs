@@ -16,12 +16,12 @@ internal sealed class Reservation
         Pod pod, string node, IReadOnlyList<(PersistentVolumeClaim Claim, PersistentVolume? Volume)> choices)
     {
         (Pod, Node) = (pod, node);
-        _claims = [.. choices.Select(static one => (one.Claim, one.Volume?.Metadata.Name))];
+        _claims = [.. choices.Select(static choice => (choice.Claim, choice.Volume?.Metadata.Name))];
         Writes =
         [
             // Existing volumes first: their writes may conflict, and provisioning cannot be undone.
-            .. choices.OrderBy(static one => one.Volume is null)
-                .Select(one => WriteFor(one.Claim, one.Volume)).OfType<KubernetesObject>(),
+            .. choices.OrderBy(static choice => choice.Volume is null)
+                .Select(entry => WriteFor(entry.Claim, entry.Volume)).OfType<KubernetesObject>(),
         ];
     }
 
@@ -33,15 +33,16 @@ internal sealed class Reservation
     public IReadOnlyList<KubernetesObject> Writes { get; }
 
     /// <summary>The objects whose changes may end the wait.</summary>
-    public IEnumerable<ObjectKey> Keys => _claims.Select(static one => ObjectKey.Of(one.Claim))
-        .Concat(_claims.Select(static one => one.Volume).OfType<string>().Select(static one => new ObjectKey("", one)));
+    public IEnumerable<ObjectKey> Keys => _claims.Select(static claim => ObjectKey.Of(claim.Claim))
+        .Concat(_claims.Select(static claim => claim.Volume).OfType<string>()
+        .Select(static item => new ObjectKey("", item)));
 
     /// <summary>Why the pod has to be placed anew (scheduler, plugins/volumebinding: checkBindings).</summary>
     /// <param name="storage">With what was written and has not arrived.</param>
     /// <param name="node">Null if it is gone.</param>
-    public string? FindFault(StorageLookup storage, Node? node) => node is null
+    public string? FindError(StorageLookup storage, Node? node) => node is null
         ? $"failed to get node \"{Node}\": node \"{Node}\" not found"
-        : _claims.Select(one => FaultOf(one.Claim, one.Volume, storage, node)).OfType<string>().FirstOrDefault();
+        : _claims.Select(claim => Validate(claim.Claim, claim.Volume, storage, node)).OfType<string>().FirstOrDefault();
 
     /// <summary>
     /// Unlike upstream, which polls once a second, this waits for the Bound phase: nodes warn without it.
@@ -49,11 +50,11 @@ internal sealed class Reservation
     /// <param name="stored">Nothing but what the server has.</param>
     public bool IsComplete(StorageLookup stored) => Array.TrueForAll(
         _claims,
-        one => stored.Claim(ObjectKey.Of(one.Claim)) is { Status.Phase: "Bound" } claim
+        entry => stored.Claim(ObjectKey.Of(entry.Claim)) is { Status.Phase: "Bound" } claim
             && VolumeMatching.IsBound(claim)
             && stored.Volume(claim.Spec.VolumeName) is { } volume && VolumeMatching.IsReservedFor(volume, claim));
 
-    private static string? FaultOf(PersistentVolumeClaim chosen, string? volume, StorageLookup storage, Node node)
+    private static string? Validate(PersistentVolumeClaim chosen, string? volume, StorageLookup storage, Node node)
     {
         string name = chosen.Metadata.Name;
         if (storage.Claim(ObjectKey.Of(chosen)) is not { Metadata.DeletionTimestamp: null } claim

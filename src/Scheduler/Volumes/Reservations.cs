@@ -65,7 +65,7 @@ internal sealed class Reservations
         Reservation reservation = entry.Value.Value;
         _all.Remove(entry);
         foreach (KubernetesObject value in reservation.Writes.Where(
-            one => ReferenceEquals(_written.GetValueOrDefault(ObjectKey.Of(one)), one)))
+            item => ReferenceEquals(_written.GetValueOrDefault(ObjectKey.Of(item)), item)))
         {
             _written.Remove(ObjectKey.Of(value));
         }
@@ -88,13 +88,13 @@ internal sealed class Reservations
     public void Touch(ObjectKey key) => _changed.UnionWith(_byObject.GetValueOrDefault(key) ?? []);
 
     public void TouchNode(string node) =>
-        _changed.UnionWith(_all.Select(static one => one.Value).Where(one => one.Node == node));
+        _changed.UnionWith(_all.Select(static entry => entry.Value).Where(reservation => reservation.Node == node));
 
     /// <summary>Takes a reservation that has ended; null if all go on.</summary>
     /// <param name="nodeOf">Null for one that is gone.</param>
     /// <param name="now">The time.</param>
-    /// <param name="fault">Null if its claims are bound.</param>
-    public Reservation? TakeEnded(Func<string, Node?> nodeOf, TimeSpan now, out string? fault)
+    /// <param name="error">Null if its claims are bound.</param>
+    public Reservation? TakeEnded(Func<string, Node?> nodeOf, TimeSpan now, out string? error)
     {
         while (_changed.Count > 0)
         {
@@ -102,15 +102,15 @@ internal sealed class Reservations
             _changed.Remove(next);
             // The caches change concurrently, so check for faults after completeness, on state at least as new.
             bool isComplete = next.IsComplete(_stored);
-            fault = next.FindFault(Assumed, nodeOf(next.Node));
-            if (isComplete || fault is not null)
+            error = next.FindError(Assumed, nodeOf(next.Node));
+            if (isComplete || error is not null)
             {
                 Remove(next.Pod.Metadata.Uid);
                 return next;
             }
         }
 
-        fault = "context deadline exceeded";
+        error = "context deadline exceeded";
         return _all.First?.Value is var (oldest, until) && until <= now && Remove(oldest.Pod.Metadata.Uid)
             ? oldest
             : null;

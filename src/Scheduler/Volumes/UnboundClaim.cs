@@ -49,11 +49,11 @@ internal sealed class UnboundClaim
     /// <param name="taken">Those that other claims of the pod get.</param>
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
-        foreach (VolumeReach one in _volumes)
+        foreach (VolumeReach reach in _volumes)
         {
-            if (one.Has(node) && !IsAmong(one.Volume, taken))
+            if (reach.Has(node) && !IsAmong(reach.Volume, taken))
             {
-                return one.Volume;
+                return reach.Volume;
             }
         }
 

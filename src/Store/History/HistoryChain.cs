@@ -60,11 +60,11 @@ internal sealed class HistoryChain
                 + $"found {frame.KeyValue.Length}";
         }
 
-        string? fault = Compare(end, frame.Revision, segment);
+        string? error = Compare(end, frame.Revision, segment);
         _before = end;
         _hash = end.ChainHash;
         _segmentsSince = 0;
-        return fault;
+        return error;
     }
 
     private string? Compare(HistoryBatchEnd end, ChangeRevision revision, HistorySegment segment)

@@ -32,7 +32,7 @@ internal sealed class LogReader : IDisposable
     public IDiskFile File => _file;
 
     /// <summary>Why the last record was rejected.</summary>
-    public string Fault { get; set; } = "";
+    public string Error { get; set; } = "";
 
     /// <summary>
     /// Reads the record at <paramref name="offset"/>, header and payload; false unless both are undamaged and belong to
@@ -45,20 +45,20 @@ internal sealed class LogReader : IDisposable
         if (!LogRecordHeader.TryRead(View(offset, LogFormat.HeaderBytes), out header))
         {
             RefuseNewer(header);
-            Fault = "no undamaged record header";
+            Error = "no undamaged record header";
             return false;
         }
 
         if (header.Segment != _segment || header.PayloadLength > Length - offset - LogFormat.HeaderBytes)
         {
-            Fault = $"a record header of segment {header.Segment:x}, sequence {header.Sequence}";
+            Error = $"a record header of segment {header.Segment:x}, sequence {header.Sequence}";
             return false;
         }
 
         record = View(offset, header.RecordBytes);
         if (Crc32C.Compute(record[LogFormat.HeaderBytes..]) != header.PayloadChecksum)
         {
-            Fault = $"a damaged payload of sequence {header.Sequence}";
+            Error = $"a damaged payload of sequence {header.Sequence}";
             return false;
         }
 

@@ -156,7 +156,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
                 // If a segment's start does not continue the chain, the chain ends in the previous segment.
                 if (offset > 0 || Chain.Count == 0)
                 {
-                    (_endFile, _endOffset, _found) = (LogSegmentName.Of(number), offset, reader.Fault);
+                    (_endFile, _endOffset, _found) = (LogSegmentName.Of(number), offset, reader.Error);
                 }
 
                 return offset > 0 && offset + LogFormat.HeaderBytes > reader.Length;
@@ -187,7 +187,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         bool start = header.Kind == LogRecordKind.SegmentStart;
         if (!Tail.IsContinuedBy(header) || start != (offset == 0) || (!start && header.Incarnation != incarnation))
         {
-            reader.Fault = $"a record that does not continue the chain, sequence {header.Sequence}";
+            reader.Error = $"a record that does not continue the chain, sequence {header.Sequence}";
             return false;
         }
 

@@ -12,32 +12,32 @@ internal static class PageCheck
     /// <summary>More entries than terabytes hold. Sums of such counts over a page and a path cannot overflow.</summary>
     private const long EntryCountMax = 1L << 40;
 
-    public static PageFault Find(ReadOnlySpan<byte> page, int level)
+    public static PageError Find(ReadOnlySpan<byte> page, int level)
     {
         if (page.Length < PageLayout.HeaderBytes)
         {
-            return PageFault.TooShort;
+            return PageError.TooShort;
         }
 
         if (PageLayout.Length(page) != page.Length)
         {
-            return PageFault.LengthDiffers;
+            return PageError.LengthDiffers;
         }
 
         int found = PageLayout.Level(page);
         if (found >= PageLayout.DepthMax || (level != Frame.LevelUnknown && found != level))
         {
-            return PageFault.LevelDiffers;
+            return PageError.LevelDiffers;
         }
 
         if (PageLayout.Count(page) == 0)
         {
-            return PageFault.NoEntries;
+            return PageError.NoEntries;
         }
 
         if (!BoundsHold(page, found))
         {
-            return PageFault.BoundsOverlap;
+            return PageError.BoundsOverlap;
         }
 
         return found == 0 ? FindInLeaf(page) : FindInInner(page);
@@ -54,7 +54,7 @@ internal static class PageCheck
             && PageLayout.Garbage(page) >= 0;
     }
 
-    private static PageFault FindInLeaf(ReadOnlySpan<byte> page)
+    private static PageError FindInLeaf(ReadOnlySpan<byte> page)
     {
         int cellsStart = PageLayout.HeaderBytes + PageLayout.PrefixLength(page);
         ReadOnlySpan<byte> cells = page[cellsStart..PageLayout.CellsEnd(page)];
@@ -66,19 +66,19 @@ internal static class PageCheck
             int entry = BinaryPrimitives.ReadUInt16LittleEndian(slot[PageLayout.LeafSlotEntryOffset..]);
             if (key >= cells.Length || !KeyFits(cells[key..]))
             {
-                return PageFault.KeyOutOfBounds;
+                return PageError.KeyOutOfBounds;
             }
 
             if (entry >= cells.Length || !LeafCell.Fits(cells[entry..]))
             {
-                return PageFault.EntryOutOfBounds;
+                return PageError.EntryOutOfBounds;
             }
         }
 
-        return PageFault.None;
+        return PageError.None;
     }
 
-    private static PageFault FindInInner(ReadOnlySpan<byte> page)
+    private static PageError FindInInner(ReadOnlySpan<byte> page)
     {
         int cellsStart = PageLayout.HeaderBytes + PageLayout.PrefixLength(page);
         int cellsEnd = PageLayout.CellsEnd(page);
@@ -90,23 +90,23 @@ internal static class PageCheck
             if (index > 0
                 && (key < cellsStart || key >= cellsEnd || !InnerPage.TryMeasureCell(page[key..cellsEnd], out _)))
             {
-                return PageFault.KeyOutOfBounds;
+                return PageError.KeyOutOfBounds;
             }
 
             PageAddress address = InnerDiskPage.Address(slot);
             if (address.Segment <= 0 || address.Offset < 0 || address.Length < PageLayout.HeaderBytes)
             {
-                return PageFault.ChildWithoutAddress;
+                return PageError.ChildWithoutAddress;
             }
 
             InnerChild child = InnerDiskPage.Child(slot, 0);
             if (child.LiveCount < 0 || child.EntryCount < child.LiveCount || child.EntryCount > EntryCountMax)
             {
-                return PageFault.CountsImpossible;
+                return PageError.CountsImpossible;
             }
         }
 
-        return PageFault.None;
+        return PageError.None;
     }
 
     private static bool KeyFits(ReadOnlySpan<byte> cell) =>

@@ -145,10 +145,10 @@ internal sealed partial class PageStore
                 file, address.Offset, Text($"CRC-32C {address.Checksum:x8}"), Text($"CRC-32C {checksum:x8}"));
         }
 
-        PageFault fault = PageCheck.Find(page, level);
-        if (fault != PageFault.None)
+        PageError error = PageCheck.Find(page, level);
+        if (error != PageError.None)
         {
-            throw new StoreDamageException(file, address.Offset, Text($"a page of level {level}"), fault.ToString());
+            throw new StoreDamageException(file, address.Offset, Text($"a page of level {level}"), error.ToString());
         }
     }
 

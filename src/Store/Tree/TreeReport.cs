@@ -3,7 +3,7 @@ namespace Keelson.Store.Tree;
 /// <summary>The result of a verification: the faults (none in a sound tree) and the tree's sizes.</summary>
 internal sealed record TreeReport
 {
-    public required IReadOnlyList<TreeFault> Faults { get; init; }
+    public required IReadOnlyList<TreeError> Errors { get; init; }
 
     public required int LeafPages { get; init; }
 

@@ -10,12 +10,12 @@ namespace Keelson.Store.Tree;
 internal sealed class TreeVerifier
 {
     /// <summary>A damaged tree can have very many faults; the first ones are enough.</summary>
-    public const int FaultsMax = 100;
+    public const int ErrorsMax = 100;
 
     private readonly PageStore _pages;
     private readonly Action _afterLeaf;
     private readonly FrameSet _seen = new();
-    private readonly List<TreeFault> _faults = [];
+    private readonly List<TreeError> _errors = [];
     private int _leafPages;
     private int _innerPages;
     private long _leafBodyBytes;
@@ -42,13 +42,13 @@ internal sealed class TreeVerifier
             InnerChild found = verifier.Walk(root.Frame, depth - 1, default);
             verifier.Require(
                 found.LiveCount == root.LiveCount && found.EntryCount == root.EntryCount,
-                TreeFaultKind.CountsDiffer,
+                TreeErrorKind.CountsDiffer,
                 root.Frame);
         }
 
         return new TreeReport
         {
-            Faults = verifier._faults,
+            Errors = verifier._errors,
             LeafPages = verifier._leafPages,
             InnerPages = verifier._innerPages,
             Depth = depth,
@@ -87,9 +87,9 @@ internal sealed class TreeVerifier
     {
         ReadOnlySpan<byte> page = _pages.Page(frame);
         bool first = _seen.Add(frame);
-        Require(first, TreeFaultKind.ReachedTwice, frame);
-        Require(PageLayout.Level(page) == level, TreeFaultKind.LevelDiffers, frame);
-        Require(PageLayout.Count(page) > 0, TreeFaultKind.Empty, frame);
+        Require(first, TreeErrorKind.ReachedTwice, frame);
+        Require(PageLayout.Level(page) == level, TreeErrorKind.LevelDiffers, frame);
+        Require(PageLayout.Count(page) > 0, TreeErrorKind.Empty, frame);
         return first && PageLayout.Level(page) == level;
     }
 
@@ -109,17 +109,17 @@ internal sealed class TreeVerifier
             live += entry.Live ? 1 : 0;
             bool sharesKey = slot > 0 && leaf.KeyOffset(slot) == leaf.KeyOffset(slot - 1);
             bytes += PageLayout.LeafSlotBytes + leaf.EntryBytes(slot) + (sharesKey ? 0 : leaf.KeyCellBytes(slot));
-            Require(bounds.Contains(entry.Key, entry.Revision), TreeFaultKind.OutOfRange, frame);
+            Require(bounds.Contains(entry.Key, entry.Revision), TreeErrorKind.OutOfRange, frame);
             if (slot > 0)
             {
                 TreeEntry before = leaf.Entry(slot - 1);
                 int order = before.Key.CompareTo(entry.Key);
-                Require(order < 0 || (order == 0 && before.Revision > entry.Revision), TreeFaultKind.OutOfOrder, frame);
-                Require(sharesKey == (order == 0), TreeFaultKind.KeyStoredTwice, frame);
+                Require(order < 0 || (order == 0 && before.Revision > entry.Revision), TreeErrorKind.OutOfOrder, frame);
+                Require(sharesKey == (order == 0), TreeErrorKind.KeyStoredTwice, frame);
             }
         }
 
-        Require(bytes == PageLayout.BodyBytes(page), TreeFaultKind.SizesDiffer, frame);
+        Require(bytes == PageLayout.BodyBytes(page), TreeErrorKind.SizesDiffer, frame);
         return new InnerChild(frame, live, leaf.Count);
     }
 
@@ -139,14 +139,14 @@ internal sealed class TreeVerifier
             bool last = slot + 1 == inner.Count;
             Bound? upper = last ? bounds.Upper : Bound.Of(inner.Entry(slot + 1));
             child = new Bounds(child.Lower, upper);
-            Require(last || bounds.Holds(upper), TreeFaultKind.OutOfRange, frame);
+            Require(last || bounds.Holds(upper), TreeErrorKind.OutOfRange, frame);
             Require(child.Lower is null || upper is null || child.Lower.CompareTo(upper) < 0,
-                TreeFaultKind.OutOfOrder, frame);
+                TreeErrorKind.OutOfOrder, frame);
             InnerChild expected = inner.Child(slot);
             InnerChild found = Walk(expected.Frame, level - 1, child);
             Require(
                 found.LiveCount == expected.LiveCount && found.EntryCount == expected.EntryCount,
-                TreeFaultKind.CountsDiffer,
+                TreeErrorKind.CountsDiffer,
                 expected.Frame);
             live += expected.LiveCount;
             all += expected.EntryCount;
@@ -158,15 +158,15 @@ internal sealed class TreeVerifier
 
     private void RequireSize(ReadOnlySpan<byte> page, int frame, bool fits)
     {
-        Require(fits, TreeFaultKind.Oversize, frame);
-        Require(PageLayout.GapBytes(page) >= 0, TreeFaultKind.SizesDiffer, frame);
+        Require(fits, TreeErrorKind.Oversize, frame);
+        Require(PageLayout.GapBytes(page) >= 0, TreeErrorKind.SizesDiffer, frame);
     }
 
-    private void Require(bool rule, TreeFaultKind kind, int frame)
+    private void Require(bool rule, TreeErrorKind kind, int frame)
     {
-        if (!rule && _faults.Count < FaultsMax)
+        if (!rule && _errors.Count < ErrorsMax)
         {
-            _faults.Add(new TreeFault(kind, frame));
+            _errors.Add(new TreeError(kind, frame));
         }
     }
 

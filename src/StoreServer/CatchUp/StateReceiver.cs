@@ -179,7 +179,7 @@ internal sealed class StateReceiver : IDisposable
     private void Add(ReadOnlySpan<byte> piece)
     {
         RootRecord? result = null;
-        string? fault = null;
+        string? error = null;
         long bytes = 0;
         StatePosition position = StatePosition.Start;
         lock (_building)
@@ -189,8 +189,8 @@ internal sealed class StateReceiver : IDisposable
                 return;
             }
 
-            fault = TryAdd(piece);
-            if (fault is null)
+            error = TryAdd(piece);
+            if (error is null)
             {
                 position = _build!.Position;
                 bytes = _build.ReceivedBytes;
@@ -208,14 +208,14 @@ internal sealed class StateReceiver : IDisposable
         {
             _isBusy = false;
             _position = position;
-            _transfer = fault is null ? _transfer : 0;
-            _wasRefused = fault is not null;
+            _transfer = error is null ? _transfer : 0;
+            _wasRefused = error is not null;
             _isClosed |= result is not null;
         }
 
-        if (fault is not null)
+        if (error is not null)
         {
-            _options.Refused(fault);
+            _options.Refused(error);
         }
         else if (result is not null)
         {

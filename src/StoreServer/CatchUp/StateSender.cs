@@ -39,16 +39,16 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     /// <exception cref="DiskException">The disk failed.</exception>
     public void Take(StateMessage request)
     {
-        StateMessage? answer;
+        StateMessage? response;
         lock (_lock)
         {
             // Once closed, start no transfer: nothing would release it.
-            answer = _isClosed ? null : Read(request);
+            response = _isClosed ? null : Read(request);
         }
 
-        if (answer is not null)
+        if (response is not null)
         {
-            send(answer);
+            send(response);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     {
         try
         {
-            return Answer(request);
+            return Respond(request);
         }
         catch (Exception exception) when (exception is StoreDamageException or DiskException)
         {
@@ -97,7 +97,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         }
     }
 
-    private StateMessage? Answer(StateMessage request)
+    private StateMessage? Respond(StateMessage request)
     {
         if (_last is null || _last.Transfer != request.Transfer || _last.To != request.From)
         {
@@ -144,7 +144,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
             if (_source?.Next() is { } piece)
             {
                 // A repeated request gets the same piece, because the source only moves forward.
-                return _last = Answer(request, StateMessageKind.Piece) with { Piece = piece.ToArray() };
+                return _last = Respond(request, StateMessageKind.Piece) with { Piece = piece.ToArray() };
             }
 
             return null;
@@ -157,9 +157,9 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         }
     }
 
-    private static StateMessage GoneTo(StateMessage request) => Answer(request, StateMessageKind.Gone);
+    private static StateMessage GoneTo(StateMessage request) => Respond(request, StateMessageKind.Gone);
 
-    private static StateMessage Answer(StateMessage request, StateMessageKind kind) => new()
+    private static StateMessage Respond(StateMessage request, StateMessageKind kind) => new()
     {
         Kind = kind,
         From = request.To,

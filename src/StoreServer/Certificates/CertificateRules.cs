@@ -11,7 +11,7 @@ namespace Keelson.StoreServer.Certificates;
 internal static class CertificateRules
 {
     /// <summary>Null if the certificate is accepted.</summary>
-    public static string? FindFault(TransportSecurity settings, RevocationList? revoked, X509Chain chain)
+    public static string? FindError(TransportSecurity settings, RevocationList? revoked, X509Chain chain)
     {
         X509Certificate2 certificate = chain.ChainElements[0].Certificate;
         if (settings.AllowedCommonNames.Count > 0 && !settings.AllowedCommonNames.Contains(NameOf(certificate)))

@@ -50,15 +50,15 @@ internal sealed record NodeTls(TransportTls? Clients, TransportTls Peers)
             }
         }
 
-        void Report(string files, string? fault)
+        void Report(string files, string? error)
         {
-            if (fault is null)
+            if (error is null)
             {
                 logger.ReadCertificates(files);
             }
             else
             {
-                logger.KeptCertificates(files, fault);
+                logger.KeptCertificates(files, error);
             }
         }
     }

@@ -13,7 +13,7 @@ internal sealed class TransportTls
     private readonly TlsLimits _limits;
     private readonly CertificateFile<SslStreamCertificateContext>? _own;
     private readonly CertificateFile<SslStreamCertificateContext>? _ownAsClient;
-    private readonly CertificateFile<X509Certificate2Collection>? _authorities;
+    private readonly CertificateFile<X509Certificate2Collection>? _caBundle;
     private readonly CertificateFile<RevocationList>? _revoked;
 
     /// <param name="settings">Paths, and who may connect.</param>
@@ -31,7 +31,7 @@ internal sealed class TransportTls
         _limits = limits;
         _own = OpenOwn(settings.CertificateFile, settings.KeyFile);
         _ownAsClient = OpenOwn(settings.ClientCertificateFile, settings.ClientKeyFile) ?? _own;
-        _authorities = Open(CertificatePem.ReadAuthorities, settings.TrustedAuthorityFile);
+        _caBundle = Open(CertificatePem.ReadAuthorities, settings.TrustedAuthorityFile);
         _revoked = Open(RevocationList.Read, settings.RevocationListFile);
 
         CertificateFile<SslStreamCertificateContext>? OpenOwn(string certificate, string key) => Open(
@@ -65,7 +65,7 @@ internal sealed class TransportTls
         };
         if (_settings.ChecksClients)
         {
-            var trust = new CertificateTrust(_authorities?.Current);
+            var trust = new CertificateTrust(_caBundle?.Current);
             options.ClientCertificateRequired = true;
             options.CertificateChainPolicy = trust.CreatePolicy();
             options.RemoteCertificateValidationCallback =
@@ -79,7 +79,7 @@ internal sealed class TransportTls
     /// <param name="host">The name or address that its certificate must have.</param>
     public SslClientAuthenticationOptions Connect(string host)
     {
-        var trust = new CertificateTrust(_authorities?.Current);
+        var trust = new CertificateTrust(_caBundle?.Current);
         return new SslClientAuthenticationOptions
         {
             TargetHost = host,
@@ -93,9 +93,9 @@ internal sealed class TransportTls
     }
 
     /// <summary>Throws instead of returning false, so that the reason reaches the log.</summary>
-    private bool Require(string? fault, X509Chain? chain)
+    private bool Require(string? error, X509Chain? chain)
     {
-        fault ??= KeyStrength.FindFault(chain!) ?? CertificateRules.FindFault(_settings, _revoked?.Current, chain!);
-        return fault is null ? true : throw new AuthenticationException(fault);
+        error ??= KeyStrength.FindFault(chain!) ?? CertificateRules.FindError(_settings, _revoked?.Current, chain!);
+        return error is null ? true : throw new AuthenticationException(error);
     }
 }

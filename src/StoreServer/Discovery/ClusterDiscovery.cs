@@ -55,11 +55,11 @@ internal static class ClusterDiscovery
     /// </summary>
     private static StoreServerOptions Complete(StoreServerOptions options, string cluster)
     {
-        string? fault = InitialClusterText.Parse(cluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
-        if (fault is not null || !urlsByName.TryGetValue(options.Name, out SortedSet<string>? urls))
+        string? error = InitialClusterText.Parse(cluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
+        if (error is not null || !urlsByName.TryGetValue(options.Name, out SortedSet<string>? urls))
         {
             throw new IOException(
-                fault ?? $"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
+                error ?? $"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
         }
 
         return options with

@@ -52,7 +52,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
 
             if (!cluster.HasSlotFor(own))
             {
-                throw Fault("discovery: cluster is full");
+                throw Error("discovery: cluster is full");
             }
 
             isRegistered = isRegistered || await TryRegisterAsync(client, own, cancellationToken);
@@ -64,7 +64,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
         }
     }
 
-    private static IOException Fault(string reason) => new($"failed to join discovery cluster ({reason})");
+    private static IOException Error(string reason) => new($"failed to join discovery cluster ({reason})");
 
     private static Uri ToUri(string endpoint)
     {
@@ -94,11 +94,11 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
     }
 
     private static int ReadSize(RangeReply reply) => reply.Values.Count == 0
-        ? throw Fault("discovery: size key not found")
+        ? throw Error("discovery: size key not found")
         : int.TryParse(
             ToText(reply.Values[0].Value), NumberStyles.None, CultureInfo.InvariantCulture, out int size) && size > 0
             ? size
-            : throw Fault("discovery: size key is bad");
+            : throw Error("discovery: size key is bad");
 
     private async Task<bool> TryRegisterAsync(EtcdClient client, string own, CancellationToken cancellationToken)
     {
@@ -133,7 +133,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
         logger.DiscoveryFailed(result.Status.ToString());
         return result.Status.Code is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Canceled
             ? null
-            : throw Fault(result.Status.Message ?? "");
+            : throw Error(result.Status.Message ?? "");
     }
 
     private SslClientAuthenticationOptions ReadTls()

@@ -21,7 +21,7 @@ internal static class SrvCluster
         var members = new List<string>();
         foreach (SrvTarget target in targets)
         {
-            SrvTarget? self = own.FirstOrDefault(one => IsSame(one, target));
+            SrvTarget? self = own.FirstOrDefault(candidate => IsSame(candidate, target));
             if (self is not null && self.Scheme != target.Scheme)
             {
                 throw new IOException(

@@ -36,13 +36,13 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     public async Task<IReadOnlyList<SrvTarget>> FindTargetsAsync(string service, CancellationToken cancellationToken)
     {
         string suffix = options.DiscoverySrvName.Length > 0 ? $"-{options.DiscoverySrvName}" : "";
-        var faults = new List<string>();
+        var errors = new List<string>();
         List<SrvTarget> targets =
         [
-            .. await QueryAsync("https", $"{service}-ssl{suffix}", faults, cancellationToken),
-            .. await QueryAsync("http", $"{service}{suffix}", faults, cancellationToken),
+            .. await QueryAsync("https", $"{service}-ssl{suffix}", errors, cancellationToken),
+            .. await QueryAsync("http", $"{service}{suffix}", errors, cancellationToken),
         ];
-        return targets.Count > 0 ? targets : throw new IOException(string.Join('\n', faults));
+        return targets.Count > 0 ? targets : throw new IOException(string.Join('\n', errors));
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         : OrLoopback(NameServer.ResolveNameServers(fallbackToGooglePublicDns: false));
 
     private async Task<IEnumerable<SrvTarget>> QueryAsync(
-        string scheme, string service, List<string> faults, CancellationToken cancellationToken)
+        string scheme, string service, List<string> errors, CancellationToken cancellationToken)
     {
         string name = $"{service}._tcp.{options.DiscoverySrv}";
         try
@@ -82,14 +82,14 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
 
             if (targets.Count == 0)
             {
-                faults.Add($"error querying DNS SRV records for {service} lookup {name}: no such host");
+                errors.Add($"error querying DNS SRV records for {service} lookup {name}: no such host");
             }
 
             return targets;
         }
         catch (DnsResponseException exception)
         {
-            faults.Add($"error querying DNS SRV records for {service} lookup {name}: {exception.Message}");
+            errors.Add($"error querying DNS SRV records for {service} lookup {name}: {exception.Message}");
             return [];
         }
     }

@@ -20,7 +20,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
 {
     private static readonly RpcStatus NotFound = new(StatusCode.NotFound, "Not Found");
     private static readonly RpcStatus MethodNotAllowed = new(StatusCode.Unimplemented, "Method Not Allowed");
-    private static readonly RpcStatus HandlerFault = new(StatusCode.Internal, "internal error");
+    private static readonly RpcStatus HandlerError = new(StatusCode.Internal, "internal error");
 
     /// <summary>Answers a request whose path is the gateway's; null for other paths.</summary>
     public Task? TryHandle(HttpContext context)
@@ -90,7 +90,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         {
             // An empty body means an empty message.
             ReadOnlyMemory<byte> request = await requests.ReadAsync() ?? default;
-            return requests.Fault.IsOK ? await target.Handler.HandleAsync(call, request, response) : requests.Fault;
+            return requests.Error.IsOK ? await target.Handler.HandleAsync(call, request, response) : requests.Error;
         });
         if (status.IsOK)
         {
@@ -115,7 +115,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         RpcStatus status = await GuardAsync(
             target.Route, call, async () => await target.Handler.HandleAsync(call, requests, responses));
         gate.Leave(call);
-        status = requests.Fault.IsOK ? status : requests.Fault;
+        status = requests.Error.IsOK ? status : requests.Error;
         if (!status.IsOK && !context.RequestAborted.IsCancellationRequested)
         {
             await responses.EndAsync(status);
@@ -143,7 +143,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
             }
 
             observer.Faulted(route, exception);
-            return HandlerFault;
+            return HandlerError;
         }
     }
 

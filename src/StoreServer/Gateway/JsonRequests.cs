@@ -15,7 +15,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
     private readonly ProtoBuffer _message = new();
 
     /// <summary>Why there are no more messages, unless the body simply ended.</summary>
-    public RpcStatus Fault { get; private set; } = RpcStatus.OK;
+    public RpcStatus Error { get; private set; } = RpcStatus.OK;
 
     /// <summary>
     /// Ends the wait for a request, with an exception. The read itself goes on: cancelling it would abort a WebSocket
@@ -27,7 +27,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
     {
         var boundary = default(JsonBoundary);
         long examined = 0;
-        while (Fault.IsOK)
+        while (Error.IsOK)
         {
             ReadResult read = await body.ReadAsync().AsTask().WaitAsync(Cancellation);
             ReadOnlySequence<byte> buffer = read.Buffer;
@@ -35,7 +35,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
             ReadOnlySequence<byte> value = end >= 0 ? buffer.Slice(0, examined + end) : buffer;
             if (value.Length > _jsonBytesMax)
             {
-                Fault = RpcStatus.RequestTooLarge(value.Length, messageBytesMax);
+                Error = RpcStatus.RequestTooLarge(value.Length, messageBytesMax);
             }
             else if (end >= 0 || read.IsCompleted)
             {
@@ -78,7 +78,7 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
 
         if (!isWhole)
         {
-            Fault = new RpcStatus(StatusCode.InvalidArgument, "unexpected EOF");
+            Error = new RpcStatus(StatusCode.InvalidArgument, "unexpected EOF");
             return false;
         }
 
@@ -91,14 +91,14 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
         catch (Exception exception) when (exception is JsonException or FormatException or InvalidOperationException)
         {
             // Invalid Unicode is reported as an InvalidOperationException.
-            Fault = new RpcStatus(StatusCode.InvalidArgument, exception.Message);
+            Error = new RpcStatus(StatusCode.InvalidArgument, exception.Message);
             return false;
         }
 
-        Fault = _message.Length > messageBytesMax
+        Error = _message.Length > messageBytesMax
             ? RpcStatus.RequestTooLarge(_message.Length, messageBytesMax)
             : RpcStatus.OK;
-        return Fault.IsOK;
+        return Error.IsOK;
     }
 
     private static bool IsBlank(ReadOnlySequence<byte> json)

@@ -16,13 +16,13 @@ internal static class AccessQueries
         new() { PermType = Permission.Types.Type.Readwrite, RangeEnd = ByteString.CopyFrom(0) };
 
     /// <summary>Reads the users and roles for a response.</summary>
-    public static async ValueTask<RpcResult<T>> AnswerAsync<T>(
-        ServedStore store, Func<AccessState, ResponseHeader, RpcResult<T>> answer)
+    public static async ValueTask<RpcResult<T>> RespondAsync<T>(
+        ServedStore store, Func<AccessState, ResponseHeader, RpcResult<T>> response)
         where T : class
     {
         StoreError error = await store.ReadAsync();
         return error == StoreError.None
-            ? answer(store.Access.Read(), store.MessageHeader())
+            ? response(store.Access.Read(), store.MessageHeader())
             : ErrorStatus.Of(error);
     }
 

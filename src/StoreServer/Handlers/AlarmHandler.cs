@@ -37,7 +37,7 @@ internal sealed class AlarmHandler(ServedStore store) : IUnaryHandler
     {
         ProtoBuffer body = store.Buffers.Rent();
         store.Engine.Readers.Alarms(kind, body);
-        ServedStore.Answer(response, store.HeaderNow(), body.Written);
+        ServedStore.Respond(response, store.HeaderNow(), body.Written);
         store.Buffers.Return(body);
         return RpcStatus.OK;
     }

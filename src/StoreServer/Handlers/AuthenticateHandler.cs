@@ -17,7 +17,7 @@ internal sealed class AuthenticateHandler(
     private static readonly RpcStatus CannotSign = new(
         StatusCode.Unknown, "auth: token signing attempted with verify-only key");
 
-    public async ValueTask<RpcResult<AuthenticateResponse>> AnswerAsync(RpcCall call, AuthenticateRequest request)
+    public async ValueTask<RpcResult<AuthenticateResponse>> RespondAsync(RpcCall call, AuthenticateRequest request)
     {
         StoreError error = await store.ReadAsync();
         if (error != StoreError.None)

@@ -52,7 +52,7 @@ internal sealed class CompactHandler(ServedStore store) : IUnaryHandler
             return ErrorStatus.Of(exception.Error);
         }
 
-        ServedStore.Answer(response, store.Header(outcome.Revision, outcome.Term), body: default);
+        ServedStore.Respond(response, store.Header(outcome.Revision, outcome.Term), body: default);
         return RpcStatus.OK;
     }
 }

@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal static class DefragmentHandler
 {
-    public static RpcResult<DefragmentResponse> Answer(ServedStore store)
+    public static RpcResult<DefragmentResponse> Respond(ServedStore store)
     {
         store.Engine.StartReclaim();
         return new DefragmentResponse();

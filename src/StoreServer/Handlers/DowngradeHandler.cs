@@ -17,7 +17,8 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal static class DowngradeHandler
 {
-    public static async ValueTask<RpcResult<DowngradeResponse>> AnswerAsync(ServedStore store, DowngradeRequest request)
+    public static async ValueTask<RpcResult<DowngradeResponse>> RespondAsync(
+        ServedStore store, DowngradeRequest request)
     {
         if (!Enum.IsDefined(request.Action))
         {

@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal static class HashHandler
 {
-    public static RpcResult<HashResponse> Answer(ServedStore store)
+    public static RpcResult<HashResponse> Respond(ServedStore store)
     {
         StoreState state = store.Engine.State.Whole;
         return new HashResponse { Header = store.MessageHeader(), Hash = (uint)(state.ChainHash & uint.MaxValue) };

@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>The hash of the history through a revision, byte for byte as etcd computes it.</summary>
 internal static class HashKVHandler
 {
-    public static async ValueTask<RpcResult<HashKVResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<HashKVResponse>> RespondAsync(
         ServedStore store, ReadGates gates, RpcCall call, HashKVRequest request)
     {
         using IDisposable? turn = await gates.EnterWholeAsync(call.CancellationToken);

@@ -7,7 +7,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Lists all leases, in order of expiry.</summary>
 internal static class LeaseLeasesHandler
 {
-    public static RpcResult<LeaseLeasesResponse> Answer(ServedStore store, RpcCall call)
+    public static RpcResult<LeaseLeasesResponse> Respond(ServedStore store, RpcCall call)
     {
         var response = new LeaseLeasesResponse();
         response.Leases.AddRange(store.Engine.ListLeases().Select(id => new LeaseStatus { ID = id.Value }));

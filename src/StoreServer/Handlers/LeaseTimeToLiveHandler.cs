@@ -14,7 +14,7 @@ internal static class LeaseTimeToLiveHandler
     private const long ExpiredTtl = -1;
     private const long MillisecondsPerSecond = 1000;
 
-    public static async ValueTask<RpcResult<LeaseTimeToLiveResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<LeaseTimeToLiveResponse>> RespondAsync(
         ServedStore store, RpcCall call, LeaseTimeToLiveRequest request)
     {
         StoreError error = await store.ReadAsync();

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Adds a member that is to be started afterwards (etcd 3.5, v3rpc/member.go).</summary>
 internal static class MemberAddHandler
 {
-    public static async ValueTask<RpcResult<MemberAddResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MemberAddResponse>> RespondAsync(
         ServedStore store, RpcCall call, MemberAddRequest request)
     {
         RpcResult<MemberAddResponse> result = await store.Cluster.Service.ChangeAsync(

@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Lists the members, from this member's current state or linearizably.</summary>
 internal static class MemberListHandler
 {
-    public static async ValueTask<RpcResult<MemberListResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MemberListResponse>> RespondAsync(
         ServedStore store, MemberListRequest request)
     {
         StoreError error = request.Linearizable ? await store.ReadAsync() : StoreError.None;

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Promotes a learner that has caught up to a voter.</summary>
 internal static class MemberPromoteHandler
 {
-    public static async ValueTask<RpcResult<MemberPromoteResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MemberPromoteResponse>> RespondAsync(
         ServedStore store, RpcCall call, MemberPromoteRequest request)
     {
         RpcResult<MemberAddResponse> result = await store.Cluster.Service.ChangeAsync(

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Removes a member for ever; it stops by itself.</summary>
 internal static class MemberRemoveHandler
 {
-    public static async ValueTask<RpcResult<MemberRemoveResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MemberRemoveResponse>> RespondAsync(
         ServedStore store, RpcCall call, MemberRemoveRequest request)
     {
         RpcResult<MemberAddResponse> result = await store.Cluster.Service.ChangeAsync(

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Changes a member's peer URLs.</summary>
 internal static class MemberUpdateHandler
 {
-    public static async ValueTask<RpcResult<MemberUpdateResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MemberUpdateResponse>> RespondAsync(
         ServedStore store, RpcCall call, MemberUpdateRequest request)
     {
         RpcResult<MemberAddResponse> result = await store.Cluster.Service.ChangeAsync(

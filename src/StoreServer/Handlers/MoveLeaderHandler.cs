@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal static class MoveLeaderHandler
 {
-    public static async ValueTask<RpcResult<MoveLeaderResponse>> AnswerAsync(
+    public static async ValueTask<RpcResult<MoveLeaderResponse>> RespondAsync(
         ServedStore store, MoveLeaderRequest request)
     {
         ReplicaStatus status = store.Replica.Status;

@@ -133,7 +133,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
 
             if (error == StoreError.None)
             {
-                ServedStore.Answer(response, store.Header(current), body.Written);
+                ServedStore.Respond(response, store.Header(current), body.Written);
             }
 
             metrics.RangesServed(1);

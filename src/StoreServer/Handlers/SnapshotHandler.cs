@@ -30,9 +30,9 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
-        if (await requests.ReadAsync(Etcd.SnapshotRequest.Parser) is { Status: { IsOK: false } fault })
+        if (await requests.ReadAsync(Etcd.SnapshotRequest.Parser) is { Status: { IsOK: false } error })
         {
-            return fault;
+            return error;
         }
 
         using IDisposable? turn = await gates.EnterWholeAsync(call.CancellationToken);

@@ -13,7 +13,7 @@ internal static class StatusHandler
     /// <summary>Clients divide by the size, since etcd's file is never empty.</summary>
     private const long SizeMin = 4096;
 
-    public static RpcResult<StatusResponse> Answer(ServedStore store)
+    public static RpcResult<StatusResponse> Respond(ServedStore store)
     {
         StoreState state = store.Engine.State;
         ReplicaStatus replica = store.Replica.Status;

@@ -109,7 +109,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
             metrics.RangesServed(ranges);
             if (error == StoreError.None)
             {
-                ServedStore.Answer(response, store.Header(current), body.Written);
+                ServedStore.Respond(response, store.Header(current), body.Written);
             }
         }
         catch (StoreException exception)

@@ -28,14 +28,14 @@ internal sealed class HealthChecks
     {
         _store = store;
         _logger = logger;
-        var read = new HealthCheck("serializable_read", () => new ValueTask<string?>(ReadFault()));
+        var read = new HealthCheck("serializable_read", () => new ValueTask<string?>(ReadError()));
         _live = [read];
         _ready =
         [
-            new HealthCheck("data_corruption", () => new ValueTask<string?>(CorruptionFault())),
+            new HealthCheck("data_corruption", () => new ValueTask<string?>(CorruptionError())),
             read,
-            new HealthCheck("linearizable_read", CurrentReadFaultAsync),
-            new HealthCheck("non_learner", () => new ValueTask<string?>(LearnerFault())),
+            new HealthCheck("linearizable_read", CurrentReadErrorAsync),
+            new HealthCheck("non_learner", () => new ValueTask<string?>(LearnerError())),
         ];
         _metrics = new HealthCheckMetrics(meter, (Livez, _live), (Readyz, _ready));
     }
@@ -95,8 +95,8 @@ internal sealed class HealthChecks
             return "RAFT NO LEADER";
         }
 
-        string? fault = isSerializable ? ReadFault() : await CurrentReadFaultAsync();
-        return fault is null ? "" : $"RANGE ERROR:{fault}";
+        string? error = isSerializable ? ReadError() : await CurrentReadErrorAsync();
+        return error is null ? "" : $"RANGE ERROR:{error}";
     }
 
     private async Task HandleAsync(HttpContext context, string type, HealthCheck[] checks)
@@ -106,13 +106,13 @@ internal sealed class HealthChecks
         bool isHealthy = true;
         foreach (HealthCheck check in checks.Where(check => !excluded.Contains(check.Name)))
         {
-            string? fault = await check.FindFault();
-            _metrics.CheckAnswered(type, check, fault is null);
-            isHealthy &= fault is null;
-            text.Append(fault is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {fault}\n");
-            if (fault is not null)
+            string? error = await check.FindError();
+            _metrics.CheckAnswered(type, check, error is null);
+            isHealthy &= error is null;
+            text.Append(error is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {error}\n");
+            if (error is not null)
             {
-                _logger.Unhealthy(check.Name, fault);
+                _logger.Unhealthy(check.Name, error);
             }
         }
 
@@ -141,24 +141,24 @@ internal sealed class HealthChecks
         return "";
     }
 
-    private string? CorruptionFault() =>
+    private string? CorruptionError() =>
         _store.Replica.IsOutvoted || _store.Engine.State.Alarms.HasFlag(AlarmFlags.Corrupt)
             ? "alarm activated: CORRUPT"
             : null;
 
-    private string? LearnerFault() =>
+    private string? LearnerError() =>
         _store.Cluster.IsLearner
             ? EtcdErrors.NotSupportedForLearner.Message
             : null;
 
-    private async ValueTask<string?> CurrentReadFaultAsync()
+    private async ValueTask<string?> CurrentReadErrorAsync()
     {
         StoreError error = await _store.ReadAsync();
-        return error == StoreError.None ? ReadFault() : ErrorStatus.Of(error).Message;
+        return error == StoreError.None ? ReadError() : ErrorStatus.Of(error).Message;
     }
 
     /// <summary>Reads a key as a client would, and is counted like one (etcd 3.5.16, etcdhttp/health.go).</summary>
-    private string? ReadFault()
+    private string? ReadError()
     {
         _store.Metrics.RangesServed(1);
         var body = new ProtoBuffer();
@@ -177,9 +177,9 @@ internal sealed class HealthChecks
         {
             error = exception.Error;
         }
-        catch (Exception exception) when (_store.Faults.Explain(exception) is { } fault)
+        catch (Exception exception) when (_store.Errors.Explain(exception) is { } failure)
         {
-            return fault.Message;
+            return failure.Message;
         }
 
         return error == StoreError.None ? null : ErrorStatus.Of(error).Message;

@@ -45,12 +45,12 @@ internal sealed class HttpSurface : IHttpFallback
     public KeysService? Keys { get; init; }
 
     public Task HandleAsync(HttpContext context) =>
-        Refuse(context) ?? AnswerBrowser(context) ?? _gateway?.TryHandle(context) ?? Keys?.TryHandle(context)
+        Refuse(context) ?? RespondToBrowser(context) ?? _gateway?.TryHandle(context) ?? Keys?.TryHandle(context)
         ?? _settings.TryHandle(context) ?? _debug.TryHandle(context) ?? WritePageAsync(context);
 
     /// <summary>Serves only the informational pages, which never read or change data.</summary>
     public Task HandlePageAsync(HttpContext context) =>
-        Refuse(context) ?? AnswerBrowser(context) ?? WritePageAsync(context);
+        Refuse(context) ?? RespondToBrowser(context) ?? WritePageAsync(context);
 
     /// <summary>Refuses a host that is not allowed; null if the request may proceed.</summary>
     private Task? Refuse(HttpContext context) => _browsers.Admit(context)
@@ -62,7 +62,7 @@ internal sealed class HttpSurface : IHttpFallback
     /// Answers a browser's CORS preflight request, which needs only the headers. Some load balancers use OPTIONS as a
     /// health check too.
     /// </summary>
-    private static Task? AnswerBrowser(HttpContext context) =>
+    private static Task? RespondToBrowser(HttpContext context) =>
         HttpMethods.IsOptions(context.Request.Method) ? Task.CompletedTask : null;
 
     /// <summary>

@@ -38,10 +38,10 @@ internal sealed class LocalSettings(ServedStore store, ILogger logger)
             return;
         }
 
-        string? fault = context.Request.Path.Value == LogPath
+        string? error = context.Request.Path.Value == LogPath
             ? SetLevel(await ReadAsync(context, "Level"))
             : SetQuota(await ReadAsync(context, "Bytes"));
-        if (fault is null)
+        if (error is null)
         {
             context.Response.StatusCode = StatusCodes.Status204NoContent;
             return;
@@ -49,7 +49,7 @@ internal sealed class LocalSettings(ServedStore store, ILogger logger)
 
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
         await HttpResponseWriter.WriteAsync(
-            context, "application/json", JsonMessage(fault));
+            context, "application/json", JsonMessage(error));
     }
 
     private string? SetLevel(string? name)

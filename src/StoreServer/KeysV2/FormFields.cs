@@ -11,7 +11,7 @@ internal sealed class FormFields
     private readonly Dictionary<string, byte[]> _fields = [];
 
     /// <summary>The first thing that could not be read, in Go's words; null when there is none.</summary>
-    public string? Fault { get; private set; }
+    public string? Error { get; private set; }
 
     public static FormFields Read(ReadOnlySpan<byte> body, ReadOnlySpan<byte> query)
     {
@@ -51,7 +51,7 @@ internal sealed class FormFields
             ReadOnlySpan<byte> pair = text[range];
             if (pair.Contains((byte)';'))
             {
-                Fault ??= "invalid semicolon separator in query";
+                Error ??= "invalid semicolon separator in query";
             }
             else if (!pair.IsEmpty)
             {
@@ -65,14 +65,14 @@ internal sealed class FormFields
         int equals = pair.IndexOf((byte)'=');
         ReadOnlySpan<byte> name = equals < 0 ? pair : pair[..equals];
         ReadOnlySpan<byte> value = equals < 0 ? [] : pair[(equals + 1)..];
-        if (PercentEncoding.TryDecode(name, out byte[] decodedName, out string fault, plusIsSpace: true)
-            && PercentEncoding.TryDecode(value, out byte[] decodedValue, out fault, plusIsSpace: true))
+        if (PercentEncoding.TryDecode(name, out byte[] decodedName, out string error, plusIsSpace: true)
+            && PercentEncoding.TryDecode(value, out byte[] decodedValue, out error, plusIsSpace: true))
         {
             _fields.TryAdd(Encoding.UTF8.GetString(decodedName), decodedValue);
         }
         else
         {
-            Fault ??= fault;
+            Error ??= error;
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 
         try
         {
-            await AnswerAsync(context, request, permission);
+            await RespondAsync(context, request, permission);
         }
         catch (StoreException exception)
         {
@@ -69,7 +69,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         return KeysRequestReader.Read(method, target.Path[Path.Length..], FormFields.Read(body, target.Query));
     }
 
-    private async Task AnswerAsync(HttpContext context, KeysRequest request, KeysPermission permission)
+    private async Task RespondAsync(HttpContext context, KeysRequest request, KeysPermission permission)
     {
         if (request.Method is not (KeysMethod.Get or KeysMethod.Head))
         {
@@ -118,7 +118,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
             return;
         }
 
-        using IDisposable? turn = await gates.Answers.EnterAsync(small.Bytes, context.RequestAborted);
+        using IDisposable? turn = await gates.Responses.EnterAsync(small.Bytes, context.RequestAborted);
         // The node may be gone by now, so nothing is sent until that is known.
         KeysError? gone = turn is null
             ? KeysWriter.Refuse(StoreError.TooManyRequests)

@@ -15,23 +15,23 @@ internal static class KeysJson
         [.. Enumerable.Range(0, 0x20).Select(static value => (byte)value), .. "\"\\<>&"u8, 0xE2]);
 
     /// <param name="output">Receives the text and a line end.</param>
-    /// <param name="answer">What to write.</param>
+    /// <param name="response">What to write.</param>
     /// <param name="hidesNodes">The client asked to leave them out.</param>
-    public static void Write(IBufferWriter<byte> output, KeysEvent answer, bool hidesNodes = false)
+    public static void Write(IBufferWriter<byte> output, KeysEvent response, bool hidesNodes = false)
     {
         output.Write("{\"action\":\""u8);
-        output.Write(NameOf(answer.Action));
+        output.Write(NameOf(response.Action));
         output.Write("\""u8);
         if (!hidesNodes)
         {
             output.Write(",\"node\":"u8);
-            Write(output, answer.Node);
+            Write(output, response.Node);
         }
 
-        if (!hidesNodes && answer.Previous is not null)
+        if (!hidesNodes && response.Previous is not null)
         {
             output.Write(",\"prevNode\":"u8);
-            Write(output, answer.Previous);
+            Write(output, response.Previous);
         }
 
         output.Write("}\n"u8);

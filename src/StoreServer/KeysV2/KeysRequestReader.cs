@@ -13,9 +13,9 @@ internal static class KeysRequestReader
     /// <param name="form">The parameters.</param>
     public static (KeysRequest? Request, KeysError? Error) Read(KeysMethod method, string path, FormFields form)
     {
-        if (form.Fault is { } fault)
+        if (form.Error is { } failure)
         {
-            return Refuse(KeysErrorCode.InvalidForm, fault);
+            return Refuse(KeysErrorCode.InvalidForm, failure);
         }
 
         if (path.Length > PathLengthMax)

@@ -81,10 +81,10 @@ internal sealed class KeysService : IDisposable
             return Task.CompletedTask;
         }
 
-        return AnswerAsync(context, target);
+        return RespondAsync(context, target);
     }
 
-    private async Task AnswerAsync(HttpContext context, RequestTarget target)
+    private async Task RespondAsync(HttpContext context, RequestTarget target)
     {
         try
         {
@@ -97,8 +97,8 @@ internal sealed class KeysService : IDisposable
         }
         catch (Exception exception)
         {
-            RpcStatus? fault = _store.Faults.Explain(exception);
-            if (fault is null)
+            RpcStatus? error = _store.Errors.Explain(exception);
+            if (error is null)
             {
                 _logger.HandlerFaulted(target.Path, exception);
             }
@@ -106,7 +106,7 @@ internal sealed class KeysService : IDisposable
             if (!context.Response.HasStarted)
             {
                 await V2Response.WriteErrorAsync(
-                    context, StatusCodes.Status500InternalServerError, fault?.Message ?? "Internal Server Error");
+                    context, StatusCodes.Status500InternalServerError, error?.Message ?? "Internal Server Error");
             }
         }
     }

@@ -22,7 +22,7 @@ internal static class MemberJson
     }
 
     /// <summary>The peer URLs in a body, or what is wrong with it.</summary>
-    public static (string[] Urls, string Fault) ReadUrls(ReadOnlySpan<byte> body)
+    public static (string[] Urls, string Error) ReadUrls(ReadOnlySpan<byte> body)
     {
         try
         {
@@ -31,8 +31,8 @@ internal static class MemberJson
             string[] urls = document.RootElement.TryGetProperty("peerURLs", out JsonElement list)
                 ? [.. list.EnumerateArray().Select(static url => url.GetString() ?? "")]
                 : [];
-            string? fault = urls.Length == 0 ? "no valid URLs given" : urls.Select(FindFault).FirstOrDefault(IsFault);
-            return (urls, fault ?? "");
+            string? error = urls.Length == 0 ? "no valid URLs given" : urls.Select(FindError).FirstOrDefault(IsError);
+            return (urls, error ?? "");
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
@@ -40,10 +40,10 @@ internal static class MemberJson
         }
     }
 
-    private static bool IsFault(string? fault) => fault is not null;
+    private static bool IsError(string? error) => error is not null;
 
-    private static string? FindFault(string url) =>
-        EndpointUrl.Parse(url.Trim(), out string fault) is null ? fault : null;
+    private static string? FindError(string url) =>
+        EndpointUrl.Parse(url.Trim(), out string error) is null ? error : null;
 
     private static void WriteMember(IBufferWriter<byte> output, Member member)
     {

@@ -126,13 +126,13 @@ internal sealed class MembersHandler(ServedStore store)
             return null;
         }
 
-        (string[] urls, string fault) = MemberJson.ReadUrls(await FormBody.ReadAsync(context, BodyBytesMax) ?? []);
-        if (fault.Length == 0)
+        (string[] urls, string error) = MemberJson.ReadUrls(await FormBody.ReadAsync(context, BodyBytesMax) ?? []);
+        if (error.Length == 0)
         {
             return urls;
         }
 
-        await V2Response.WriteErrorAsync(context, StatusCodes.Status400BadRequest, fault);
+        await V2Response.WriteErrorAsync(context, StatusCodes.Status400BadRequest, error);
         return null;
     }
 

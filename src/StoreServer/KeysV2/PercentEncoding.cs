@@ -7,17 +7,17 @@ internal static class PercentEncoding
 {
     private const int EscapeLength = 3;
 
-    /// <summary>False when an escape is incomplete; <paramref name="fault"/> then says so as Go does.</summary>
+    /// <summary>False when an escape is incomplete; <paramref name="error"/> then says so as Go does.</summary>
     /// <param name="text">The text.</param>
     /// <param name="decoded">Its bytes.</param>
-    /// <param name="fault">Go's words for what is wrong (net/url, EscapeError).</param>
+    /// <param name="error">Go's words for what is wrong (net/url, EscapeError).</param>
     /// <param name="plusIsSpace">As in forms and queries, but not in paths.</param>
-    public static bool TryDecode(ReadOnlySpan<byte> text, out byte[] decoded, out string fault, bool plusIsSpace)
+    public static bool TryDecode(ReadOnlySpan<byte> text, out byte[] decoded, out string error, bool plusIsSpace)
     {
         var bytes = new byte[text.Length];
         int length = 0;
         decoded = [];
-        fault = "";
+        error = "";
         for (int index = 0; index < text.Length; index++)
         {
             byte value = text[index];
@@ -28,7 +28,7 @@ internal static class PercentEncoding
                     || !byte.TryParse(
                         escape[1..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value))
                 {
-                    fault = $"invalid URL escape \"{Encoding.UTF8.GetString(escape)}\"";
+                    error = $"invalid URL escape \"{Encoding.UTF8.GetString(escape)}\"";
                     return false;
                 }
 

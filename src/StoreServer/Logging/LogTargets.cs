@@ -90,7 +90,7 @@ public sealed class LogTargets : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    public override void Flush() => _streams.ForEach(static one => one.Stream.Flush());
+    public override void Flush() => _streams.ForEach(static stream => stream.Stream.Flush());
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
@@ -102,7 +102,7 @@ public sealed class LogTargets : Stream
     {
         if (disposing)
         {
-            _streams.ForEach(static one => one.Stream.Dispose());
+            _streams.ForEach(static stream => stream.Stream.Dispose());
             _files.ForEach(static file => file.Dispose());
         }
 

@@ -183,16 +183,17 @@ internal static class Bootstrap
         });
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(timeout);
-        PeerResponse[] answers = await Task.WhenAll(urls.Select(url => ListMembersAsync(caller, url, deadline.Token)));
+        PeerResponse[] responses =
+            await Task.WhenAll(urls.Select(url => ListMembersAsync(caller, url, deadline.Token)));
         MemberListResponse[] lists =
         [
-            .. answers.Where(answer => answer.Status.IsOK)
-                .OrderByDescending(answer => answer.Index)
-                .Select(answer => MemberListResponse.Parser.ParseFrom(answer.Message.Span))
+            .. responses.Where(response => response.Status.IsOK)
+                .OrderByDescending(response => response.Index)
+                .Select(response => MemberListResponse.Parser.ParseFrom(response.Message.Span))
                 .Where(list => list.Members.Count > 0),
         ];
-        string? otherVersion = answers.FirstOrDefault(
-            static answer => answer.Status.Code == StatusCode.FailedPrecondition).Status.Message;
+        string? otherVersion = responses.FirstOrDefault(
+            static response => response.Status.Code == StatusCode.FailedPrecondition).Status.Message;
         return lists.Length == 0 && otherVersion is not null ? throw new IOException(otherVersion) : lists;
     }
 
@@ -205,7 +206,7 @@ internal static class Bootstrap
                 default, url, new PeerRequest(PeerRequestKind.MemberList, default), cancellationToken);
         }
         catch (PeerUnreachableException unreachable)
-            when (unreachable.InnerException is PeerRefusedException { Answer.Refusal: PeerRefusal.Version })
+            when (unreachable.InnerException is PeerRefusedException { Response.Refusal: PeerRefusal.Version })
         {
             return PeerResponse.Of(new RpcStatus(StatusCode.FailedPrecondition, unreachable.Message));
         }

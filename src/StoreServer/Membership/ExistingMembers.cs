@@ -45,8 +45,8 @@ internal static class ExistingMembers
         return existing.Members.FirstOrDefault(member => Normalize(member.PeerURLs) == urls);
     }
 
-    private static IOException Mismatch(MemberListResponse existing, string fault) =>
-        new($"error validating peerURLs {Describe(existing)}: {fault}");
+    private static IOException Mismatch(MemberListResponse existing, string error) =>
+        new($"error validating peerURLs {Describe(existing)}: {error}");
 
     /// <summary>localhost and its address are the same.</summary>
     private static string Normalize(IEnumerable<string> urls) =>

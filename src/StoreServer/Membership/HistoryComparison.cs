@@ -27,21 +27,21 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         HistoryReport own = await ReadAsync(revision);
         MemberId[] others =
         [
-            .. MemberRoster.Read(member.Engine).Members.Select(static one => new MemberId(one.ID))
-                .Where(one => one != self),
+            .. MemberRoster.Read(member.Engine).Members.Select(static member => new MemberId(member.ID))
+                .Where(id => id != self),
         ];
         var request = new PeerRequest(
             PeerRequestKind.HistoryHash, new HashKVRequest { Revision = revision.Value }.ToByteArray());
-        HistoryReport?[] answers = await Task.WhenAll(
+        HistoryReport?[] responses = await Task.WhenAll(
             others.Select(other => RequestReportAsync(other, request, cancellationToken)));
         return (
-            [own, .. answers.OfType<HistoryReport>()],
+            [own, .. responses.OfType<HistoryReport>()],
             others.Length + 1);
     }
 
     /// <summary>Answers another member, once this one has reached the requested revision.</summary>
     /// <exception cref="StoreException">The revision is compacted, or the store stops.</exception>
-    public async Task<PeerResponse> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
+    public async Task<PeerResponse> RespondAsync(PeerRequest request, CancellationToken cancellationToken)
     {
         var revision = new Revision(HashKVRequest.Parser.ParseFrom(request.Message.Span).Revision);
         while (member.Engine.State.Revision < revision)
@@ -55,8 +55,8 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
             return PeerResponse.Of(EtcdErrors.Corrupt);
         }
 
-        var answer = new HashKVResponse { Hash = hash, CompactRevision = own.CompactRevision.Value };
-        return new PeerResponse(RpcStatus.OK, default, answer.ToByteArray());
+        var response = new HashKVResponse { Hash = hash, CompactRevision = own.CompactRevision.Value };
+        return new PeerResponse(RpcStatus.OK, default, response.ToByteArray());
     }
 
     private async Task<HistoryReport> ReadAsync(Revision revision)

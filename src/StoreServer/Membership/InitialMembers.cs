@@ -13,9 +13,9 @@ internal static class InitialMembers
             return [Create(options.Name, options.InitialAdvertisePeerUrls.Select(url => url.ToString()), options)];
         }
 
-        string? fault = InitialClusterText.Parse(
+        string? error = InitialClusterText.Parse(
             options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
-        Invariant.Require(fault is null);
+        Invariant.Require(error is null);
         return [.. urlsByName.Select(each => Create(each.Key, each.Value, options)).OrderBy(member => member.Id)];
     }
 

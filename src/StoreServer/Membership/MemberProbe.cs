@@ -38,12 +38,12 @@ public sealed class MemberProbe(TransportSecurity security)
         EndpointUrl at = PeerUrls.Parse([address])?[0] ?? throw new IOException($"\"{address}\" is no URL");
         try
         {
-            PeerResponse answer =
+            PeerResponse response =
                 await _caller.CallAsync(
                     default, at, new PeerRequest(PeerRequestKind.MemberList, default), cancellation);
-            return answer.Status.IsOK
-                ? MemberListResponse.Parser.ParseFrom(answer.Message.Span)
-                : throw new IOException(answer.Status.Message);
+            return response.Status.IsOK
+                ? MemberListResponse.Parser.ParseFrom(response.Message.Span)
+                : throw new IOException(response.Status.Message);
         }
         catch (PeerUnreachableException exception)
         {

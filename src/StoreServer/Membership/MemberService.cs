@@ -50,9 +50,9 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
                 return response.Status;
             }
 
-            var answer = MemberAddResponse.Parser.ParseFrom(response.Message.Span);
-            await FollowAsync(answer, response.Index, timeout.Token);
-            return answer;
+            var reply = MemberAddResponse.Parser.ParseFrom(response.Message.Span);
+            await FollowAsync(reply, response.Index, timeout.Token);
+            return reply;
         }
         catch (OperationCanceledException)
         {
@@ -77,7 +77,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         {
             return request.Kind == PeerRequestKind.MemberList ? ListMembers()
                 : hello.Cluster != Identity.Cluster ? PeerResponse.Of(EtcdErrors.ClusterIdMismatch)
-                : request.Kind == PeerRequestKind.HistoryHash ? await History.AnswerAsync(request, timeout.Token)
+                : request.Kind == PeerRequestKind.HistoryHash ? await History.RespondAsync(request, timeout.Token)
                 : await MakeAsync(request, timeout.Token);
         }
         catch (InvalidProtocolBufferException)
@@ -135,27 +135,27 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             return PeerResponse.Of(result.Status);
         }
 
-        var answer = new MemberAddResponse();
-        answer.Members.AddRange(result.Value.Members);
-        answer.Member = change.Value is MemberAddition addition ? result.Value.Find(addition.Id) : null;
-        return new PeerResponse(RpcStatus.OK, result.Value.Seen, answer.ToByteArray());
+        var response = new MemberAddResponse();
+        response.Members.AddRange(result.Value.Members);
+        response.Member = change.Value is MemberAddition addition ? result.Value.Find(addition.Id) : null;
+        return new PeerResponse(RpcStatus.OK, result.Value.Seen, response.ToByteArray());
     }
 
     private PeerResponse ListMembers()
     {
         var roster = MemberRoster.Read(member.Engine);
-        var answer = new MemberListResponse
+        var response = new MemberListResponse
         {
             Header = new ResponseHeader { ClusterId = Identity.Cluster.Value, MemberId = Identity.Member.Value },
         };
-        answer.Members.AddRange(roster.Members);
-        return new PeerResponse(RpcStatus.OK, roster.Seen, answer.ToByteArray());
+        response.Members.AddRange(roster.Members);
+        return new PeerResponse(RpcStatus.OK, roster.Seen, response.ToByteArray());
     }
 
     /// <summary>Waits until this member has applied the change, so that its next reads show it.</summary>
-    private async Task FollowAsync(MemberAddResponse answer, LogIndex index, CancellationToken cancellationToken)
+    private async Task FollowAsync(MemberAddResponse response, LogIndex index, CancellationToken cancellationToken)
     {
-        if (answer.Members.Any(each => each.ID == Identity.Member.Value))
+        if (response.Members.Any(each => each.ID == Identity.Member.Value))
         {
             await changes.ReadRosterAsync(index, cancellationToken);
         }

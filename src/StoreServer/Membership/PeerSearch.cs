@@ -57,7 +57,7 @@ internal sealed class PeerSearch(
         }
 
         network.Suggest(new Peer(new MemberId(list.Header.MemberId), [url]));
-        foreach (Member other in list.Members.Where(one => one.ID != list.Header.MemberId))
+        foreach (Member other in list.Members.Where(member => member.ID != list.Header.MemberId))
         {
             network.Suggest(new Peer(new MemberId(other.ID), PeerUrls.Read(other.PeerURLs)));
         }

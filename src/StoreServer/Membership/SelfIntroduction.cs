@@ -96,11 +96,11 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
             : new(PeerRequestKind.MemberRemove, new MemberRemoveRequest { ID = here.ID }.ToByteArray());
         // Only the leader makes changes; the others reply that they do not lead.
         PeerCaller caller = CallerOf(new ClusterId(existing.Header.ClusterId));
-        PeerResponse[] answers = await Task.WhenAll(
+        PeerResponse[] responses = await Task.WhenAll(
             from member in existing.Members
             where member != here
             select AskAsync(caller, new MemberId(member.ID), PeerUrls.Read(member.PeerURLs)[0], request, cancellation));
-        return answers.Select(static answer => answer.Status).FirstOrDefault(
+        return responses.Select(static response => response.Status).FirstOrDefault(
             static status => status != EtcdErrors.NotLeader && status.Code != StatusCode.Aborted, EtcdErrors.NotLeader);
     }
 
@@ -110,12 +110,13 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     {
         PeerCaller caller = CallerOf(default);
         var request = new PeerRequest(PeerRequestKind.MemberList, default);
-        PeerResponse[] answers =
+        PeerResponse[] responses =
             await Task.WhenAll(urls.Select(url => AskAsync(caller, default, url, request, cancellation)));
         return (
-            answers.Where(static answer => answer.Status.IsOK).OrderByDescending(static answer => answer.Index)
-                .Select(static answer => MemberListResponse.Parser.ParseFrom(answer.Message.Span)).FirstOrDefault(),
-            string.Join("; ", answers.Select(static answer => answer.Status.Message)));
+            responses.Where(static response => response.Status.IsOK)
+                .OrderByDescending(static response => response.Index)
+                .Select(static response => MemberListResponse.Parser.ParseFrom(response.Message.Span)).FirstOrDefault(),
+            string.Join("; ", responses.Select(static response => response.Status.Message)));
     }
 
     /// <summary>Uses a made-up member id, because a caller that names the cluster needs one.</summary>

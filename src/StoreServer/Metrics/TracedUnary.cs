@@ -15,12 +15,12 @@ internal sealed class TracedUnary(CallTracer tracer, IUnaryHandler handler) : IU
             ? RecordAsync(span, handler.HandleAsync(call, request, response))
             : handler.HandleAsync(call, request, response);
 
-    private async ValueTask<RpcStatus> RecordAsync(Span span, ValueTask<RpcStatus> answer)
+    private async ValueTask<RpcStatus> RecordAsync(Span span, ValueTask<RpcStatus> response)
     {
         var code = StatusCode.Internal;
         try
         {
-            RpcStatus status = await answer;
+            RpcStatus status = await response;
             code = status.Code;
             return status;
         }

@@ -31,16 +31,16 @@ internal sealed record AuthTokenText
     public TimeSpan Ttl { get; init; } = JwtTtl;
 
     /// <summary>Null if the text is invalid; the fault then begins with etcd's message.</summary>
-    public static AuthTokenText? Parse(string text, out string fault)
+    public static AuthTokenText? Parse(string text, out string error)
     {
         string[] parts = text.Split(',');
-        fault = "auth: invalid auth options";
+        error = "auth: invalid auth options";
         var settings = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string part in parts[1..])
         {
             if (part.Split('=') is not [var name, var value] || !settings.TryAdd(name, value))
             {
-                fault += $": \"{part}\" is not name=value, or is there twice";
+                error += $": \"{part}\" is not name=value, or is there twice";
                 return null;
             }
         }
@@ -50,21 +50,21 @@ internal sealed record AuthTokenText
             case "" or Simple:
                 return new AuthTokenText { Kind = parts[0] };
             case Jwt:
-                return ParseJwt(settings, ref fault);
+                return ParseJwt(settings, ref error);
             default:
-                fault += $": unknown kind \"{parts[0]}\"";
+                error += $": unknown kind \"{parts[0]}\"";
                 return null;
         }
     }
 
-    private static AuthTokenText? ParseJwt(Dictionary<string, string> settings, ref string fault)
+    private static AuthTokenText? ParseJwt(Dictionary<string, string> settings, ref string error)
     {
         string method = settings.GetValueOrDefault("sign-method", "");
         bool hasHash = method.Length == 5 && method[..2] is "RS" or "PS" or "ES" or "HS"
             && method[2..] is "256" or "384" or "512";
         if (!hasHash && method != EdDsa)
         {
-            fault = $"auth: invalid auth signature method: \"{method}\"; one of RS256, PS256, ES256, HS256, each also "
+            error = $"auth: invalid auth signature method: \"{method}\"; one of RS256, PS256, ES256, HS256, each also "
                 + "with 384 and 512, or EdDSA";
             return null;
         }
@@ -73,7 +73,7 @@ internal sealed record AuthTokenText
         TimeSpan duration = JwtTtl;
         if (ttl.Length > 0 && !GoDuration.TryParse(ttl, out duration))
         {
-            fault += $": ttl \"{ttl}\" is no duration";
+            error += $": ttl \"{ttl}\" is no duration";
             return null;
         }
 

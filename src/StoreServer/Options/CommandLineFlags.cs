@@ -25,16 +25,16 @@ internal sealed class CommandLineFlags
     public bool IsVersion { get; private set; }
 
     /// <summary>The first error, worded as in Go and etcd; null if there is none.</summary>
-    public string? Fault { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>False for an argument that is not a flag: etcd reports that without its usage text.</summary>
-    public bool IsSyntaxFault { get; private set; }
+    public bool IsSyntaxError { get; private set; }
 
     public static CommandLineFlags Parse(IReadOnlyList<string> arguments)
     {
         var flags = new CommandLineFlags();
         int index = 0;
-        while (index < arguments.Count && flags.Fault is null && !flags.IsHelp)
+        while (index < arguments.Count && flags.Error is null && !flags.IsHelp)
         {
             index = flags.Take(arguments, index);
         }
@@ -49,7 +49,7 @@ internal sealed class CommandLineFlags
         {
             // Go stops here; etcd then refuses what is left.
             string? left = argument == "--" ? arguments.ElementAtOrDefault(index + 1) : argument;
-            Fault = left is null ? null : $"'{left}' is not a valid flag";
+            Error = left is null ? null : $"'{left}' is not a valid flag";
             return arguments.Count;
         }
 
@@ -71,9 +71,9 @@ internal sealed class CommandLineFlags
 
     private int TakeBoolean(string name, string? text, int index)
     {
-        if (FlagValue.Parse(FlagKind.Boolean, text ?? "true", out string fault) is not { } value)
+        if (FlagValue.Parse(FlagKind.Boolean, text ?? "true", out string error) is not { } value)
         {
-            Refuse($"invalid boolean value \"{text}\" for -{name}: {fault}");
+            Refuse($"invalid boolean value \"{text}\" for -{name}: {error}");
         }
         else if (name == "version")
         {
@@ -113,13 +113,13 @@ internal sealed class CommandLineFlags
         {
             ConfigFilePath = text;
         }
-        else if (FlagValue.Parse(flag.Kind, text, out string fault) is { } value)
+        else if (FlagValue.Parse(flag.Kind, text, out string error) is { } value)
         {
             Set(name, value);
         }
         else
         {
-            Refuse($"invalid value \"{text}\" for flag -{name}: {fault}");
+            Refuse($"invalid value \"{text}\" for flag -{name}: {error}");
         }
 
         return next;
@@ -131,13 +131,13 @@ internal sealed class CommandLineFlags
         Values[flag] = value;
         if (!_names.TryAdd(flag, name) && _names[flag] != name)
         {
-            Fault = FlagTable.BothNames(flag);
+            Error = FlagTable.BothNames(flag);
         }
     }
 
-    private void Refuse(string fault)
+    private void Refuse(string error)
     {
-        Fault = fault;
-        IsSyntaxFault = true;
+        Error = error;
+        IsSyntaxError = true;
     }
 }

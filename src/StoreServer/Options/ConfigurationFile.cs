@@ -15,7 +15,7 @@ internal sealed class ConfigurationFile
 {
     private const int CharactersMax = 1 << 20;
 
-    private readonly List<string> _faults = [];
+    private readonly List<string> _errors = [];
     private readonly List<string> _warnings = [];
 
     private ConfigurationFile()
@@ -24,7 +24,7 @@ internal sealed class ConfigurationFile
 
     public Dictionary<Flag, FlagValue> Values { get; } = [];
 
-    public IReadOnlyList<string> Faults => _faults;
+    public IReadOnlyList<string> Errors => _errors;
 
     public IReadOnlyList<string> Warnings => _warnings;
 
@@ -33,14 +33,14 @@ internal sealed class ConfigurationFile
         var file = new ConfigurationFile();
         if (text.Length > CharactersMax)
         {
-            file._faults.Add($"the configuration file has {text.Length} characters, at most {CharactersMax} are read");
+            file._errors.Add($"the configuration file has {text.Length} characters, at most {CharactersMax} are read");
             return file;
         }
 
         // SharpYaml takes NUL as the end; go-yaml refuses control characters.
         if (text.AsSpan().ContainsAnyInRange('\0', '\b'))
         {
-            file._faults.Add("the configuration file has control characters: it is no text");
+            file._errors.Add("the configuration file has control characters: it is no text");
             return file;
         }
 
@@ -50,7 +50,7 @@ internal sealed class ConfigurationFile
         }
         catch (YamlException exception)
         {
-            file._faults.Add(
+            file._errors.Add(
                 $"the configuration file is not what was expected at line {exception.Start.Line + 1}, "
                 + $"column {exception.Start.Column + 1}: {exception.Message}{ExplainTab(text)}");
         }
@@ -95,12 +95,12 @@ internal sealed class ConfigurationFile
             Scalar name = reader.Expect<Scalar>();
             if (ConfigurationScalar.Of(name).Kind == Kinds.Null)
             {
-                _faults.Add($"the configuration file has a key without a name at line {name.Start.Line + 1}");
+                _errors.Add($"the configuration file has a key without a name at line {name.Start.Line + 1}");
             }
 
             if (!names.Add(name.Value))
             {
-                _faults.Add($"the configuration file has {name.Value} twice, again at line {name.Start.Line + 1}");
+                _errors.Add($"the configuration file has {name.Value} twice, again at line {name.Start.Line + 1}");
             }
 
             string inner = group.Length == 0 ? GroupNamed(name.Value) : "";
@@ -161,7 +161,7 @@ internal sealed class ConfigurationFile
     {
         if (value.Kind == Kinds.Unreadable)
         {
-            _faults.Add($"invalid value for {name} in the configuration file: {value.Text}");
+            _errors.Add($"invalid value for {name} in the configuration file: {value.Text}");
             return;
         }
 
@@ -172,19 +172,19 @@ internal sealed class ConfigurationFile
         }
         else if (value.Explain(flag) is { } expectation)
         {
-            _faults.Add($"invalid value \"{value.Text}\" for {name} in the configuration file: {expectation}");
+            _errors.Add($"invalid value \"{value.Text}\" for {name} in the configuration file: {expectation}");
         }
         else if (value.Text.Length == 0 && (value.Kind == Kinds.Null || !MayBeEmpty(flag)))
         {
             // Without a value the default stays.
         }
-        else if (ParseValue(flag, value.Text, out string fault) is { } parsed)
+        else if (ParseValue(flag, value.Text, out string error) is { } parsed)
         {
             Values[flag] = parsed;
         }
         else
         {
-            _faults.Add($"invalid value \"{value.Text}\" for {name} in the configuration file: {fault}");
+            _errors.Add($"invalid value \"{value.Text}\" for {name} in the configuration file: {error}");
         }
     }
 
@@ -194,7 +194,7 @@ internal sealed class ConfigurationFile
         {
             if (value.Kind != Kinds.Null)
             {
-                _faults.Add($"{name} in the configuration file: expected fields below it");
+                _errors.Add($"{name} in the configuration file: expected fields below it");
             }
 
             return;
@@ -211,14 +211,14 @@ internal sealed class ConfigurationFile
     /// <summary>Empty is a real value for these: an empty name is valid, and an empty token gives other ids.</summary>
     private static bool MayBeEmpty(Flag flag) => flag.Name is "name" or "initial-cluster-token";
 
-    private static FlagValue? ParseValue(Flag flag, string text, out string fault)
+    private static FlagValue? ParseValue(Flag flag, string text, out string error)
     {
         bool isNanoseconds = flag.Kind == FlagKind.Duration
             && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
-        FlagValue? value = FlagValue.Parse(flag.Kind, isNanoseconds ? text + "ns" : text, out fault);
-        fault = flag.Kind == FlagKind.Unsigned && text.StartsWith('-')
+        FlagValue? value = FlagValue.Parse(flag.Kind, isNanoseconds ? text + "ns" : text, out error);
+        error = flag.Kind == FlagKind.Unsigned && text.StartsWith('-')
             ? "expected a number that is not negative"
-            : fault;
+            : error;
         return value;
     }
 }

@@ -12,9 +12,9 @@ internal static class DataDirectory
     public static string Prepare(StoreServerOptions options)
     {
         string path = Path.GetFullPath(options.EffectiveDataDirectory);
-        if (FindFault(path) is { } fault)
+        if (FindError(path) is { } error)
         {
-            throw new IOException(fault);
+            throw new IOException(error);
         }
 
         Create(path);
@@ -26,7 +26,7 @@ internal static class DataDirectory
         File.Exists(Path.Combine(options.EffectiveDataDirectory, Store.Checkpoint.IdentityHeader.FileName))
         || File.Exists(Path.Combine(options.EffectiveDataDirectory, "member", "snap", "db"));
 
-    private static string? FindFault(string path)
+    private static string? FindError(string path)
     {
         if (File.Exists(path))
         {

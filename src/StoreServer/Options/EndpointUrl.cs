@@ -75,19 +75,19 @@ public sealed record EndpointUrl
         return string.Create(CultureInfo.InvariantCulture, $"{Scheme}://{host}:{Port}");
     }
 
-    private static EndpointUrl? ParseUnix(string scheme, string path, out string fault)
+    private static EndpointUrl? ParseUnix(string scheme, string path, out string error)
     {
-        fault = path.Length == 0 ? "the path of the socket is missing" : "";
+        error = path.Length == 0 ? "the path of the socket is missing" : "";
         return path.Length == 0 ? null : new EndpointUrl(scheme, path, 0);
     }
 
-    private static EndpointUrl? ParseTcp(string scheme, string rest, out string fault)
+    private static EndpointUrl? ParseTcp(string scheme, string rest, out string error)
     {
-        fault = "";
+        error = "";
         int slash = rest.IndexOf('/', StringComparison.Ordinal);
         if (slash >= 0 && slash < rest.Length - 1)
         {
-            fault = $"URL must not contain a path: {scheme}://{rest}";
+            error = $"URL must not contain a path: {scheme}://{rest}";
             return null;
         }
 
@@ -99,7 +99,7 @@ public sealed record EndpointUrl
         bool isNamed = host.Length > 0 && (isBracketed || !host.Contains(':', StringComparison.Ordinal));
         if (!isNamed || !ushort.TryParse(authority.AsSpan(colon + 1), NumberStyles.None, null, out ushort port))
         {
-            fault = $"URL address does not have the form \"host:port\": {scheme}://{rest}";
+            error = $"URL address does not have the form \"host:port\": {scheme}://{rest}";
             return null;
         }
 

@@ -18,21 +18,21 @@ internal sealed record FlagValue(string Text)
     /// <summary>
     /// The value, or null and an error: the message of Go's flag package, followed by what would be valid.
     /// </summary>
-    public static FlagValue? Parse(FlagKind kind, string text, out string fault)
+    public static FlagValue? Parse(FlagKind kind, string text, out string error)
     {
-        fault = $"parse error: expected {Expected(kind)}";
+        error = $"parse error: expected {Expected(kind)}";
         return kind switch
         {
             FlagKind.Boolean => ParseBoolean(text) is { } boolean ? new FlagValue(text) { Boolean = boolean } : null,
-            FlagKind.Signed => ParseNumber(text, long.MinValue, ref fault),
-            FlagKind.Unsigned => ParseNumber(text, 0, ref fault),
+            FlagKind.Signed => ParseNumber(text, long.MinValue, ref error),
+            FlagKind.Unsigned => ParseNumber(text, 0, ref error),
             FlagKind.Real => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
                 ? new FlagValue(text)
                 : null,
             FlagKind.Duration => GoDuration.TryParse(text, out TimeSpan duration)
                 ? new FlagValue(text) { Duration = duration }
                 : null,
-            FlagKind.Urls => ParseUrls(text, ref fault),
+            FlagKind.Urls => ParseUrls(text, ref error),
             FlagKind.List => new FlagValue(text) { Words = Split(text) },
             _ => new FlagValue(text),
         };
@@ -54,7 +54,7 @@ internal sealed record FlagValue(string Text)
         _ => null,
     };
 
-    private static FlagValue? ParseNumber(string text, long minimum, ref string fault)
+    private static FlagValue? ParseNumber(string text, long minimum, ref string error)
     {
         // An unsigned number has no sign at all (strconv.ParseUint).
         bool isSigned = text is ['+' or '-', ..];
@@ -65,21 +65,21 @@ internal sealed record FlagValue(string Text)
 
         if (number < minimum || number > long.MaxValue)
         {
-            fault = "value out of range";
+            error = "value out of range";
             return null;
         }
 
         return new FlagValue(text) { Number = (long)number };
     }
 
-    private static FlagValue? ParseUrls(string text, ref string fault)
+    private static FlagValue? ParseUrls(string text, ref string error)
     {
         var urls = new List<EndpointUrl>();
         foreach (string word in Split(text))
         {
-            if (EndpointUrl.Parse(word, out string urlFault) is not { } url)
+            if (EndpointUrl.Parse(word, out string urlError) is not { } url)
             {
-                fault = urlFault;
+                error = urlError;
                 return null;
             }
 

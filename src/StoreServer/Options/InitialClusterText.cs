@@ -10,9 +10,9 @@ internal static class InitialClusterText
             return [];
         }
 
-        string? fault = Parse(options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
+        string? error = Parse(options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
         // As in etcd, the list counts only for the first start: a member that was added later may not be in it.
-        return fault is not null ? [fault] : DataDirectory.HasMember(options) ? [] : Compare(options, urlsByName);
+        return error is not null ? [error] : DataDirectory.HasMember(options) ? [] : Compare(options, urlsByName);
     }
 
     /// <summary>Null, or what is wrong with the text.</summary>
@@ -28,9 +28,9 @@ internal static class InitialClusterText
                 return $"--initial-cluster: incorrect format: \"{part}\" is not name=url";
             }
 
-            if (EndpointUrl.Parse(part[(separator + 1)..].Trim(), out string fault) is not { } url)
+            if (EndpointUrl.Parse(part[(separator + 1)..].Trim(), out string error) is not { } url)
             {
-                return $"--initial-cluster: {fault}";
+                return $"--initial-cluster: {error}";
             }
 
             urlsByName.TryAdd(name, new SortedSet<string>(StringComparer.Ordinal));

@@ -44,9 +44,9 @@ internal static class OptionRules
             yield return "--initial-advertise-peer-urls must name at least one URL";
         }
 
-        foreach (string fault in InitialClusterText.Check(options))
+        foreach (string error in InitialClusterText.Check(options))
         {
-            yield return fault;
+            yield return error;
         }
     }
 
@@ -115,14 +115,14 @@ internal static class OptionRules
                 + "or fatal";
         }
 
-        if (CompactionPolicy.Parse(options.AutoCompactionMode, options.AutoCompactionRetention, out _) is { } fault)
+        if (CompactionPolicy.Parse(options.AutoCompactionMode, options.AutoCompactionRetention, out _) is { } error)
         {
-            yield return fault;
+            yield return error;
         }
 
-        if (AuthTokenText.Parse(options.AuthToken, out string tokenFault) is null)
+        if (AuthTokenText.Parse(options.AuthToken, out string tokenError) is null)
         {
-            yield return $"--auth-token: {tokenFault}";
+            yield return $"--auth-token: {tokenError}";
         }
 
         if (options.Metrics is not ("basic" or "extensive"))
@@ -182,9 +182,9 @@ internal static class OptionRules
             yield return "--log-outputs requires a single file path when --log-rotate-config-json is defined";
         }
 
-        if (options.HasLogRotation && Logging.LogRotation.Parse(options.LogRotationJson, out string fault) is null)
+        if (options.HasLogRotation && Logging.LogRotation.Parse(options.LogRotationJson, out string error) is null)
         {
-            yield return fault;
+            yield return error;
         }
     }
 

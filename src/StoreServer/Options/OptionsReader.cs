@@ -22,9 +22,9 @@ public static class OptionsReader
             return new OptionsReading.ShowHelp();
         }
 
-        if (line.Fault is { } fault)
+        if (line.Error is { } error)
         {
-            return new OptionsReading.Refuse([fault], line.IsSyntaxFault);
+            return new OptionsReading.Refuse([error], line.IsSyntaxError);
         }
 
         if (line.IsVersion)
@@ -68,7 +68,7 @@ public static class OptionsReader
         string?[] warnings = [ignored, .. file.Warnings, MissingModeWarning(file.Values)];
         // The mode has another default in a file than on the command line (etcd 3.5, embed/config.go: NewConfig).
         var defaults = new StoreServerOptions { AutoCompactionMode = "" };
-        return Finish(defaults, file.Values, [.. file.Faults], [.. warnings.OfType<string>()]);
+        return Finish(defaults, file.Values, [.. file.Errors], [.. warnings.OfType<string>()]);
     }
 
     private static string? MissingModeWarning(Dictionary<Flag, FlagValue> values) =>
@@ -79,14 +79,14 @@ public static class OptionsReader
 
     private static OptionsReading FromFlags(CommandLineFlags line, IReadOnlyDictionary<string, string> environment)
     {
-        var faults = new List<string>();
+        var errors = new List<string>();
         var warnings = new List<string>();
         var used = new HashSet<string>(StringComparer.Ordinal) { Prefix + "CONFIG_FILE" };
         foreach (Flag flag in FlagTable.All)
         {
             if (FlagTable.EnvironmentNames(flag).All(name => environment.GetValueOrDefault(name) is { Length: > 0 }))
             {
-                faults.Add(FlagTable.BothNames(flag));
+                errors.Add(FlagTable.BothNames(flag));
             }
 
             foreach (string name in FlagTable.EnvironmentNames(flag))
@@ -101,13 +101,13 @@ public static class OptionsReader
                 {
                     warnings.Add($"environment variable {name} is ignored: flag --{flag.Name} comes first");
                 }
-                else if (FlagValue.Parse(flag.Kind, text, out string fault) is { } value)
+                else if (FlagValue.Parse(flag.Kind, text, out string error) is { } value)
                 {
                     line.Values[flag] = value;
                 }
                 else
                 {
-                    faults.Add($"invalid value \"{text}\" for {name}: {fault}");
+                    errors.Add($"invalid value \"{text}\" for {name}: {error}");
                 }
             }
         }
@@ -116,11 +116,11 @@ public static class OptionsReader
             .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && !used.Contains(name))
             .Order(StringComparer.Ordinal)
             .Select(name => $"unrecognized environment variable {name}"));
-        return Finish(new StoreServerOptions(), line.Values, faults, warnings);
+        return Finish(new StoreServerOptions(), line.Values, errors, warnings);
     }
 
     private static OptionsReading Finish(
-        StoreServerOptions defaults, Dictionary<Flag, FlagValue> values, List<string> faults, List<string> warnings)
+        StoreServerOptions defaults, Dictionary<Flag, FlagValue> values, List<string> errors, List<string> warnings)
     {
         StoreServerOptions options = defaults;
         foreach ((Flag flag, FlagValue value) in values)
@@ -131,14 +131,14 @@ public static class OptionsReader
             }
             else if (!IsDefault(flag, value))
             {
-                (flag.Support == FlagSupport.Refused ? faults : warnings).Add(
+                (flag.Support == FlagSupport.Refused ? errors : warnings).Add(
                     flag.Support == FlagSupport.Refused
                         ? $"--{flag.Name} cannot be set: {flag.Reason}"
                         : $"--{flag.Name} has no effect: {flag.Reason}");
             }
         }
 
-        options = FillIn(options, values, faults) with
+        options = FillIn(options, values, errors) with
         {
             CommandLine =
             [
@@ -146,9 +146,9 @@ public static class OptionsReader
                     .Select(static pair => $"--{pair.Key.Name}={pair.Value.Text}"),
             ],
         };
-        faults.AddRange(options.Validate());
-        return faults.Count > 0
-            ? new OptionsReading.Refuse(faults, false)
+        errors.AddRange(options.Validate());
+        return errors.Count > 0
+            ? new OptionsReading.Refuse(errors, false)
             : new OptionsReading.Serve(options, [.. warnings, .. TlsRules.Warn(options), .. WarnOfQuota(options)]);
     }
 
@@ -170,19 +170,19 @@ public static class OptionsReader
                 == (defaultValue.Boolean, defaultValue.Number, defaultValue.Duration));
 
     private static StoreServerOptions FillIn(
-        StoreServerOptions options, Dictionary<Flag, FlagValue> values, List<string> faults)
+        StoreServerOptions options, Dictionary<Flag, FlagValue> values, List<string> errors)
     {
         bool Has(string name) => values.ContainsKey(FlagTable.Find(name)!);
 
         // etcd: clients could not find a server that advertises a default it does not listen on.
         if (Has("listen-client-urls") && !Has("advertise-client-urls"))
         {
-            faults.Add("--advertise-client-urls is required when --listen-client-urls is set explicitly");
+            errors.Add("--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }
 
         if (values.GetValueOrDefault(FlagTable.Find("discovery-fallback")!) is { Text: not ("proxy" or "exit") } word)
         {
-            faults.Add($"invalid value \"{word.Text}\" for flag -discovery-fallback: expected exit or proxy");
+            errors.Add($"invalid value \"{word.Text}\" for flag -discovery-fallback: expected exit or proxy");
         }
 
         return options;

@@ -13,7 +13,7 @@ internal static class CertificateAddress
     /// <summary>
     /// Why the address does not match; null if it does, or if the certificate names no host or address.
     /// </summary>
-    public static async Task<string?> FindFaultAsync(
+    public static async Task<string?> FindErrorAsync(
         X509Certificate2 certificate, IPAddress remote, CancellationToken cancellationToken)
     {
         IPAddress address = remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;

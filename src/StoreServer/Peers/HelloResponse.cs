@@ -10,31 +10,31 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
 {
     public byte[] Encode()
     {
-        var payload = new byte[PeerFrameLayout.AnswerBytes];
-        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.AnswerVersionOffset), Version);
-        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.AnswerReasonOffset), (ushort)Refusal);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.AnswerClusterOffset), Cluster.Value);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.AnswerMemberOffset), Member.Value);
+        var payload = new byte[PeerFrameLayout.ReplyBytes];
+        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseVersionOffset), Version);
+        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseReasonOffset), (ushort)Refusal);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseClusterOffset), Cluster.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseMemberOffset), Member.Value);
         return PeerFrame.Encode(
             Refusal == PeerRefusal.None ? PeerFrameKind.Welcome : PeerFrameKind.Refusal, payload);
     }
 
     /// <summary>False if the frame is not a hello response, or its kind contradicts its content.</summary>
-    public static bool TryRead(PeerFrame frame, out HelloResponse answer)
+    public static bool TryRead(PeerFrame frame, out HelloResponse response)
     {
-        answer = default;
+        response = default;
         ReadOnlySpan<byte> payload = frame.Payload;
         if (frame.Kind is not (PeerFrameKind.Welcome or PeerFrameKind.Refusal)
-            || payload.Length < PeerFrameLayout.AnswerBytes)
+            || payload.Length < PeerFrameLayout.ReplyBytes)
         {
             return false;
         }
 
-        answer = new HelloResponse(
-            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.AnswerVersionOffset..]),
-            (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.AnswerReasonOffset..]),
-            new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.AnswerClusterOffset..])),
-            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.AnswerMemberOffset..])));
-        return (frame.Kind == PeerFrameKind.Welcome) == (answer.Refusal == PeerRefusal.None);
+        response = new HelloResponse(
+            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ResponseVersionOffset..]),
+            (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ResponseReasonOffset..]),
+            new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ResponseClusterOffset..])),
+            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ResponseMemberOffset..])));
+        return (frame.Kind == PeerFrameKind.Welcome) == (response.Refusal == PeerRefusal.None);
     }
 }

@@ -47,14 +47,14 @@ internal sealed class PeerCaller(PeerOptions options)
         {
             await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
             PeerFrame? frame = await reader.ReadAsync(cancellationToken);
-            if (frame is null || !HelloResponse.TryRead(frame.Value, out HelloResponse answer))
+            if (frame is null || !HelloResponse.TryRead(frame.Value, out HelloResponse response))
             {
                 throw new PeerProtocolException("no answer to a hello");
             }
 
-            if (answer.Refusal != PeerRefusal.None)
+            if (response.Refusal != PeerRefusal.None)
             {
-                throw new PeerRefusedException(answer);
+                throw new PeerRefusedException(response);
             }
         }
         catch (IOException exception)
@@ -70,7 +70,7 @@ internal sealed class PeerCaller(PeerOptions options)
         {
             await stream.WriteAsync(request.Encode(), cancellationToken);
             PeerFrame? frame = await reader.ReadAsync(cancellationToken);
-            return frame is { } answer && PeerResponse.TryRead(answer, out PeerResponse response)
+            return frame is { } reply && PeerResponse.TryRead(reply, out PeerResponse response)
                 ? response
                 : throw new EndOfStreamException("the member closed the connection instead of an answer");
         }

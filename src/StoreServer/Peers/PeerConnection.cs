@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Peers;
 internal sealed class PeerConnection
 {
     /// <summary>The largest frame that is accepted during the handshake.</summary>
-    private const int AnswerBytesMax = 4096;
+    private const int ResponseBytesMax = 4096;
 
     private readonly MemberId _member;
     private readonly PeerLane _lane;
@@ -140,10 +140,10 @@ internal sealed class PeerConnection
         }
 
         // A wrong configuration is logged once, not at each attempt.
-        if (reason is PeerRefusedException refused && refused.Answer.Refusal != _refusal)
+        if (reason is PeerRefusedException refused && refused.Response.Refusal != _refusal)
         {
-            _refusal = refused.Answer.Refusal;
-            LogRefusal(refused.Answer);
+            _refusal = refused.Response.Refusal;
+            LogRefusal(refused.Response);
         }
 
         _outage.Begin(_lane, reason is SocketException ? $"{_url}: {reason.Message}" : reason.Message);
@@ -153,23 +153,23 @@ internal sealed class PeerConnection
         }
     }
 
-    private void LogRefusal(HelloResponse answer)
+    private void LogRefusal(HelloResponse response)
     {
-        switch (answer.Refusal)
+        switch (response.Refusal)
         {
             case PeerRefusal.Cluster:
                 _logger.RefusedForCluster(
-                    _member.ToString(), answer.Cluster.ToString(), Options.Cluster.ToString());
+                    _member.ToString(), response.Cluster.ToString(), Options.Cluster.ToString());
                 break;
             case PeerRefusal.Version:
-                _logger.RefusedForVersion(_member.ToString(), answer.Version, PeerFrameLayout.ProtocolVersion);
+                _logger.RefusedForVersion(_member.ToString(), response.Version, PeerFrameLayout.ProtocolVersion);
                 break;
-            case PeerRefusal.Removed when answer.Cluster == Options.Cluster && answer.Member == _member:
+            case PeerRefusal.Removed when response.Cluster == Options.Cluster && response.Member == _member:
                 _outage.ReportRemoved();
                 break;
             default:
                 _logger.RefusedForMember(
-                    _member.ToString(), answer.Member.ToString(), answer.Refusal.ToString());
+                    _member.ToString(), response.Member.ToString(), response.Refusal.ToString());
                 break;
         }
     }
@@ -183,7 +183,7 @@ internal sealed class PeerConnection
             Stream stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
             try
             {
-                var reader = new PeerFrameReader(stream) { PayloadBytesMax = AnswerBytesMax };
+                var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
                 await HandshakeAsync(stream, reader, linked.Token);
                 return new PeerSession(stream, reader, _queue, this);
             }
@@ -209,16 +209,16 @@ internal sealed class PeerConnection
         await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
         PeerFrame frame = await reader.ReadAsync(cancellationToken)
             ?? throw new EndOfStreamException("the other side closed the connection instead of an answer");
-        if (!HelloResponse.TryRead(frame, out HelloResponse answer))
+        if (!HelloResponse.TryRead(frame, out HelloResponse response))
         {
             throw new PeerProtocolException($"{frame.Kind} is no answer to a hello");
         }
 
-        bool isWelcome = answer.Refusal == PeerRefusal.None
-            && answer.Cluster == Options.Cluster && answer.Member == _member;
+        bool isWelcome = response.Refusal == PeerRefusal.None
+            && response.Cluster == Options.Cluster && response.Member == _member;
         if (!isWelcome)
         {
-            throw new PeerRefusedException(answer);
+            throw new PeerRefusedException(response);
         }
     }
 }

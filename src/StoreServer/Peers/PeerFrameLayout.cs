@@ -25,12 +25,12 @@ internal static class PeerFrameLayout
     public const int HelloUrlsLengthOffset = 32;
     public const int HelloBytes = 34;
 
-    public const int AnswerVersionOffset = 0;
-    public const int AnswerReasonOffset = 2;
-    public const int AnswerReservedOffset = 4;
-    public const int AnswerClusterOffset = 8;
-    public const int AnswerMemberOffset = 16;
-    public const int AnswerBytes = 24;
+    public const int ResponseVersionOffset = 0;
+    public const int ResponseReasonOffset = 2;
+    public const int ResponseReservedOffset = 4;
+    public const int ResponseClusterOffset = 8;
+    public const int ResponseMemberOffset = 16;
+    public const int ReplyBytes = 24;
 
     public const int PingStampOffset = 0;
     public const int PingBytes = 8;

@@ -213,7 +213,7 @@ internal sealed class PeerListener : IAsyncDisposable
             Add(receiver);
         }
 
-        await receiver.AnswerAsync(refusal, cancellationToken);
+        await receiver.ReplyAsync(refusal, cancellationToken);
         if (isKept && !_events.Admits(receiver.Hello))
         {
             // The member was removed meanwhile, and Disconnect missed this connection.

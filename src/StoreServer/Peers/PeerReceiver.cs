@@ -52,7 +52,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     public void Abort() => stream.Dispose();
 
     /// <summary>
-    /// Reads the hello and returns the reason to refuse it, if any. <see cref="AnswerAsync"/> must follow.
+    /// Reads the hello and returns the reason to refuse it, if any. <see cref="ReplyAsync"/> must follow.
     /// </summary>
     public async Task<PeerRefusal> ReadHelloAsync(CancellationToken cancellationToken)
     {
@@ -69,11 +69,11 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     }
 
     /// <summary>Answers the hello. The connection is used only without a refusal.</summary>
-    public async Task AnswerAsync(PeerRefusal refusal, CancellationToken cancellationToken)
+    public async Task ReplyAsync(PeerRefusal refusal, CancellationToken cancellationToken)
     {
         PeerOptions options = context.Options;
-        var answer = new HelloResponse(PeerFrameLayout.ProtocolVersion, refusal, options.Cluster, options.Self);
-        await stream.WriteAsync(answer.Encode(), cancellationToken);
+        var response = new HelloResponse(PeerFrameLayout.ProtocolVersion, refusal, options.Cluster, options.Self);
+        await stream.WriteAsync(response.Encode(), cancellationToken);
         if (refusal != PeerRefusal.None)
         {
             LogRefusal(refusal);

@@ -1,13 +1,13 @@
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>The other side rejected the connection, or is not the expected member.</summary>
-internal sealed class PeerRefusedException(HelloResponse answer)
-    : Exception(Describe(answer))
+internal sealed class PeerRefusedException(HelloResponse response)
+    : Exception(Describe(response))
 {
-    public HelloResponse Answer { get; } = answer;
+    public HelloResponse Response { get; } = response;
 
-    private static string Describe(HelloResponse answer) => answer.Refusal == PeerRefusal.Version
-        ? $"member {answer.Member} has version {answer.Version} of the protocol between members, and this one has "
+    private static string Describe(HelloResponse response) => response.Refusal == PeerRefusal.Version
+        ? $"member {response.Member} has version {response.Version} of the protocol between members, and this one has "
             + $"{PeerFrameLayout.ProtocolVersion}: replace the older program"
-        : $"refused ({answer.Refusal}) by member {answer.Member} of cluster {answer.Cluster}";
+        : $"refused ({response.Refusal}) by member {response.Member} of cluster {response.Cluster}";
 }

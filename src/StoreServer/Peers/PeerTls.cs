@@ -43,9 +43,9 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
             await secured.AuthenticateAsServerAsync(tls.Accept(), cancellationToken);
             if (checksAddresses && remote is IPEndPoint address
                 && secured.RemoteCertificate is X509Certificate2 presented
-                && await CertificateAddress.FindFaultAsync(presented, address.Address, cancellationToken) is { } fault)
+                && await CertificateAddress.FindErrorAsync(presented, address.Address, cancellationToken) is { } error)
             {
-                throw new AuthenticationException(fault);
+                throw new AuthenticationException(error);
             }
         });
     }

@@ -46,24 +46,24 @@ internal sealed class TransferSeries
     }
 
     /// <summary>Records a response of the member that sends the state.</summary>
-    public void Take(StateMessage answer)
+    public void Take(StateMessage response)
     {
         lock (_lock)
         {
-            if (answer.Kind == StateMessageKind.Gone)
+            if (response.Kind == StateMessageKind.Gone)
             {
                 Fail();
                 return;
             }
 
-            if (answer.Transfer != _transfer)
+            if (response.Transfer != _transfer)
             {
                 Fail();
-                (_transfer, _isOpen, _began) = (answer.Transfer, true, _time.GetTimestamp());
+                (_transfer, _isOpen, _began) = (response.Transfer, true, _time.GetTimestamp());
             }
 
             _last = _time.GetTimestamp();
-            if (_isOpen && answer.Piece.Span[StatePieceLayout.KindOffset] == (byte)StatePieceKind.End)
+            if (_isOpen && response.Piece.Span[StatePieceLayout.KindOffset] == (byte)StatePieceKind.End)
             {
                 _isOpen = false;
                 _successes.Add(1);

@@ -22,8 +22,8 @@ internal sealed class ForwardedCalls(
         try
         {
             byte[] message = keys.Enter(call.Method, request.ToArray());
-            RpcResult<byte[]> answer = await (_order?.CallAsync(call.Method, message, Send) ?? Send(message));
-            return Log(call, answer.IsOK ? Write(call, answer.Value, response) : answer.Status);
+            RpcResult<byte[]> reply = await (_order?.CallAsync(call.Method, message, Send) ?? Send(message));
+            return Log(call, reply.IsOK ? Write(call, reply.Value, response) : reply.Status);
         }
         catch (InvalidProtocolBufferException)
         {
@@ -80,14 +80,14 @@ internal sealed class ForwardedCalls(
         }
     }
 
-    private RpcStatus Write(RpcCall call, byte[] answer, IBufferWriter<byte> response)
+    private RpcStatus Write(RpcCall call, byte[] reply, IBufferWriter<byte> response)
     {
-        if (answer.Length > options.ResponseBytesMax)
+        if (reply.Length > options.ResponseBytesMax)
         {
-            return RpcStatus.RequestTooLarge(answer.Length, options.ResponseBytesMax);
+            return RpcStatus.RequestTooLarge(reply.Length, options.ResponseBytesMax);
         }
 
-        response.Write(keys.Leave(call.Method, answer));
+        response.Write(keys.Leave(call.Method, reply));
         return RpcStatus.OK;
     }
 

@@ -30,19 +30,21 @@ internal sealed class KeyNamespace(byte[] prefix)
         _ => request,
     };
 
-    public byte[] Leave(string path, byte[] answer) => prefix.Length == 0 ? answer : path switch
+    public byte[] Leave(string path, byte[] response) => prefix.Length == 0 ? response : path switch
     {
-        KeyValues + "Range" => Change(RangeResponse.Parser, answer, each => Leave(each.Kvs)),
-        KeyValues + "RangeStream" => Change(RangeStreamResponse.Parser, answer, each => Leave(each.RangeResponse?.Kvs)),
-        KeyValues + "Put" => Change(PutResponse.Parser, answer, each => Leave([each.PrevKv])),
-        KeyValues + "DeleteRange" => Change(DeleteRangeResponse.Parser, answer, each => Leave(each.PrevKvs)),
-        KeyValues + "Txn" => Change(TxnResponse.Parser, answer, Leave),
-        WatchFeed.Path => Change(WatchResponse.Parser, answer, Leave),
-        "/etcdserverpb.Lease/LeaseTimeToLive" => Change(LeaseTimeToLiveResponse.Parser, answer, Leave),
-        Lock + "Lock" => Change(LockResponse.Parser, answer, each => each.Key = Remove(each.Key)),
-        Election + "Campaign" => Change(CampaignResponse.Parser, answer, each => Change(each.Leader, Remove)),
-        Election + "Leader" or Election + "Observe" => Change(LeaderResponse.Parser, answer, each => Leave([each.Kv])),
-        _ => answer,
+        KeyValues + "Range" => Change(RangeResponse.Parser, response, each => Leave(each.Kvs)),
+        KeyValues + "RangeStream" =>
+            Change(RangeStreamResponse.Parser, response, each => Leave(each.RangeResponse?.Kvs)),
+        KeyValues + "Put" => Change(PutResponse.Parser, response, each => Leave([each.PrevKv])),
+        KeyValues + "DeleteRange" => Change(DeleteRangeResponse.Parser, response, each => Leave(each.PrevKvs)),
+        KeyValues + "Txn" => Change(TxnResponse.Parser, response, Leave),
+        WatchFeed.Path => Change(WatchResponse.Parser, response, Leave),
+        "/etcdserverpb.Lease/LeaseTimeToLive" => Change(LeaseTimeToLiveResponse.Parser, response, Leave),
+        Lock + "Lock" => Change(LockResponse.Parser, response, each => each.Key = Remove(each.Key)),
+        Election + "Campaign" => Change(CampaignResponse.Parser, response, each => Change(each.Leader, Remove)),
+        Election + "Leader" or Election + "Observe" =>
+            Change(LeaderResponse.Parser, response, each => Leave([each.Kv])),
+        _ => response,
     };
 
     private static byte[] Change<T>(MessageParser<T> parser, byte[] bytes, Action<T> change)

@@ -41,9 +41,9 @@ public sealed record ProxyDiscovery(string Domain, string Name)
             await new SrvMembers(options, logger).FindTargetsAsync("_etcd-client", cancellationToken))
         {
             Uri url = new UriBuilder(found.Scheme, found.Host, found.Port).Uri;
-            if (!IsInsecure && await FindFaultAsync(found, cancellationToken) is { } fault)
+            if (!IsInsecure && await FindErrorAsync(found, cancellationToken) is { } error)
             {
-                logger.IgnoredTarget(url.Authority, fault);
+                logger.IgnoredTarget(url.Authority, error);
                 continue;
             }
 
@@ -56,7 +56,7 @@ public sealed record ProxyDiscovery(string Domain, string Name)
     }
 
     /// <summary>Anybody may have written the record (etcd 3.6, transport/tls.go: ValidateSecureEndpoints).</summary>
-    private async Task<string?> FindFaultAsync(SrvTarget target, CancellationToken cancellationToken)
+    private async Task<string?> FindErrorAsync(SrvTarget target, CancellationToken cancellationToken)
     {
         if (target.Scheme != "https")
         {

@@ -50,7 +50,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
             SslOptions = members.TlsPerConnection?.Invoke() ?? new(),
         });
         client.Timeout = members.ConnectTimeout;
-        string fault = "none has an address for HTTP";
+        string error = "none has an address for HTTP";
         foreach (Uri member in upstream.Endpoints.Where(static url => url.Scheme is "http" or "https"))
         {
             try
@@ -61,11 +61,11 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
             }
             catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
             {
-                fault = exception.Message;
+                error = exception.Message;
             }
         }
 
         await HttpResponseWriter.WriteTextAsync(
-            context, StatusCodes.Status502BadGateway, $"no member has answered: {fault}\n");
+            context, StatusCodes.Status502BadGateway, $"no member has answered: {error}\n");
     }
 }

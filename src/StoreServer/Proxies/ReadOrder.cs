@@ -18,31 +18,31 @@ internal sealed class ReadOrder
         string path, byte[] request, Func<byte[], ValueTask<RpcResult<byte[]>>> send)
     {
         long seen = Volatile.Read(ref _seen);
-        RpcResult<byte[]> answer = await send(request);
-        if (!answer.IsOK || !path.StartsWith(KeyValues, StringComparison.Ordinal))
+        RpcResult<byte[]> response = await send(request);
+        if (!response.IsOK || !path.StartsWith(KeyValues, StringComparison.Ordinal))
         {
-            return answer;
+            return response;
         }
 
-        if (RevisionOf(answer.Value) < seen && ToLinearizable(path, request) is { } again)
+        if (RevisionOf(response.Value) < seen && ToLinearizable(path, request) is { } again)
         {
-            answer = await send(again);
+            response = await send(again);
         }
 
-        long revision = answer.IsOK ? RevisionOf(answer.Value) : 0;
+        long revision = response.IsOK ? RevisionOf(response.Value) : 0;
         while (revision > seen)
         {
             seen = Interlocked.CompareExchange(ref _seen, revision, seen);
         }
 
-        return answer;
+        return response;
     }
 
     /// <summary>
     /// Every response begins with its header, so it can be parsed as a CompactionResponse, which has nothing else.
     /// </summary>
-    private static long RevisionOf(byte[] answer) =>
-        CompactionResponse.Parser.WithDiscardUnknownFields(true).ParseFrom(answer).Header?.Revision ?? 0;
+    private static long RevisionOf(byte[] response) =>
+        CompactionResponse.Parser.WithDiscardUnknownFields(true).ParseFrom(response).Header?.Revision ?? 0;
 
     /// <summary>Null for a request that may write, which must not be repeated.</summary>
     private static byte[]? ToLinearizable(string path, byte[] request)

@@ -46,8 +46,8 @@ internal sealed class Upstream(EtcdChannelOptions options) : IDisposable
         string path, IMessage request, MessageParser<T> parser, CancellationToken cancellationToken)
         where T : class, IMessage<T>
     {
-        RpcResult<byte[]> answer = await CallAsync(path, request.ToByteArray(), Own, cancellationToken);
-        return answer.IsOK ? parser.ParseFrom(answer.Value) : answer.Status;
+        RpcResult<byte[]> response = await CallAsync(path, request.ToByteArray(), Own, cancellationToken);
+        return response.IsOK ? parser.ParseFrom(response.Value) : response.Status;
     }
 
     public AsyncDuplexStreamingCall<byte[], byte[]> Open(

@@ -58,24 +58,24 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     }
 
     /// <summary>Passes a member's response on to a watch; completes when the response is next to be sent.</summary>
-    public Task Take(long id, WatchResponse answer, byte[] bytes)
+    public Task Take(long id, WatchResponse response, byte[] bytes)
     {
-        if (answer is { WatchId: WatchFeed.NoWatch, Created: false, Canceled: false })
+        if (response is { WatchId: WatchFeed.NoWatch, Created: false, Canceled: false })
         {
-            TakeProgress(id, answer.Header);
+            TakeProgress(id, response.Header);
             return Task.CompletedTask;
         }
 
-        _sentRevision = Math.Max(_sentRevision, answer.Events.Count > 0 ? answer.Events[^1].Kv.ModRevision : 0);
-        if (answer.Canceled)
+        _sentRevision = Math.Max(_sentRevision, response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : 0);
+        if (response.Canceled)
         {
             Remove(id);
         }
 
-        return Send(bytes, answer.WatchId == WatchFeed.NoWatch ? WatchFeed.NoWatch : id);
+        return Send(bytes, response.WatchId == WatchFeed.NoWatch ? WatchFeed.NoWatch : id);
     }
 
-    public void Send(WatchResponse answer) => _ = Send(answer.ToByteArray(), answer.WatchId);
+    public void Send(WatchResponse response) => _ = Send(response.ToByteArray(), response.WatchId);
 
     /// <summary>Ends the stream after the queued responses are sent.</summary>
     public void End(RpcStatus status)
@@ -92,10 +92,10 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
     /// The bytes are shared with other clients, so the watch id is appended: in protobuf the last value of a field
     /// wins.
     /// </summary>
-    private static void Write(Unsent answer, IBufferWriter<byte> output)
+    private static void Write(Unsent response, IBufferWriter<byte> output)
     {
-        output.Write(answer.Message);
-        output.Write(new WatchResponse { WatchId = answer.Id }.ToByteArray());
+        output.Write(response.Message);
+        output.Write(new WatchResponse { WatchId = response.Id }.ToByteArray());
     }
 
     private Task Send(byte[] message, long id)

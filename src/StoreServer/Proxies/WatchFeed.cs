@@ -87,16 +87,16 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
     /// <summary>An unshared feed goes at its client's pace. A shared one waits for no client.</summary>
     private Task Pass(byte[] bytes)
     {
-        WatchResponse answer = WatchResponse.Parser.ParseFrom(bytes);
+        WatchResponse response = WatchResponse.Parser.ParseFrom(bytes);
         Task sent = Task.CompletedTask;
         lock (feeds.Gate)
         {
-            Header = new ResponseHeader(answer.Header ?? new ResponseHeader());
-            Header.Revision = answer.Events.Count > 0 ? answer.Events[^1].Kv.ModRevision : Header.Revision;
-            feeds.CoalescedEvents.Add((long)answer.Events.Count * Math.Max(0, Count - 1));
+            Header = new ResponseHeader(response.Header ?? new ResponseHeader());
+            Header.Revision = response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : Header.Revision;
+            feeds.CoalescedEvents.Add((long)response.Events.Count * Math.Max(0, Count - 1));
             foreach ((WatchClient client, long id) in _watches.ToArray())
             {
-                sent = client.Take(id, answer, bytes);
+                sent = client.Take(id, response, bytes);
             }
         }
 

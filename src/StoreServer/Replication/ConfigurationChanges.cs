@@ -64,10 +64,10 @@ internal sealed class ConfigurationChanges(Action wake)
     /// <summary>The loops have ended.</summary>
     public void Close()
     {
-        _proposed.ForEach(static proposed => proposed.Request.Answer(ConfigurationOutcome.Unknown));
+        _proposed.ForEach(static proposed => proposed.Request.Respond(ConfigurationOutcome.Unknown));
         while (_arrived.TryDequeue(out ConfigurationRequest? request))
         {
-            request.Answer(ConfigurationOutcome.NotLeader);
+            request.Respond(ConfigurationOutcome.NotLeader);
         }
 
         while (_viewRequests.TryDequeue(out TaskCompletionSource<LeaderView?>? viewRequest))
@@ -80,7 +80,7 @@ internal sealed class ConfigurationChanges(Action wake)
     {
         if (core.ConfigurationIndex > request.Seen)
         {
-            request.Answer(ConfigurationOutcome.Outdated);
+            request.Respond(ConfigurationOutcome.Outdated);
             return;
         }
 
@@ -91,7 +91,7 @@ internal sealed class ConfigurationChanges(Action wake)
         }
         else
         {
-            request.Answer(result switch
+            request.Respond(result switch
             {
                 ProposalResult.NotLeader => ConfigurationOutcome.NotLeader,
                 ProposalResult.ConfigurationInvalid => ConfigurationOutcome.Outdated,
@@ -116,29 +116,29 @@ internal sealed class ConfigurationChanges(Action wake)
             if (_isJoint)
             {
                 // Only the entry that leaves a joint configuration may follow it.
-                return entry.Kind == EntryKind.Configuration && Answer(ConfigurationOutcome.Committed, entry.Index);
+                return entry.Kind == EntryKind.Configuration && Respond(ConfigurationOutcome.Committed, entry.Index);
             }
 
             if (entry.Index > Id.Index)
             {
                 // A snapshot was installed that skipped the change's entry.
-                return Answer(ConfigurationOutcome.Unknown);
+                return Respond(ConfigurationOutcome.Unknown);
             }
 
             if (entry.Term != Id.Term)
             {
-                return Answer(ConfigurationOutcome.NotLeader);
+                return Respond(ConfigurationOutcome.NotLeader);
             }
 
             bool valid = ConfigurationCodec.TryDecode(entry.Payload.Span, out Configuration configuration, out _);
             Invariant.Require(valid);
             _isJoint = configuration.IsJoint;
-            return !_isJoint && Answer(ConfigurationOutcome.Committed, entry.Index);
+            return !_isJoint && Respond(ConfigurationOutcome.Committed, entry.Index);
         }
 
-        private bool Answer(ConfigurationOutcome outcome, LogIndex index = default)
+        private bool Respond(ConfigurationOutcome outcome, LogIndex index = default)
         {
-            Request.Answer(outcome, index);
+            Request.Respond(outcome, index);
             return true;
         }
     }

@@ -17,6 +17,6 @@ internal sealed record ConfigurationRequest(
 
     public Task<ConfigurationResult> Outcome => _outcome.Task;
 
-    public void Answer(ConfigurationOutcome outcome, LogIndex index = default) =>
+    public void Respond(ConfigurationOutcome outcome, LogIndex index = default) =>
         _outcome.TrySetResult(new ConfigurationResult(outcome, index));
 }

@@ -48,7 +48,7 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
         if (message.Kind == MessageKind.StateHash)
         {
             _request = message;
-            Answer();
+            Respond();
         }
         else if (message.Index == _checkedIndex && _hashes.ContainsKey(self))
         {
@@ -58,7 +58,7 @@ internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Acti
     }
 
     /// <summary>Responds to the leader's request once this member has applied the entry.</summary>
-    public void Answer()
+    public void Respond()
     {
         if (_request is not { } request || applied.Last < request.Index)
         {

@@ -63,7 +63,7 @@ internal static class LogEntries
         {
             string name = LogSegmentName.Of(location.Segment);
             throw new DiskException(
-                DiskError.Failed, $"{name} at {location.Offset}: expected entry {index}, found {reader.Fault}");
+                DiskError.Failed, $"{name} at {location.Offset}: expected entry {index}, found {reader.Error}");
         }
 
         var id = new EntryId(header.Index, header.Term);

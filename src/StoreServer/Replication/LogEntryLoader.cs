@@ -49,7 +49,7 @@ internal sealed class LogEntryLoader(OrderContext context, EntryLocations locati
 
     /// <summary>Passes the entries read since the last call to consensus. Commit loop.</summary>
     /// <exception cref="DiskException">The log could not be read.</exception>
-    public void Answer(RaftCore core)
+    public void Respond(RaftCore core)
     {
         while (_read.TryDequeue(out PendingRead? reading))
         {

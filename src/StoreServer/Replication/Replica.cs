@@ -221,7 +221,7 @@ internal sealed class Replica
         Changes.Close();
         while (Transfers.TryDequeue(out TransferRequest? transfer))
         {
-            transfer.Answer(begun: false);
+            transfer.Respond(begun: false);
         }
     }
 

@@ -133,14 +133,14 @@ internal sealed class ReplicaOrder : IBatchOrder
     public void Poll()
     {
         TakeDurable();
-        _corruptionCheck.Answer();
+        _corruptionCheck.Respond();
         if (_corruptionCheck.IsOutvoted)
         {
             Quarantine();
             return;
         }
 
-        _loader.Answer(_core);
+        _loader.Respond(_core);
         TakeMessages();
         TakeTransfers();
         Replica.Changes.StartPending(_core);
@@ -266,7 +266,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         while (Replica.Transfers.TryDequeue(out TransferRequest? transfer))
         {
             MemberId target = transfer.Target.Value != 0 ? transfer.Target : FindSuccessor(transfer.MayBeBehind);
-            transfer.Answer(_core.TransferLeadership(target));
+            transfer.Respond(_core.TransferLeadership(target));
         }
     }
 

@@ -16,5 +16,5 @@ internal sealed record TransferRequest(MemberId Target)
     /// <summary>Whether the transfer has begun.</summary>
     public Task<bool> Begun => _begun.Task;
 
-    public void Answer(bool begun) => _begun.TrySetResult(begun);
+    public void Respond(bool begun) => _begun.TrySetResult(begun);
 }

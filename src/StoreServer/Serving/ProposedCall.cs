@@ -87,7 +87,7 @@ internal sealed class ProposedCall : IValueTaskSource<RpcStatus>
         RpcStatus status;
         try
         {
-            status = Answer(_store.EndOf(_outcome, _kind));
+            status = Respond(_store.EndOf(_outcome, _kind));
         }
         catch (Exception exception)
         {
@@ -98,11 +98,11 @@ internal sealed class ProposedCall : IValueTaskSource<RpcStatus>
         _source.SetResult(status);
     }
 
-    private RpcStatus Answer(in RequestOutcome outcome)
+    private RpcStatus Respond(in RequestOutcome outcome)
     {
         if (outcome.Error == StoreError.None)
         {
-            ServedStore.Answer(_response!, _store.Header(outcome.Revision, outcome.Term), Body.Written);
+            ServedStore.Respond(_response!, _store.Header(outcome.Revision, outcome.Term), Body.Written);
             return RpcStatus.OK;
         }
 

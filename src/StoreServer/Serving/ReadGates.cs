@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Serving;
 /// Admission control for responses that need much memory and for full scans of the history: a hundred clients that list
 /// everything at once, and perhaps never read it, must not take the server down (etcd issues 12342, 18175).
 /// </summary>
-internal sealed class ReadGates(AdmissionGate answers)
+internal sealed class ReadGates(AdmissionGate responses)
 {
     /// <summary>
     /// Reads whose response fits into this size run immediately. A larger one is aborted, measured and then admitted
@@ -38,13 +38,13 @@ internal sealed class ReadGates(AdmissionGate answers)
     private readonly FairGate _long = new(Math.Max(1, Environment.ProcessorCount - 1), WaitingMax);
 
     /// <summary>Responses that are not sent yet, in bytes.</summary>
-    public AdmissionGate Answers => answers;
+    public AdmissionGate Responses => responses;
 
     /// <summary>Long reads that wait for a processor.</summary>
     public int LongWaiting => _long.Waiting;
 
     /// <summary>Waiting requests with large responses.</summary>
-    public int WideWaiting => answers.Waiting;
+    public int WideWaiting => responses.Waiting;
 
     /// <summary>Waiting full scans of the history (backups and hashes).</summary>
     public int WholeWaiting => _whole.Waiting;
@@ -52,7 +52,7 @@ internal sealed class ReadGates(AdmissionGate answers)
     /// <summary>
     /// Whether unread responses have used up their budget. Every request that returns values is then measured.
     /// </summary>
-    public bool IsFull => answers.Free <= 0;
+    public bool IsFull => responses.Free <= 0;
 
     /// <summary>Whether a read of so many keys is measured and admitted before it begins.</summary>
     public bool IsWide(long keys) => keys > NarrowKeysMax || (keys > 0 && IsFull);
@@ -62,7 +62,7 @@ internal sealed class ReadGates(AdmissionGate answers)
 
     /// <summary>Registers its metrics.</summary>
     public void AddTo(Meter meter) => meter.CreateObservableGauge(
-        "keelson_unsent_answer_bytes", () => answers.Capacity - answers.Free, null,
+        "keelson_unsent_answer_bytes", () => responses.Capacity - responses.Free, null,
         "Memory of answers that are being written or that clients have not read yet.");
 
     /// <summary>Admits a request with a response of this size; null when too many wait already.</summary>
@@ -70,11 +70,11 @@ internal sealed class ReadGates(AdmissionGate answers)
     {
         if (size.Bytes > SmallBytesMax)
         {
-            return await answers.EnterAsync(size.Bytes * CopiesOfResponse, cancellation);
+            return await responses.EnterAsync(size.Bytes * CopiesOfResponse, cancellation);
         }
 
         // Small responses may exceed the budget while others wait, up to twice its size in total.
-        return size.Bytes == 0 || answers.Free > -answers.Capacity ? NoTurn.Instance : null;
+        return size.Bytes == 0 || responses.Free > -responses.Capacity ? NoTurn.Instance : null;
     }
 
     /// <summary>

@@ -58,7 +58,7 @@ internal sealed class ServedStore
     public required AccessGuard Access { get; init; }
 
     /// <summary>Turns exceptions of reads into statuses.</summary>
-    public required ReadFaults Faults { get; init; }
+    public required ReadErrors Errors { get; init; }
 
     /// <summary>Records calls; null unless traces are sent.</summary>
     public CallTracer? Tracer { get; init; }
@@ -299,7 +299,7 @@ internal sealed class ServedStore
     }
 
     /// <summary>Writes the header and then the body.</summary>
-    public static void Answer(IBufferWriter<byte> response, in AnswerHeader header, ReadOnlySpan<byte> body)
+    public static void Respond(IBufferWriter<byte> response, in AnswerHeader header, ReadOnlySpan<byte> body)
     {
         ResponseWriter.Header(response, header);
         if (response is PooledBuffer buffer)

@@ -104,7 +104,7 @@ internal sealed class UnattendedMember(ServedStore store, TimeProvider time, ILo
     private async Task DisarmAlarmsAsync()
     {
         foreach (AlarmMember alarm in store.ReadStoredAlarms()
-            .Where(one => one.Alarm == AlarmType.Nospace || Roster.IsGone(new MemberId(one.MemberID))))
+            .Where(member => member.Alarm == AlarmType.Nospace || Roster.IsGone(new MemberId(member.MemberID))))
         {
             var request = new ProtoBuffer();
             RequestEncoder.Alarm(

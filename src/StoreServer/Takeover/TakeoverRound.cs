@@ -44,13 +44,13 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
         for (string? logged = null; ; await Task.Delay(RetryDelays.UntilOthersAct, stopping))
         {
-            MemberReport[] answers = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
-            if (Decide(answers) is { } isSource)
+            MemberReport[] responses = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
+            if (Decide(responses) is { } isSource)
             {
                 return isSource;
             }
 
-            string missing = string.Join(", ", answers.Where(static answer => answer.IsMissing).Select(Describe));
+            string missing = string.Join(", ", responses.Where(static response => response.IsMissing).Select(Describe));
             if (missing != logged && missing.Length > 0)
             {
                 logger.WaitsForTakeover(missing);
@@ -90,23 +90,23 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     }
 
     /// <summary>Null while undecided.</summary>
-    private bool? Decide(MemberReport[] answers)
+    private bool? Decide(MemberReport[] responses)
     {
-        if (answers.FirstOrDefault(static answer => answer.Cluster is not null)?.Cluster is { } begun)
+        if (responses.FirstOrDefault(static response => response.Cluster is not null)?.Cluster is { } begun)
         {
             Bootstrap.RequireUnknown(begun, identity.Member);
             return false;
         }
 
         bool isVoter = members.Any(member => member.ID == identity.Member.Value && !member.IsLearner);
-        return isVoter && answers.All(answer => answer.Member.IsLearner || IsBehind(answer)) ? true : null;
+        return isVoter && responses.All(response => response.Member.IsLearner || IsBehind(response)) ? true : null;
     }
 
     private bool IsBehind(MemberReport other) => other.End is { } end
         && (own.IsAfter(end) || (own == end && identity.Member.Value < other.Member.ID));
 
-    private static string Describe(MemberReport answer) =>
-        $"{answer.Member.Name} ({string.Join(' ', answer.Member.PeerURLs)})".TrimStart();
+    private static string Describe(MemberReport response) =>
+        $"{response.Member.Name} ({string.Join(' ', response.Member.PeerURLs)})".TrimStart();
 
     private static async Task<MemberReport> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
     {

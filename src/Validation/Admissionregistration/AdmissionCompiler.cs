@@ -28,7 +28,7 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
         if (compiled.Program is not { } program)
         {
             string step = compiled.IsWellTyped ? "program instantiation" : "compilation";
-            return new(source, null, $"{step} failed: {compiled.Error}") { IsFaultInternal = compiled.IsWellTyped };
+            return new(source, null, $"{step} failed: {compiled.Error}") { IsErrorInternal = compiled.IsWellTyped };
         }
 
         string? wanted = (use, program.OutputType.Kind) switch

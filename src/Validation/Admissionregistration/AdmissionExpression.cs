@@ -5,21 +5,21 @@ namespace Keelson.Validation.Admissionregistration;
 /// <summary>A compiled expression of a webhook or a policy.</summary>
 /// <param name="Source">As it was written.</param>
 /// <param name="Program">Null if it has a fault.</param>
-/// <param name="Fault">In upstream's words.</param>
-internal sealed record AdmissionExpression(string Source, CelProgram? Program, string Fault = "")
+/// <param name="Error">In upstream's words.</param>
+internal sealed record AdmissionExpression(string Source, CelProgram? Program, string Error = "")
 {
     /// <summary>Upstream reports a wrong constant as an internal error.</summary>
-    public bool IsFaultInternal { get; init; }
+    public bool IsErrorInternal { get; init; }
 
-    public void Report(FieldPath field, FieldFaults faults)
+    public void Report(FieldPath field, FieldFaults errors)
     {
-        if (IsFaultInternal)
+        if (IsErrorInternal)
         {
-            faults.Internal(field, Fault);
+            errors.Internal(field, Error);
         }
         else if (Program is null)
         {
-            faults.Invalid(field, Source, Fault);
+            errors.Invalid(field, Source, Error);
         }
     }
 }

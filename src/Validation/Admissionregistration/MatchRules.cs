@@ -10,21 +10,21 @@ internal static class MatchRules
 {
     private const int ConditionsMax = 64;
 
-    public static void Check(MatchResources match, FieldPath field, FieldFaults faults)
+    public static void Check(MatchResources match, FieldPath field, FieldFaults errors)
     {
-        CheckChoice(match.MatchPolicy, field.Child("matchPolicy"), faults, "Equivalent", "Exact");
-        LabelRules.CheckSelector(match.NamespaceSelector, field.Child("namespaceSelector"), faults);
-        LabelRules.CheckSelector(match.ObjectSelector, field.Child("objectSelector"), faults);
-        CheckRules(match.ResourceRules ?? [], field.Child("resourceRules"), faults);
-        CheckRules(match.ExcludeResourceRules ?? [], field.Child("excludeResourceRules"), faults);
+        CheckChoice(match.MatchPolicy, field.Child("matchPolicy"), errors, "Equivalent", "Exact");
+        LabelRules.CheckSelector(match.NamespaceSelector, field.Child("namespaceSelector"), errors);
+        LabelRules.CheckSelector(match.ObjectSelector, field.Child("objectSelector"), errors);
+        CheckRules(match.ResourceRules ?? [], field.Child("resourceRules"), errors);
+        CheckRules(match.ExcludeResourceRules ?? [], field.Child("excludeResourceRules"), errors);
     }
 
     public static void Check(
-        List<MatchCondition> conditions, AdmissionCompiler compiler, FieldPath field, FieldFaults faults)
+        List<MatchCondition> conditions, AdmissionCompiler compiler, FieldPath field, FieldFaults errors)
     {
         if (conditions.Count > ConditionsMax)
         {
-            faults.TooMany(field, conditions.Count, ConditionsMax);
+            errors.TooMany(field, conditions.Count, ConditionsMax);
         }
 
         HashSet<string> names = new(StringComparer.Ordinal);
@@ -33,38 +33,38 @@ internal static class MatchRules
             FieldPath own = field.At(index);
             if (condition.Expression.Trim() is { Length: > 0 } source)
             {
-                compiler.Compile(source, ExpressionUse.Condition).Report(own.Child("expression"), faults);
+                compiler.Compile(source, ExpressionUse.Condition).Report(own.Child("expression"), errors);
             }
             else
             {
-                faults.Required(own.Child("expression"));
+                errors.Required(own.Child("expression"));
             }
 
             if (condition.Name.Length == 0)
             {
-                faults.Required(own.Child("name"));
+                errors.Required(own.Child("name"));
                 continue;
             }
 
-            faults.InvalidIf(own.Child("name"), condition.Name, Names.FaultsOfQualifiedName(condition.Name));
+            errors.InvalidIf(own.Child("name"), condition.Name, Names.FaultsOfQualifiedName(condition.Name));
             if (!names.Add(condition.Name))
             {
-                faults.Duplicate(own.Child("name"), condition.Name);
+                errors.Duplicate(own.Child("name"), condition.Name);
             }
         }
     }
 
     /// <summary>A missing value has no fault.</summary>
     public static void CheckChoice(
-        string? value, FieldPath field, FieldFaults faults, params ReadOnlySpan<string> supported)
+        string? value, FieldPath field, FieldFaults errors, params ReadOnlySpan<string> supported)
     {
         if (value is not null && !supported.Contains(value))
         {
-            faults.NotSupported(field, value, supported);
+            errors.NotSupported(field, value, supported);
         }
     }
 
-    private static void CheckRules(List<NamedRuleWithOperations> rules, FieldPath field, FieldFaults faults)
+    private static void CheckRules(List<NamedRuleWithOperations> rules, FieldPath field, FieldFaults errors)
     {
         foreach ((int index, NamedRuleWithOperations rule) in rules.Index())
         {
@@ -72,10 +72,10 @@ internal static class MatchRules
             foreach ((int position, string name) in (rule.ResourceNames ?? []).Index())
             {
                 FieldPath own = field.At(index).Child("resourceNames").At(position);
-                faults.InvalidIf(own, name, Names.FaultsOfPathSegment(name));
+                errors.InvalidIf(own, name, Names.FaultsOfPathSegment(name));
                 if (!seen.Add(name))
                 {
-                    faults.Duplicate(own, name);
+                    errors.Duplicate(own, name);
                 }
             }
 
@@ -86,7 +86,7 @@ internal static class MatchRules
                 ApiVersions = rule.ApiVersions,
                 Resources = rule.Resources,
             };
-            WebhookScopeRules.Check(plain, field.At(index), faults);
+            WebhookScopeRules.Check(plain, field.At(index), errors);
         }
     }
 }

@@ -21,15 +21,15 @@ internal sealed class MutatingWebhookRules : RulesOf<MutatingWebhookConfiguratio
         MatchConditions = hook.MatchConditions,
     };
 
-    protected override void Check(MutatingWebhookConfiguration value, FieldFaults faults) =>
-        WebhookRules.Check(HooksOf(value), [], faults);
+    protected override void Check(MutatingWebhookConfiguration value, FieldFaults errors) =>
+        WebhookRules.Check(HooksOf(value), [], errors);
 
     protected override void CheckChange(
-        MutatingWebhookConfiguration value, MutatingWebhookConfiguration before, FieldFaults faults)
+        MutatingWebhookConfiguration value, MutatingWebhookConfiguration before, FieldFaults errors)
     {
-        int start = faults.Count;
-        WebhookRules.Check(HooksOf(value), HooksOf(before), faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        WebhookRules.Check(HooksOf(value), HooksOf(before), errors);
+        CheckRest(value, start, errors);
     }
 
     private static List<ValidatingWebhook> HooksOf(MutatingWebhookConfiguration value) =>

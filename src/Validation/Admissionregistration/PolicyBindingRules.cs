@@ -7,77 +7,77 @@ internal sealed class PolicyBindingRules : RulesOf<ValidatingAdmissionPolicyBind
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(ValidatingAdmissionPolicyBinding value, FieldFaults faults)
+    protected override void Check(ValidatingAdmissionPolicyBinding value, FieldFaults errors)
     {
         ValidatingAdmissionPolicyBindingSpec spec = value.Spec;
         if (spec.PolicyName.Length == 0)
         {
-            faults.Required(Spec.Child("policyName"));
+            errors.Required(Spec.Child("policyName"));
         }
         else
         {
-            faults.InvalidIf(Spec.Child("policyName"), spec.PolicyName, Names.FaultsOfSubdomain(spec.PolicyName));
+            errors.InvalidIf(Spec.Child("policyName"), spec.PolicyName, Names.FaultsOfSubdomain(spec.PolicyName));
         }
 
         if (spec.ParamRef is { } reference)
         {
-            CheckReference(reference, Spec.Child("paramRef"), faults);
+            CheckReference(reference, Spec.Child("paramRef"), errors);
         }
 
         if (spec.MatchResources is { } match)
         {
-            MatchRules.Check(match, Spec.Child("matchResources"), faults);
+            MatchRules.Check(match, Spec.Child("matchResources"), errors);
         }
 
-        CheckActions(spec.ValidationActions ?? [], Spec.Child("validationActions"), faults);
+        CheckActions(spec.ValidationActions ?? [], Spec.Child("validationActions"), errors);
     }
 
-    private static void CheckReference(ParamRef reference, FieldPath field, FieldFaults faults)
+    private static void CheckReference(ParamRef reference, FieldPath field, FieldFaults errors)
     {
         const string Exclusive = "name and selector are mutually exclusive";
         bool hasBoth = reference is { Name.Length: > 0, Selector: not null };
-        faults.InvalidIf(field.Child("name"), reference.Name, Names.FaultsOfPathSegment(reference.Name));
+        errors.InvalidIf(field.Child("name"), reference.Name, Names.FaultsOfPathSegment(reference.Name));
         if (hasBoth)
         {
-            faults.Forbidden(field.Child("name"), Exclusive);
+            errors.Forbidden(field.Child("name"), Exclusive);
         }
 
-        LabelRules.CheckSelector(reference.Selector, field.Child("selector"), faults);
+        LabelRules.CheckSelector(reference.Selector, field.Child("selector"), errors);
         if (hasBoth)
         {
-            faults.Forbidden(field.Child("selector"), Exclusive);
+            errors.Forbidden(field.Child("selector"), Exclusive);
         }
         else if (reference is { Name: "", Selector: null })
         {
-            faults.Required(field, "one of name or selector must be specified");
+            errors.Required(field, "one of name or selector must be specified");
         }
 
         FieldPath action = field.Child("parameterNotFoundAction");
         if (reference.ParameterNotFoundAction is null or "")
         {
-            faults.Required(action);
+            errors.Required(action);
         }
         else
         {
-            MatchRules.CheckChoice(reference.ParameterNotFoundAction, action, faults, "Deny", "Allow");
+            MatchRules.CheckChoice(reference.ParameterNotFoundAction, action, errors, "Deny", "Allow");
         }
     }
 
-    private static void CheckActions(List<string> actions, FieldPath field, FieldFaults faults)
+    private static void CheckActions(List<string> actions, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         foreach ((int index, string action) in actions.Index())
         {
-            MatchRules.CheckChoice(action, field.At(index), faults, "Audit", "Deny", "Warn");
+            MatchRules.CheckChoice(action, field.At(index), errors, "Audit", "Deny", "Warn");
             if (!seen.Add(action))
             {
-                faults.Duplicate(field.At(index), action);
+                errors.Duplicate(field.At(index), action);
             }
         }
 
         if (seen.Contains("Deny") && seen.Contains("Warn"))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 actions,
                 "must not contain both Deny and Warn (repeating the same validation failure information in the API "
@@ -86,7 +86,7 @@ internal sealed class PolicyBindingRules : RulesOf<ValidatingAdmissionPolicyBind
 
         if (actions.Count == 0)
         {
-            faults.Required(field, "at least one validation action is required");
+            errors.Required(field, "at least one validation action is required");
         }
     }
 }

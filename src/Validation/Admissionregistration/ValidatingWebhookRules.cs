@@ -7,14 +7,14 @@ namespace Keelson.Validation.Admissionregistration;
 /// </summary>
 internal sealed class ValidatingWebhookRules : RulesOf<ValidatingWebhookConfiguration>
 {
-    protected override void Check(ValidatingWebhookConfiguration value, FieldFaults faults) =>
-        WebhookRules.Check(value.Webhooks ?? [], [], faults);
+    protected override void Check(ValidatingWebhookConfiguration value, FieldFaults errors) =>
+        WebhookRules.Check(value.Webhooks ?? [], [], errors);
 
     protected override void CheckChange(
-        ValidatingWebhookConfiguration value, ValidatingWebhookConfiguration before, FieldFaults faults)
+        ValidatingWebhookConfiguration value, ValidatingWebhookConfiguration before, FieldFaults errors)
     {
-        int start = faults.Count;
-        WebhookRules.Check(value.Webhooks ?? [], before.Webhooks ?? [], faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        WebhookRules.Check(value.Webhooks ?? [], before.Webhooks ?? [], errors);
+        CheckRest(value, start, errors);
     }
 }

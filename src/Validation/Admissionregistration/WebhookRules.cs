@@ -10,10 +10,11 @@ internal static class WebhookRules
     private const int TimeoutSecondsMax = 30;
     private const string KnownVersions = "v1, v1beta1";
 
-    public static void Check(List<ValidatingWebhook> hooks, List<ValidatingWebhook> before, FieldFaults faults)
+    public static void Check(List<ValidatingWebhook> hooks, List<ValidatingWebhook> before, FieldFaults errors)
     {
         HashSet<string> stored =
-            [.. before.SelectMany(static one => one.MatchConditions ?? []).Select(static one => one.Expression.Trim())];
+            [.. before.SelectMany(static webhook => webhook.MatchConditions ?? [])
+                .Select(static condition => condition.Expression.Trim())];
         var compiler = new AdmissionCompiler(hasParams: false, stored.Contains);
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < hooks.Count; index++)
@@ -22,69 +23,69 @@ internal static class WebhookRules
             FieldPath field = FieldPath.Of("webhooks").At(index);
             if (hook.Name.Length > 0)
             {
-                faults.InvalidIf(field.Child("name"), hook.Name, FaultsOfName(hook.Name));
+                errors.InvalidIf(field.Child("name"), hook.Name, ValidateName(hook.Name));
             }
             else
             {
-                faults.Required(field.Child("name"));
+                errors.Required(field.Child("name"));
             }
 
             for (int rule = 0; rule < (hook.Rules?.Count ?? 0); rule++)
             {
-                WebhookScopeRules.Check(hook.Rules![rule], field.Child("rules").At(rule), faults);
+                WebhookScopeRules.Check(hook.Rules![rule], field.Child("rules").At(rule), errors);
             }
 
-            CheckOne(hook, field, faults);
-            MatchRules.Check(hook.MatchConditions ?? [], compiler, field.Child("matchConditions"), faults);
-            CheckVersions(hook.AdmissionReviewVersions ?? [], field.Child("admissionReviewVersions"), faults);
+            CheckOne(hook, field, errors);
+            MatchRules.Check(hook.MatchConditions ?? [], compiler, field.Child("matchConditions"), errors);
+            CheckVersions(hook.AdmissionReviewVersions ?? [], field.Child("admissionReviewVersions"), errors);
             if (hook.Name.Length > 0 && !names.Add(hook.Name))
             {
-                faults.Duplicate(field.Child("name"), hook.Name);
+                errors.Duplicate(field.Child("name"), hook.Name);
             }
         }
     }
 
-    private static IReadOnlyList<string> FaultsOfName(string name) =>
-        Names.FaultsOfSubdomain(name) is { Count: > 0 } faults ? faults
+    private static IReadOnlyList<string> ValidateName(string name) =>
+        Names.FaultsOfSubdomain(name) is { Count: > 0 } errors ? errors
         : name.Split('.').Length < 3 ? ["should be a domain with at least three segments separated by dots"]
         : [];
 
-    private static void CheckOne(ValidatingWebhook hook, FieldPath field, FieldFaults faults)
+    private static void CheckOne(ValidatingWebhook hook, FieldPath field, FieldFaults errors)
     {
         if (hook.SideEffects is null)
         {
-            faults.Required(field.Child("sideEffects"), "must specify one of None, NoneOnDryRun");
+            errors.Required(field.Child("sideEffects"), "must specify one of None, NoneOnDryRun");
         }
         else if (hook.SideEffects is not ("None" or "NoneOnDryRun"))
         {
-            faults.NotSupported(field.Child("sideEffects"), hook.SideEffects, "None", "NoneOnDryRun");
+            errors.NotSupported(field.Child("sideEffects"), hook.SideEffects, "None", "NoneOnDryRun");
         }
 
         if (hook.TimeoutSeconds is < 1 or > TimeoutSecondsMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("timeoutSeconds"),
                 hook.TimeoutSeconds,
                 $"the timeout value must be between 1 and {TimeoutSecondsMax} seconds");
         }
 
-        LabelRules.CheckSelector(hook.NamespaceSelector, field.Child("namespaceSelector"), faults);
-        LabelRules.CheckSelector(hook.ObjectSelector, field.Child("objectSelector"), faults);
-        WebhookClientRules.Check(hook.ClientConfig, field.Child("clientConfig"), faults);
+        LabelRules.CheckSelector(hook.NamespaceSelector, field.Child("namespaceSelector"), errors);
+        LabelRules.CheckSelector(hook.ObjectSelector, field.Child("objectSelector"), errors);
+        WebhookClientRules.Check(hook.ClientConfig, field.Child("clientConfig"), errors);
     }
 
-    private static void CheckVersions(List<string> versions, FieldPath field, FieldFaults faults)
+    private static void CheckVersions(List<string> versions, FieldPath field, FieldFaults errors)
     {
         if (versions.Count == 0)
         {
-            faults.Required(field, $"must specify one of {KnownVersions}");
+            errors.Required(field, $"must specify one of {KnownVersions}");
             return;
         }
 
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int index = 0; index < versions.Count; index++)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.At(index),
                 versions[index],
                 seen.Add(versions[index]) ? Names.FaultsOfDns1035Label(versions[index]) : ["duplicate version"]);
@@ -92,7 +93,7 @@ internal static class WebhookRules
 
         if (!versions.Exists(version => version is "v1" or "v1beta1"))
         {
-            faults.Invalid(field, versions, $"must include at least one of {KnownVersions}");
+            errors.Invalid(field, versions, $"must include at least one of {KnownVersions}");
         }
     }
 }

@@ -5,42 +5,42 @@ namespace Keelson.Validation.Admissionregistration;
 /// <summary>Which requests a webhook receives; a wildcard must be the only entry.</summary>
 internal static class WebhookScopeRules
 {
-    public static void Check(RuleWithOperations rule, FieldPath field, FieldFaults faults)
+    public static void Check(RuleWithOperations rule, FieldPath field, FieldFaults errors)
     {
-        CheckList(rule.Operations, "operations", field.Child("operations"), faults);
+        CheckList(rule.Operations, "operations", field.Child("operations"), errors);
         foreach ((int index, string operation) in (rule.Operations ?? []).Index())
         {
             MatchRules.CheckChoice(
-                operation, field.Child("operations").At(index), faults, "*", "CONNECT", "CREATE", "DELETE", "UPDATE");
+                operation, field.Child("operations").At(index), errors, "*", "CONNECT", "CREATE", "DELETE", "UPDATE");
         }
 
-        CheckList(rule.ApiGroups, "API groups", field.Child("apiGroups"), faults);
-        CheckList(rule.ApiVersions, "API versions", field.Child("apiVersions"), faults);
-        foreach ((int index, _) in (rule.ApiVersions ?? []).Index().Where(static one => one.Item.Length == 0))
+        CheckList(rule.ApiGroups, "API groups", field.Child("apiGroups"), errors);
+        CheckList(rule.ApiVersions, "API versions", field.Child("apiVersions"), errors);
+        foreach ((int index, _) in (rule.ApiVersions ?? []).Index().Where(static entry => entry.Item.Length == 0))
         {
-            faults.Required(field.Child("apiVersions").At(index));
+            errors.Required(field.Child("apiVersions").At(index));
         }
 
-        CheckResources(rule.Resources ?? [], field.Child("resources"), faults);
+        CheckResources(rule.Resources ?? [], field.Child("resources"), errors);
     }
 
-    private static void CheckList(List<string>? values, string words, FieldPath field, FieldFaults faults)
+    private static void CheckList(List<string>? values, string words, FieldPath field, FieldFaults errors)
     {
         if (values is not { Count: > 0 })
         {
-            faults.Required(field);
+            errors.Required(field);
         }
         else if (values.Count > 1 && values.Contains("*"))
         {
-            faults.Invalid(field, values, $"if '*' is present, must not specify other {words}");
+            errors.Invalid(field, values, $"if '*' is present, must not specify other {words}");
         }
     }
 
-    private static void CheckResources(List<string> resources, FieldPath field, FieldFaults faults)
+    private static void CheckResources(List<string> resources, FieldPath field, FieldFaults errors)
     {
         if (resources.Count == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
 
         HashSet<string> seen = new(StringComparer.Ordinal);
@@ -54,26 +54,26 @@ internal static class WebhookScopeRules
 
             if (resource.Length == 0)
             {
-                faults.Required(field.At(index));
+                errors.Required(field.At(index));
             }
             else if (resource.Split('/', 2) is [var whole, var part])
             {
                 foreach (string wider in new[] { $"{whole}/*", $"*/{part}" }.Where(seen.Contains))
                 {
-                    faults.Invalid(field.At(index), resource, $"if '{wider}' is present, must not specify {resource}");
+                    errors.Invalid(field.At(index), resource, $"if '{wider}' is present, must not specify {resource}");
                 }
             }
         }
 
         if (resources.Count > 1 && resources.Contains("*/*"))
         {
-            faults.Invalid(field, resources, "if '*/*' is present, must not specify other resources");
+            errors.Invalid(field, resources, "if '*/*' is present, must not specify other resources");
         }
 
         if (resources.Contains("*")
             && resources.Exists(resource => resource != "*" && !resource.Contains('/', StringComparison.Ordinal)))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, resources, "if '*' is present, must not specify other resources without subresources");
         }
     }

@@ -33,7 +33,7 @@ internal sealed record ApiApproval(string Reason, string Message)
     };
 
     /// <summary>An update may keep an invalid approval that is already stored.</summary>
-    public static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults faults)
+    public static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("metadata", "annotations").Key(Annotation);
         if (Of(value) is not { } approval || (before is not null && Of(before)?.Reason == approval.Reason))
@@ -43,10 +43,10 @@ internal sealed record ApiApproval(string Reason, string Message)
 
         if (approval.Reason == Missing)
         {
-            faults.Required(field, approval.Message);
+            errors.Required(field, approval.Message);
         }
 
-        faults.InvalidIf(field, TextOf(value), approval.Reason == Invalid ? approval.Message : null);
+        errors.InvalidIf(field, TextOf(value), approval.Reason == Invalid ? approval.Message : null);
     }
 
     private static string TextOf(CustomResourceDefinition definition) =>

@@ -14,7 +14,7 @@ internal static class ConversionRules
     private static readonly FieldPath Client = Field.Child("webhookClientConfig");
     private static readonly FieldPath Reviews = Field.Child("conversionReviewVersions");
 
-    public static void Check(CustomResourceDefinitionSpec spec, CustomResourceDefinition? before, FieldFaults faults)
+    public static void Check(CustomResourceDefinitionSpec spec, CustomResourceDefinition? before, FieldFaults errors)
     {
         if (spec.Conversion is not { } conversion)
         {
@@ -23,27 +23,27 @@ internal static class ConversionRules
 
         if (conversion.Strategy != "None" && spec.PreserveUnknownFields)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Field.Child("strategy"), conversion.Strategy, "must be None if spec.preserveUnknownFields is true");
         }
 
-        DefinitionRules.CheckChoice(conversion.Strategy, Field.Child("strategy"), faults, "None", "Webhook");
+        DefinitionRules.CheckChoice(conversion.Strategy, Field.Child("strategy"), errors, "None", "Webhook");
         List<string> reviews = conversion.Webhook?.ConversionReviewVersions ?? [];
         if (conversion.Strategy == "Webhook")
         {
-            CheckClient(spec, before, faults);
-            CheckReviews(reviews, faults);
+            CheckClient(spec, before, errors);
+            CheckReviews(reviews, errors);
             return;
         }
 
         if (conversion.Webhook?.ClientConfig is not null)
         {
-            faults.Forbidden(Client, OnlyForWebhooks);
+            errors.Forbidden(Client, OnlyForWebhooks);
         }
 
         if (reviews.Count > 0)
         {
-            faults.Forbidden(Reviews, OnlyForWebhooks);
+            errors.Forbidden(Reviews, OnlyForWebhooks);
         }
     }
 
@@ -70,43 +70,43 @@ internal static class ConversionRules
 
     /// <summary>Many definitions come with a placeholder for the bundle, which a controller replaces.</summary>
     private static void CheckClient(
-        CustomResourceDefinitionSpec spec, CustomResourceDefinition? before, FieldFaults faults)
+        CustomResourceDefinitionSpec spec, CustomResourceDefinition? before, FieldFaults errors)
     {
         if (spec.Conversion?.Webhook?.ClientConfig is not { } client)
         {
-            faults.Required(Client, "required when strategy is set to Webhook");
+            errors.Required(Client, "required when strategy is set to Webhook");
             return;
         }
 
-        WebhookClientRules.Check(client, Client, faults);
+        WebhookClientRules.Check(client, Client, errors);
         if (before is not null && DefinitionConditions.IsTrue(before, DefinitionConditions.Established)
             && !HasBadBundle(before.Spec) && HasBadBundle(spec))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Client.Child("caBundle"),
                 Convert.ToBase64String(client.CaBundle!),
                 "unable to load root certificates: unable to parse bytes as PEM block");
         }
     }
 
-    private static void CheckReviews(List<string> versions, FieldFaults faults)
+    private static void CheckReviews(List<string> versions, FieldFaults errors)
     {
         if (versions.Count == 0)
         {
-            faults.Required(Reviews);
+            errors.Required(Reviews);
             return;
         }
 
         HashSet<string> seen = [];
         foreach ((int index, string name) in versions.Index())
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 Reviews.At(index), name, seen.Add(name) ? Names.FaultsOfDns1035Label(name) : ["duplicate version"]);
         }
 
         if (!seen.Overlaps(["v1", "v1beta1"]))
         {
-            faults.Invalid(Reviews, versions, "must include at least one of v1, v1beta1");
+            errors.Invalid(Reviews, versions, "must include at least one of v1, v1beta1");
         }
     }
 }

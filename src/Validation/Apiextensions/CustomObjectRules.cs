@@ -19,45 +19,45 @@ internal static class CustomObjectRules
     public static IReadOnlyList<FieldFault> Check(
         CustomObject value, CustomObject? before, bool isStatus, Action<string>? warn = null)
     {
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         Schema schema = value.Kind.Schema;
         DocumentObject whole = WithNames(value);
         DocumentObject? old = before is null ? null : WithNames(before);
         if (before is null)
         {
-            ObjectMetaRules.Check(value.Metadata, Names.FaultsOfSubdomain, faults);
+            ObjectMetaRules.Check(value.Metadata, Names.FaultsOfSubdomain, errors);
         }
         else
         {
-            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, faults);
+            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
         }
 
         if (!isStatus)
         {
-            ValueRules.Check(whole, old, schema, field: null, faults);
+            ValueRules.Check(whole, old, schema, field: null, errors);
         }
         else if (whole.Find("status") is { } status && schema.Member("status") is { } own)
         {
-            ValueRules.Check(status, old?.Find("status"), own, FieldPath.Of("status"), faults);
+            ValueRules.Check(status, old?.Find("status"), own, FieldPath.Of("status"), errors);
         }
 
         if (value.Kind.Custom?.Scale is { } scale)
         {
-            CheckScale(value.Content, scale, isStatus, faults);
+            CheckScale(value.Content, scale, isStatus, errors);
         }
 
         if (!isStatus)
         {
-            EmbeddedRules.Check(value.Content, schema, field: null, faults);
+            EmbeddedRules.Check(value.Content, schema, field: null, errors);
         }
 
-        CheckLists(value.Content, before?.Content, schema, faults);
-        foreach (string warning in ExpressionCheck.Check(whole, old, schema, faults))
+        CheckLists(value.Content, before?.Content, schema, errors);
+        foreach (string warning in ExpressionCheck.Check(whole, old, schema, errors))
         {
             warn?.Invoke(warning);
         }
 
-        return faults.All;
+        return errors.All;
     }
 
     /// <summary>Of the metadata, schemas and rules see only the names.</summary>
@@ -77,7 +77,7 @@ internal static class CustomObjectRules
     }
 
     /// <summary>If the stored object already had duplicates, the update may have any (ratcheting).</summary>
-    private static void CheckLists(DocumentObject value, DocumentObject? before, Schema schema, FieldFaults faults)
+    private static void CheckLists(DocumentObject value, DocumentObject? before, Schema schema, FieldFaults errors)
     {
         FieldFaults found = new(), known = new();
         ListKeys.CheckUnique(value, schema, found);
@@ -86,20 +86,20 @@ internal static class CustomObjectRules
             ListKeys.CheckUnique(before, schema, known);
         }
 
-        foreach (FieldFault fault in known.Count == 0 ? found.All : [])
+        foreach (FieldFault error in known.Count == 0 ? found.All : [])
         {
-            faults.Add(fault);
+            errors.Add(error);
         }
     }
 
     private static void CheckScale(
-        DocumentObject value, CustomResourceSubresourceScale scale, bool isStatus, FieldFaults faults)
+        DocumentObject value, CustomResourceSubresourceScale scale, bool isStatus, FieldFaults errors)
     {
         string[] paths = isStatus ? [scale.StatusReplicasPath] : [scale.SpecReplicasPath, scale.StatusReplicasPath];
         foreach (string path in paths)
         {
-            (long? replicas, string? fault) = DottedPaths.ReadNumber(value, path);
-            faults.InvalidIf(FieldPath.Of(path), replicas ?? 0, fault ?? replicas switch
+            (long? replicas, string? error) = DottedPaths.ReadNumber(value, path);
+            errors.InvalidIf(FieldPath.Of(path), replicas ?? 0, error ?? replicas switch
             {
                 < 0 => "should be a non-negative integer",
                 > int.MaxValue => $"should be less than or equal to {int.MaxValue}",
@@ -109,7 +109,7 @@ internal static class CustomObjectRules
 
         if (scale.LabelSelectorPath is { Length: > 0 } selector)
         {
-            faults.InvalidIf(FieldPath.Of(selector), "", DottedPaths.ReadText(value, selector).Fault);
+            errors.InvalidIf(FieldPath.Of(selector), "", DottedPaths.ReadText(value, selector).Error);
         }
     }
 }

@@ -11,14 +11,14 @@ namespace Keelson.Validation.Apiextensions;
 /// </summary>
 internal static class DefaultRules
 {
-    public static void Check(Schema schema, FieldPath field, FieldFaults faults) =>
-        Check(schema, field, isInMetadata: false, faults);
+    public static void Check(Schema schema, FieldPath field, FieldFaults errors) =>
+        Check(schema, field, isInMetadata: false, errors);
 
-    private static void Check(Schema schema, FieldPath field, bool isInMetadata, FieldFaults faults)
+    private static void Check(Schema schema, FieldPath field, bool isInMetadata, FieldFaults errors)
     {
         if (schema.Default is { } value)
         {
-            CheckValue(value, schema, field.Child("default"), isInMetadata, faults);
+            CheckValue(value, schema, field.Child("default"), isInMetadata, errors);
         }
 
         if (!schema.HasDefaults)
@@ -28,18 +28,18 @@ internal static class DefaultRules
 
         if (schema.Items is { } items)
         {
-            Check(items, field.Child("items"), isInMetadata, faults);
+            Check(items, field.Child("items"), isInMetadata, errors);
         }
 
         foreach ((string name, Schema property) in schema.Properties)
         {
             bool isMeta = schema.IsEmbedded ? Schema.IsImplicit(name) : isInMetadata;
-            Check(property, field.Child("properties").Key(name), isMeta, faults);
+            Check(property, field.Child("properties").Key(name), isMeta, errors);
         }
     }
 
     private static void CheckValue(
-        DocumentNode value, Schema schema, FieldPath field, bool isInMetadata, FieldFaults faults)
+        DocumentNode value, Schema schema, FieldPath field, bool isInMetadata, FieldFaults errors)
     {
         // Unknown fields in embedded metadata are allowed, and dropped when the default is used.
         DocumentNode used = Documents.Copy(value);
@@ -51,21 +51,21 @@ internal static class DefaultRules
         }
         catch (ObjectFormatException exception)
         {
-            faults.Invalid(field, Documents.ToFieldValue(value), exception.Message);
+            errors.Invalid(field, Documents.ToFieldValue(value), exception.Message);
             return;
         }
 
         // Metadata is not pruned by the schema.
         if (unknown.Count > 0 && !isInMetadata)
         {
-            faults.Invalid(field, Documents.ToFieldValue(value), "must not have unknown fields");
+            errors.Invalid(field, Documents.ToFieldValue(value), "must not have unknown fields");
         }
 
-        int start = faults.Count;
-        EmbeddedRules.Check(value, schema, field, faults);
-        if (faults.Count == start)
+        int start = errors.Count;
+        EmbeddedRules.Check(value, schema, field, errors);
+        if (errors.Count == start)
         {
-            ValueRules.Check(value, before: null, schema, field, faults);
+            ValueRules.Check(value, before: null, schema, field, errors);
         }
     }
 }

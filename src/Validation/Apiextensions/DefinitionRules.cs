@@ -13,50 +13,50 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
     private static readonly FieldPath Versions = Spec.Child("versions");
     private static readonly FieldPath AcceptedNames = FieldPath.Of("status", "acceptedNames");
 
-    protected override void Check(CustomResourceDefinition value, FieldFaults faults) =>
-        Check(value, before: null, faults);
+    protected override void Check(CustomResourceDefinition value, FieldFaults errors) =>
+        Check(value, before: null, errors);
 
-    protected override void CheckNew(CustomResourceDefinition value, FieldFaults faults)
+    protected override void CheckNew(CustomResourceDefinition value, FieldFaults errors)
     {
         if (value.Metadata.Name.Length > 0 && value.Metadata.Name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
         {
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("metadata", "name"), value.Metadata.Name, "must be spec.names.plural+\".\"+spec.group");
         }
 
-        Check(value, faults);
+        Check(value, errors);
     }
 
     protected override void CheckChange(
-        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults faults) =>
-        Check(value, before, faults);
+        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults errors) =>
+        Check(value, before, errors);
 
     protected override void CheckStatusChange(
-        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults faults) =>
-        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, faults);
+        CustomResourceDefinition value, CustomResourceDefinition before, FieldFaults errors) =>
+        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, errors);
 
-    private static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults faults)
+    private static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults errors)
     {
         CustomResourceDefinitionSpec spec = value.Spec;
-        var versions = new VersionRules(spec, before?.Spec, faults);
-        DefinitionNameRules.CheckGroup(spec.Group, Spec.Child("group"), faults);
-        CheckChoice(spec.Scope, Spec.Child("scope"), faults, "Cluster", "Namespaced");
+        var versions = new VersionRules(spec, before?.Spec, errors);
+        DefinitionNameRules.CheckGroup(spec.Group, Spec.Child("group"), errors);
+        CheckChoice(spec.Scope, Spec.Child("scope"), errors, "Cluster", "Namespaced");
         versions.CheckEach();
-        CheckVersionList(spec.Versions ?? [], versions, faults);
-        DefinitionNameRules.CheckSpecNames(spec.Names, Spec.Child("names"), faults);
+        CheckVersionList(spec.Versions ?? [], versions, errors);
+        DefinitionNameRules.CheckSpecNames(spec.Names, Spec.Child("names"), errors);
         versions.CheckCommon();
-        ConversionRules.Check(spec, before, faults);
+        ConversionRules.Check(spec, before, errors);
         if (before is not null)
         {
-            CheckUnchanged(spec, before, faults);
+            CheckUnchanged(spec, before, errors);
         }
 
-        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, faults);
-        CheckStoredVersions(value.Status.StoredVersions, spec.Versions ?? [], faults);
-        ApiApproval.Check(value, before, faults);
+        DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, errors);
+        CheckStoredVersions(value.Status.StoredVersions, spec.Versions ?? [], errors);
+        ApiApproval.Check(value, before, errors);
         if (spec.PreserveUnknownFields && before?.Spec.PreserveUnknownFields != true)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("preserveUnknownFields"),
                 true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema "
@@ -65,40 +65,40 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
     }
 
     internal static void CheckChoice(
-        string value, FieldPath field, FieldFaults faults, params ReadOnlySpan<string> allowed)
+        string value, FieldPath field, FieldFaults errors, params ReadOnlySpan<string> allowed)
     {
         if (value.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
         else if (!allowed.Contains(value))
         {
-            faults.NotSupported(field, value, allowed);
+            errors.NotSupported(field, value, allowed);
         }
     }
 
     private static void CheckVersionList(
-        List<CustomResourceDefinitionVersion> all, VersionRules rules, FieldFaults faults)
+        List<CustomResourceDefinitionVersion> all, VersionRules rules, FieldFaults errors)
     {
         if (all.DistinctBy(static version => version.Name).Count() != all.Count)
         {
-            faults.Invalid(Versions, rules.ErrorValue, "must contain unique version names");
+            errors.Invalid(Versions, rules.ErrorValue, "must contain unique version names");
         }
 
         if (all.Count(static version => version.Storage) != 1)
         {
-            faults.Invalid(Versions, rules.ErrorValue, "must have exactly one version marked as storage version");
+            errors.Invalid(Versions, rules.ErrorValue, "must have exactly one version marked as storage version");
         }
 
         if (all is [{ Name.Length: > 0 } first, ..])
         {
-            DefinitionNameRules.CheckLabel(first.Name, Spec.Child("version"), faults);
+            DefinitionNameRules.CheckLabel(first.Name, Spec.Child("version"), errors);
         }
     }
 
     /// <summary>Scope and kind may be corrected until the kind is served.</summary>
     private static void CheckUnchanged(
-        CustomResourceDefinitionSpec spec, CustomResourceDefinition before, FieldFaults faults)
+        CustomResourceDefinitionSpec spec, CustomResourceDefinition before, FieldFaults errors)
     {
         CustomResourceDefinitionSpec old = before.Spec;
         bool isEstablished = DefinitionConditions.IsTrue(before, DefinitionConditions.Established);
@@ -111,31 +111,32 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         ];
         foreach ((FieldPath field, string value, bool isChanged) in parts)
         {
-            faults.InvalidIf(field, value, isChanged ? "field is immutable" : null);
+            errors.InvalidIf(field, value, isChanged ? "field is immutable" : null);
         }
     }
 
     private static void CheckStoredVersions(
-        List<string>? stored, List<CustomResourceDefinitionVersion> versions, FieldFaults faults)
+        List<string>? stored, List<CustomResourceDefinitionVersion> versions, FieldFaults errors)
     {
         var field = FieldPath.Of("status", "storedVersions");
         if (stored is not { Count: > 0 })
         {
-            faults.Invalid(field, FieldValue.Null, "must have at least one stored version");
+            errors.Invalid(field, FieldValue.Null, "must have at least one stored version");
             return;
         }
 
         // As upstream, a stored version counts for one entry only.
         HashSet<string> left = [.. stored];
-        foreach (string name in versions.Where(one => !left.Remove(one.Name) && one.Storage).Select(one => one.Name))
+        foreach (string name in versions.Where(version => !left.Remove(version.Name) && version.Storage)
+            .Select(version => version.Name))
         {
-            faults.Invalid(field, stored, $"must have the storage version {name}");
+            errors.Invalid(field, stored, $"must have the storage version {name}");
         }
 
         HashSet<string> known = [.. versions.Select(static version => version.Name)];
-        foreach ((int index, string name) in stored.Index().Where(one => known.Add(one.Item)))
+        foreach ((int index, string name) in stored.Index().Where(entry => known.Add(entry.Item)))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.At(index),
                 name,
                 $"missing from spec.versions; {name} was previously a storage version, and must remain in "

@@ -12,17 +12,17 @@ namespace Keelson.Validation.Apiextensions;
 /// </summary>
 internal static class EmbeddedRules
 {
-    public static void Check(DocumentNode value, Schema schema, FieldPath? field, FieldFaults faults) =>
+    public static void Check(DocumentNode value, Schema schema, FieldPath? field, FieldFaults errors) =>
         ValueWalker.Visit(value, schema, field, (part, own, path) =>
         {
             if (own.IsEmbedded && part is DocumentObject embedded && path is not null)
             {
-                CheckType(embedded, path, faults);
-                CheckMetadata(embedded.Find("metadata"), path, faults);
+                CheckType(embedded, path, errors);
+                CheckMetadata(embedded.Find("metadata"), path, errors);
             }
         });
 
-    private static void CheckType(DocumentObject value, FieldPath field, FieldFaults faults)
+    private static void CheckType(DocumentObject value, FieldPath field, FieldFaults errors)
     {
         foreach (string name in (ReadOnlySpan<string>)["apiVersion", "kind"])
         {
@@ -30,25 +30,25 @@ internal static class EmbeddedRules
             switch (value.Find(name))
             {
                 case null:
-                    faults.Required(path);
+                    errors.Required(path);
                     break;
                 case not DocumentScalar { Kind: ScalarKind.Text } and var other:
-                    faults.Invalid(path, Documents.ToFieldValue(other), "must be a string");
+                    errors.Invalid(path, Documents.ToFieldValue(other), "must be a string");
                     break;
                 case DocumentScalar { Text: "" }:
-                    faults.Invalid(path, "", "must not be empty");
+                    errors.Invalid(path, "", "must not be empty");
                     break;
                 case DocumentScalar { Text: var kind } when name == "kind":
-                    DefinitionNameRules.CheckKind(kind, path, faults);
+                    DefinitionNameRules.CheckKind(kind, path, errors);
                     break;
                 case DocumentScalar { Text: var version } when version.AsSpan().Count('/') > 1:
-                    faults.Invalid(path, version, $"unexpected GroupVersion string: {version}");
+                    errors.Invalid(path, version, $"unexpected GroupVersion string: {version}");
                     break;
             }
         }
     }
 
-    private static void CheckMetadata(DocumentNode? value, FieldPath field, FieldFaults faults)
+    private static void CheckMetadata(DocumentNode? value, FieldPath field, FieldFaults errors)
     {
         if (value is null)
         {
@@ -69,9 +69,9 @@ internal static class EmbeddedRules
             own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), exception.Message);
         }
 
-        foreach (FieldFault fault in own.All)
+        foreach (FieldFault error in own.All)
         {
-            faults.Add(fault with { Field = $"{field}.{fault.Field}" });
+            errors.Add(error with { Field = $"{field}.{error.Field}" });
         }
     }
 }

@@ -29,21 +29,21 @@ internal static class ListKeys
     }
 
     /// <summary>Reports each item's second occurrence, anywhere in an object.</summary>
-    public static void CheckUnique(DocumentObject value, Schema schema, FieldFaults faults) =>
+    public static void CheckUnique(DocumentObject value, Schema schema, FieldFaults errors) =>
         ValueWalker.Visit(value, schema, field: null, (part, own, field) =>
         {
             if (own.ListType != ListType.Atomic && part is DocumentList list)
             {
-                CheckUnique(list.Elements, own, field!, faults);
+                CheckUnique(list.Elements, own, field!, errors);
             }
         });
 
-    private static void CheckUnique(List<DocumentNode> items, Schema list, FieldPath field, FieldFaults faults)
+    private static void CheckUnique(List<DocumentNode> items, Schema list, FieldPath field, FieldFaults errors)
     {
         if (list.ListType == ListType.Map
             && items.FindIndex(static item => item is not DocumentObject && !item.IsNull) is >= 0 and var wrong)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.At(wrong), Documents.ToFieldValue(items[wrong]),
                 "must be an object for an array of list-type map");
             return;
@@ -56,7 +56,7 @@ internal static class ListKeys
             string text = Documents.TextOf(key);
             if ((seen[text] = seen.GetValueOrDefault(text) + 1) == 2)
             {
-                faults.Duplicate(field.At(index), Documents.ToFieldValue(key));
+                errors.Duplicate(field.At(index), Documents.ToFieldValue(key));
             }
         }
     }

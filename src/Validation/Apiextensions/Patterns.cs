@@ -12,7 +12,7 @@ internal static class Patterns
     private static int _length;
 
     /// <summary>Null for a valid pattern.</summary>
-    public static string? FaultOf(string pattern) => Re2.TryParse(pattern, out _, out string fault) ? null : fault;
+    public static string? Validate(string pattern) => Re2.TryParse(pattern, out _, out string error) ? null : error;
 
     /// <param name="pattern">One that is not valid matches nothing.</param>
     /// <param name="text">Matches if any part of it does.</param>

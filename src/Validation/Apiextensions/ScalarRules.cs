@@ -9,7 +9,7 @@ internal static class ScalarRules
     /// <summary>Up to here, doubles hold every integer.</summary>
     private const double ExactMax = (1L << 53) - 1;
 
-    public static void CheckType(DocumentNode value, Schema schema, FieldPath? path, ValueFaults found)
+    public static void CheckType(DocumentNode value, Schema schema, FieldPath? path, ValueErrors found)
     {
         SchemaType type = TypeOf(value);
         bool fits = schema.Type switch
@@ -26,7 +26,7 @@ internal static class ScalarRules
         }
     }
 
-    public static void Check(DocumentNode value, Schema schema, FieldPath? path, ValueFaults found, ref long steps)
+    public static void Check(DocumentNode value, Schema schema, FieldPath? path, ValueErrors found, ref long steps)
     {
         if (value is DocumentScalar { Kind: ScalarKind.Text, Text: var text })
         {
@@ -44,7 +44,7 @@ internal static class ScalarRules
     }
 
     public static void CheckEnum(
-        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueFaults found)
+        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueErrors found)
     {
         // Upstream allows no null, even if the list has one.
         if (allowed.Count > 0 && (value.IsNull || !allowed.Any(value.DeepEquals)))
@@ -59,7 +59,7 @@ internal static class ScalarRules
     /// <param name="path">Of the list or object.</param>
     /// <param name="found">Receives the errors.</param>
     public static void CheckCount(
-        int count, (long? Min, long? Max) limits, string unit, FieldPath? path, ValueFaults found)
+        int count, (long? Min, long? Max) limits, string unit, FieldPath? path, ValueErrors found)
     {
         if (count < limits.Min)
         {
@@ -72,18 +72,18 @@ internal static class ScalarRules
         }
     }
 
-    private static void TooMany(int count, int max, FieldPath? path, ValueFaults found) =>
-        found.Add(path, (faults, field, _) => faults.TooMany(field, count, max));
+    private static void TooMany(int count, int max, FieldPath? path, ValueErrors found) =>
+        found.Add(path, (errors, field, _) => errors.TooMany(field, count, max));
 
-    private static void TooLong(int max, FieldPath? path, ValueFaults found) =>
-        found.Add(path, (faults, field, _) => faults.TooLong(field, max));
+    private static void TooLong(int max, FieldPath? path, ValueErrors found) =>
+        found.Add(path, (errors, field, _) => errors.TooLong(field, max));
 
     private static void NotInEnum(
-        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueFaults found) =>
-        found.Add(path, (faults, field, _) => faults.NotSupported(
+        DocumentNode value, IReadOnlyList<DocumentNode> allowed, FieldPath? path, ValueErrors found) =>
+        found.Add(path, (errors, field, _) => errors.NotSupported(
             field,
             Documents.ToFieldValue(value),
-            [.. allowed.Select(static one => one is DocumentScalar scalar ? scalar.Text : Documents.TextOf(one))]));
+            [.. allowed.Select(static item => item is DocumentScalar scalar ? scalar.Text : Documents.TextOf(item))]));
 
     private static SchemaType TypeOf(DocumentNode value) => value switch
     {
@@ -104,7 +104,7 @@ internal static class ScalarRules
     };
 
     /// <summary>Only the first error is reported. Lengths count characters, although the error says bytes.</summary>
-    private static void CheckText(string text, SchemaLimits limits, FieldPath? path, ValueFaults found, ref long steps)
+    private static void CheckText(string text, SchemaLimits limits, FieldPath? path, ValueErrors found, ref long steps)
     {
         int length = limits is { MinLength: null, MaxLength: null } ? 0 : text.EnumerateRunes().Count();
         if (length > limits.MaxLength)
@@ -122,7 +122,7 @@ internal static class ScalarRules
     }
 
     /// <summary>For an integer, upstream cuts the fractions off the limits.</summary>
-    private static void CheckNumber(DocumentScalar value, SchemaLimits limits, FieldPath? path, ValueFaults found)
+    private static void CheckNumber(DocumentScalar value, SchemaLimits limits, FieldPath? path, ValueErrors found)
     {
         long? whole = Documents.IntegerOf(value);
         double number = double.Parse(value.Text, CultureInfo.InvariantCulture);
@@ -133,7 +133,7 @@ internal static class ScalarRules
         if (limits.MultipleOf is { } factor && (whole is null ? factor : Cut(factor)) <= 0)
         {
             string shown = Format(factor);
-            found.Add(path, (faults, field, name) => faults.Invalid(
+            found.Add(path, (errors, field, name) => errors.Invalid(
                 field,
                 Documents.ToFieldValue(new DocumentScalar(ScalarKind.Number, shown)),
                 $"factor MultipleOf declared for {name} must be positive: {shown}"));

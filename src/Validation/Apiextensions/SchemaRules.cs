@@ -20,44 +20,44 @@ internal static class SchemaRules
     /// <summary>
     /// A status subresource is validated on its own, so nothing at the root may relate it to the rest.
     /// </summary>
-    public static void CheckRoot(JSONSchemaProps root, bool hasStatus, FieldPath field, FieldFaults faults)
+    public static void CheckRoot(JSONSchemaProps root, bool hasStatus, FieldPath field, FieldFaults errors)
     {
         const string Why = "at the root of the schema if the status subresource is enabled";
         if (hasStatus && root.Type is not ("" or "object"))
         {
-            faults.Invalid(field.Child("type"), root.Type, $"only \"object\" is allowed as the type {Why}");
+            errors.Invalid(field.Child("type"), root.Type, $"only \"object\" is allowed as the type {Why}");
         }
         else if (hasStatus && RelatesFields(root))
         {
-            faults.Invalid(field, FieldValue.Omitted, $"only {RootFields} fields are allowed {Why}");
+            errors.Invalid(field, FieldValue.Omitted, $"only {RootFields} fields are allowed {Why}");
         }
 
         if (root.Nullable)
         {
-            faults.Forbidden(field.Child("nullable"), "nullable cannot be true at the root");
+            errors.Forbidden(field.Child("nullable"), "nullable cannot be true at the root");
         }
     }
 
-    public static void Check(JSONSchemaProps root, FieldPath field, FieldFaults faults)
+    public static void Check(JSONSchemaProps root, FieldPath field, FieldFaults errors)
     {
-        int start = faults.Count;
+        int start = errors.Count;
         bool isSupported = !SchemaParts.All(root).Any(static part => FindUnsupported(part).Any()
             || part.Schema.Length > 0 || part.XKubernetesPreserveUnknownFields == false);
-        Schema? compiled = isSupported && StructuralRules.Check(root, field, faults)
+        Schema? compiled = isSupported && StructuralRules.Check(root, field, errors)
             ? new SchemaCompiler().Compile(root)
             : null;
         if (compiled is not null)
         {
-            DefaultRules.Check(compiled, field, faults);
+            DefaultRules.Check(compiled, field, errors);
         }
 
-        Check(root, new SchemaLocation(field) { IsRoot = true }, faults);
-        if (!isSupported && faults.Count == start)
+        Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
+        if (!isSupported && errors.Count == start)
         {
-            faults.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
+            errors.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
         }
 
-        ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, faults.Count == start, faults);
+        ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, errors.Count == start, errors);
     }
 
     private static bool RelatesFields(JSONSchemaProps root) =>
@@ -81,14 +81,14 @@ internal static class SchemaRules
             : $"{part.Name} is not supported"));
     }
 
-    private static void Check(JSONSchemaProps schema, SchemaLocation location, FieldFaults faults)
+    private static void Check(JSONSchemaProps schema, SchemaLocation location, FieldFaults errors)
     {
         FieldPath field = location.Field;
-        CheckOwn(schema, location, faults);
+        CheckOwn(schema, location, errors);
         if (schema.AdditionalProperties?.Schema is { } values)
         {
             string? why = location.IsInMetadata ? "inside additionalProperties applying to object metadata" : null;
-            Check(values, location.At(field.Child("additionalProperties"), why), faults);
+            Check(values, location.At(field.Child("additionalProperties"), why), errors);
         }
 
         foreach ((string name, JSONSchemaProps property) in schema.Properties ?? [])
@@ -96,28 +96,28 @@ internal static class SchemaRules
             bool isMeta = (location.IsRoot || schema.XKubernetesEmbeddedResource) && Schema.IsImplicit(name);
             SchemaLocation below = location.At(
                 field.Child("properties").Key(name), isMeta && location.IsRoot ? $"in top-level {name}" : null);
-            Check(property, below with { IsInMetadata = location.IsInMetadata || isMeta }, faults);
+            Check(property, below with { IsInMetadata = location.IsInMetadata || isMeta }, errors);
         }
 
         foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(schema, field))
         {
-            Check(alternative, location.At(own), faults);
+            Check(alternative, location.At(own), errors);
         }
 
         if (schema.Items?.Schema is { } items)
         {
-            Check(items, location.At(field.Child("items")), faults);
+            Check(items, location.At(field.Child("items")), errors);
         }
 
-        MergeMarkerRules.Check(schema, field, faults);
+        MergeMarkerRules.Check(schema, field, errors);
     }
 
-    private static void CheckOwn(JSONSchemaProps schema, SchemaLocation location, FieldFaults faults)
+    private static void CheckOwn(JSONSchemaProps schema, SchemaLocation location, FieldFaults errors)
     {
         FieldPath field = location.Field;
         if (schema.Type.Length > 0 && !Types.Contains(schema.Type))
         {
-            faults.NotSupported(field.Child("type"), schema.Type, Types);
+            errors.NotSupported(field.Child("type"), schema.Type, Types);
         }
 
         IEnumerable<(string Name, string? Why)> forbidden =
@@ -136,14 +136,14 @@ internal static class SchemaRules
                     ? "additionalProperties and properties are mutual exclusive"
                     : null),
         ];
-        foreach ((string name, string? text) in forbidden.Where(static one => one.Why is not null))
+        foreach ((string name, string? text) in forbidden.Where(static entry => entry.Why is not null))
         {
-            faults.Forbidden(field.Child(name), text!);
+            errors.Forbidden(field.Child(name), text!);
         }
 
         if (schema.XKubernetesPreserveUnknownFields == false)
         {
-            faults.Invalid(field.Child("x-kubernetes-preserve-unknown-fields"), false, "must be true or undefined");
+            errors.Invalid(field.Child("x-kubernetes-preserve-unknown-fields"), false, "must be true or undefined");
         }
     }
 

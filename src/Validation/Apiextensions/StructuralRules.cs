@@ -13,43 +13,43 @@ internal sealed class StructuralRules
     private const string IntOrString = "x-kubernetes-int-or-string";
     private const string Root = "at the root";
 
-    private readonly FieldFaults _faults = new();
+    private readonly FieldFaults _errors = new();
 
     /// <summary>Why a stored definition is not structural, which v1beta1 allowed; empty if it is.</summary>
     public static string ViolationsOf(CustomResourceDefinitionSpec spec)
     {
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         FieldPath field = FieldPath.Of("spec");
         if (spec.PreserveUnknownFields)
         {
-            faults.Invalid(field.Child("preserveUnknownFields"), true, "must be false");
+            errors.Invalid(field.Child("preserveUnknownFields"), true, "must be false");
         }
 
         foreach ((int index, CustomResourceDefinitionVersion version) in (spec.Versions ?? []).Index())
         {
             if (version.Schema?.OpenAPIV3Schema is { } schema)
             {
-                Check(schema, field.Child("versions").At(index).Child("schema").Child("openAPIV3Schema"), faults);
+                Check(schema, field.Child("versions").At(index).Child("schema").Child("openAPIV3Schema"), errors);
             }
         }
 
-        string text = string.Join(", ", faults.All.Select(static fault => $"{fault.Field}: {fault.Message}"));
-        return faults.Count > 1 ? $"[{text}]" : text;
+        string text = string.Join(", ", errors.All.Select(static error => $"{error.Field}: {error.Message}"));
+        return errors.Count > 1 ? $"[{text}]" : text;
     }
 
     /// <summary>True if the schema is structural. Errors are sorted, as upstream's are.</summary>
-    public static bool Check(JSONSchemaProps root, FieldPath field, FieldFaults faults)
+    public static bool Check(JSONSchemaProps root, FieldPath field, FieldFaults errors)
     {
         var rules = new StructuralRules();
         rules.Check(root, field, Root);
         rules.CheckComplete(root, root, field, field);
-        foreach (FieldFault fault in rules._faults.All.OrderBy(
-            static fault => $"{fault.Field}: {fault.Message}", StringComparer.Ordinal))
+        foreach (FieldFault error in rules._errors.All.OrderBy(
+            static error => $"{error.Field}: {error.Message}", StringComparer.Ordinal))
         {
-            faults.Add(fault);
+            errors.Add(error);
         }
 
-        return rules._faults.Count == 0;
+        return rules._errors.Count == 0;
     }
 
     /// <summary>The fields that are not allowed in an alternative, and what each must be instead.</summary>
@@ -108,22 +108,22 @@ internal sealed class StructuralRules
     {
         if (schema is { Type: "array", Items.Schema: null } or { Type: "array", Items: null })
         {
-            _faults.Required(field.Child("items"), "must be specified");
+            _errors.Required(field.Child("items"), "must be specified");
         }
 
         bool preserves = schema.XKubernetesPreserveUnknownFields == true;
         if (schema.XKubernetesEmbeddedResource)
         {
-            MergeMarkerRules.RequireValue(schema.Type, "object", field.Child("type"), $"{Embedded} is true", _faults);
+            MergeMarkerRules.RequireValue(schema.Type, "object", field.Child("type"), $"{Embedded} is true", _errors);
         }
         else if (schema.Type.Length == 0 && !schema.XKubernetesIntOrString && !preserves)
         {
-            _faults.Required(field.Child("type"), $"must not be empty {level}");
+            _errors.Required(field.Child("type"), $"must not be empty {level}");
         }
 
         if (schema.XKubernetesIntOrString && (preserves || schema.XKubernetesEmbeddedResource))
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 field.Child(preserves ? Preserves : Embedded), true, $"must be false if {IntOrString} is true");
         }
     }
@@ -133,13 +133,13 @@ internal sealed class StructuralRules
     {
         if (schema.AdditionalProperties is not null)
         {
-            _faults.Forbidden(
+            _errors.Forbidden(
                 field.Child("additionalProperties"), $"must not be used {(isRoot ? Root : $"if {Embedded} is set")}");
         }
 
         if (isRoot && schema.Type is not ("" or "object"))
         {
-            _faults.Invalid(field.Child("type"), schema.Type, "must be object at the root");
+            _errors.Invalid(field.Child("type"), schema.Type, "must be object at the root");
         }
 
         FieldPath properties = field.Child("properties");
@@ -148,13 +148,13 @@ internal sealed class StructuralRules
         {
             if (schema.Properties?.GetValueOrDefault(name) is { } own && own.Type != type)
             {
-                _faults.Invalid(properties.Key(name).Child("type"), own.Type, $"must be {type}");
+                _errors.Invalid(properties.Key(name).Child("type"), own.Type, $"must be {type}");
             }
         }
 
         if (isRoot && schema.Properties?.GetValueOrDefault("metadata") is { } metadata && !RestrictsOnlyNames(metadata))
         {
-            _faults.Forbidden(
+            _errors.Forbidden(
                 properties.Key("metadata"),
                 "must not specify anything other than name and generateName, but metadata is implicitly specified");
         }
@@ -162,7 +162,7 @@ internal sealed class StructuralRules
         if (schema is { XKubernetesEmbeddedResource: true, XKubernetesPreserveUnknownFields: not true }
             and not { Properties.Count: > 0 })
         {
-            _faults.Required(properties, $"must not be empty if {Embedded} is true without {Preserves}");
+            _errors.Required(properties, $"must not be empty if {Embedded} is true without {Preserves}");
         }
     }
 
@@ -181,10 +181,10 @@ internal sealed class StructuralRules
             }
         }
 
-        if (schema.Pattern.Length > 0 && Patterns.FaultOf(schema.Pattern) is { } fault)
+        if (schema.Pattern.Length > 0 && Patterns.Validate(schema.Pattern) is { } error)
         {
-            _faults.Invalid(
-                field.Child("pattern"), schema.Pattern, $"must be a valid regular expression, but isn't: {fault}");
+            _errors.Invalid(
+                field.Child("pattern"), schema.Pattern, $"must be a valid regular expression, but isn't: {error}");
         }
     }
 
@@ -199,12 +199,12 @@ internal sealed class StructuralRules
 
         foreach ((string name, string wanted) in FindStructure(schema))
         {
-            _faults.Forbidden(field.Child(name), $"must be {wanted} to be structural");
+            _errors.Forbidden(field.Child(name), $"must be {wanted} to be structural");
         }
 
         if (schema.Properties?.ContainsKey("metadata") == true)
         {
-            _faults.Forbidden(field.Child("properties").Key("metadata"), "must not be specified in a nested context");
+            _errors.Forbidden(field.Child("properties").Key("metadata"), "must not be specified in a nested context");
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed class StructuralRules
     {
         if (declared is null)
         {
-            _faults.Required(field, $"because it is defined in {from}");
+            _errors.Required(field, $"because it is defined in {from}");
             return;
         }
 

@@ -25,12 +25,12 @@ internal sealed class ValueRules
     /// <param name="before">The same before an update; else null.</param>
     /// <param name="schema">Of the value.</param>
     /// <param name="field">Of the value in its object; null for the whole.</param>
-    /// <param name="faults">Receives the errors.</param>
+    /// <param name="errors">Receives the errors.</param>
     public static void Check(
-        DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults faults)
+        DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
         var rules = new ValueRules();
-        var found = new ValueFaults(field);
+        var found = new ValueErrors(field);
         rules.Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
         {
@@ -40,17 +40,17 @@ internal sealed class ValueRules
 
         if (rules._steps > StepsMax || rules._patternSteps < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field ?? ValueWalker.Root,
                 FieldValue.Omitted,
                 "checking it takes too long: use a smaller object, or fewer alternatives and patterns in the schema");
             return;
         }
 
-        found.CopyTo(faults);
+        found.CopyTo(errors);
     }
 
-    private void Check(CheckedValue subject, Schema schema, ValueFaults found)
+    private void Check(CheckedValue subject, Schema schema, ValueErrors found)
     {
         (DocumentNode value, DocumentNode? before, FieldPath? path) = subject;
         SchemaLimits limits = schema.Limits;
@@ -83,7 +83,7 @@ internal sealed class ValueRules
     private static bool IsUnchanged(DocumentNode value, DocumentNode before, Schema schema) =>
         value.DeepEquals(before) || new Correlation(value, before, schema).IsUnchanged;
 
-    private void CheckList(CheckedValue subject, Schema schema, ValueFaults found)
+    private void CheckList(CheckedValue subject, Schema schema, ValueErrors found)
     {
         if (subject.Value is not DocumentList { Elements: var items })
         {
@@ -105,7 +105,7 @@ internal sealed class ValueRules
             items.Count, (schema.Limits.MinItems, schema.Limits.MaxItems), "items", subject.Path, found);
     }
 
-    private void CheckObject(CheckedValue subject, Schema schema, ValueFaults found)
+    private void CheckObject(CheckedValue subject, Schema schema, ValueErrors found)
     {
         if (subject.Value is not DocumentObject value)
         {
@@ -133,16 +133,16 @@ internal sealed class ValueRules
         {
             if (!value.Members.ContainsKey(name))
             {
-                found.Add(ValueWalker.Below(subject.Path, name), static (faults, field, _) => faults.Required(field));
+                found.Add(ValueWalker.Below(subject.Path, name), static (errors, field, _) => errors.Required(field));
             }
         }
     }
 
-    private static void Forbid(string member, FieldPath? path, ValueFaults found) => found.Add(
-        path, (faults, field, name) => faults.Invalid(
+    private static void Forbid(string member, FieldPath? path, ValueErrors found) => found.Add(
+        path, (errors, field, name) => errors.Invalid(
             field, member, $"{name}.{member} in body is a forbidden property"));
 
-    private void CheckAlternatives(CheckedValue subject, SchemaLimits limits, ValueFaults found)
+    private void CheckAlternatives(CheckedValue subject, SchemaLimits limits, ValueErrors found)
     {
         if (ReferenceEquals(limits, SchemaLimits.None))
         {
@@ -169,7 +169,7 @@ internal sealed class ValueRules
         }
     }
 
-    private void CheckAll(CheckedValue subject, IReadOnlyList<Schema> all, ValueFaults found)
+    private void CheckAll(CheckedValue subject, IReadOnlyList<Schema> all, ValueErrors found)
     {
         int failed = 0;
         foreach (Schema schema in all)
@@ -187,12 +187,12 @@ internal sealed class ValueRules
     }
 
     /// <summary>How many alternatives hold, and the errors of the one that came closest among the others.</summary>
-    private (int Valid, ValueFaults? Closest) Try(CheckedValue subject, IReadOnlyList<Schema> all, ValueFaults found)
+    private (int Valid, ValueErrors? Closest) Try(CheckedValue subject, IReadOnlyList<Schema> all, ValueErrors found)
     {
-        (int valid, ValueFaults? closest) = (0, null);
+        (int valid, ValueErrors? closest) = (0, null);
         foreach (Schema schema in all.TakeWhile(_ => _steps <= StepsMax))
         {
-            ValueFaults own = found.Fork();
+            ValueErrors own = found.Fork();
             Check(subject with { Before = null }, schema, own);
             valid += own.Count == 0 ? 1 : 0;
             closest = own.Count > 0 && own.Visited > (closest?.Visited ?? 0) ? own : closest;

@@ -13,38 +13,38 @@ internal static class VersionPathRules
     private static readonly string[] ColumnFormats =
         ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 
-    public static void CheckScale(CustomResourceSubresourceScale scale, FieldPath field, FieldFaults faults)
+    public static void CheckScale(CustomResourceSubresourceScale scale, FieldPath field, FieldFaults errors)
     {
-        CheckBelow(scale.SpecReplicasPath, field.Child("specReplicasPath"), faults, ".spec");
-        CheckBelow(scale.StatusReplicasPath, field.Child("statusReplicasPath"), faults, ".status");
+        CheckBelow(scale.SpecReplicasPath, field.Child("specReplicasPath"), errors, ".spec");
+        CheckBelow(scale.StatusReplicasPath, field.Child("statusReplicasPath"), errors, ".status");
         if (scale.LabelSelectorPath is { Length: > 0 } selector)
         {
-            CheckBelow(selector, field.Child("labelSelectorPath"), faults, ".spec", ".status");
+            CheckBelow(selector, field.Child("labelSelectorPath"), errors, ".spec", ".status");
         }
     }
 
-    public static void CheckColumns(List<CustomResourceColumnDefinition> columns, FieldPath field, FieldFaults faults)
+    public static void CheckColumns(List<CustomResourceColumnDefinition> columns, FieldPath field, FieldFaults errors)
     {
         foreach ((int index, CustomResourceColumnDefinition column) in columns.Index())
         {
             FieldPath fieldPath = field.At(index);
             if (column.Name.Length == 0)
             {
-                faults.Required(fieldPath.Child("name"));
+                errors.Required(fieldPath.Child("name"));
             }
 
             if (column.Type.Length == 0)
             {
-                faults.Required(fieldPath.Child("type"), OneOf(ColumnTypes));
+                errors.Required(fieldPath.Child("type"), OneOf(ColumnTypes));
             }
 
-            CheckChoice(column.Type, ColumnTypes, fieldPath.Child("type"), faults);
-            CheckChoice(column.Format, ColumnFormats, fieldPath.Child("format"), faults);
-            CheckBelow(column.JsonPath, fieldPath.Child("JSONPath"), faults);
+            CheckChoice(column.Type, ColumnTypes, fieldPath.Child("type"), errors);
+            CheckChoice(column.Format, ColumnFormats, fieldPath.Child("format"), errors);
+            CheckBelow(column.JsonPath, fieldPath.Child("JSONPath"), errors);
         }
     }
 
-    public static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath field, FieldFaults faults)
+    public static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = [];
         foreach ((int index, SelectableField selectable) in (version.SelectableFields ?? []).Index())
@@ -53,25 +53,25 @@ internal static class VersionPathRules
             string path = selectable.JsonPath;
             if (path.Length == 0)
             {
-                faults.Required(fieldPath);
+                errors.Required(fieldPath);
             }
-            else if (FaultOfSelectable(path, version.Schema?.OpenAPIV3Schema) is { } fault)
+            else if (ValidateSelectable(path, version.Schema?.OpenAPIV3Schema) is { } error)
             {
-                faults.Invalid(fieldPath, path, fault);
+                errors.Invalid(fieldPath, path, error);
             }
             else if (!seen.Add(path))
             {
-                faults.Duplicate(fieldPath, path);
+                errors.Duplicate(fieldPath, path);
             }
         }
 
         if (seen.Count > SelectableMax)
         {
-            faults.TooMany(field, seen.Count, SelectableMax);
+            errors.TooMany(field, seen.Count, SelectableMax);
         }
     }
 
-    private static string? FaultOfSelectable(string path, JSONSchemaProps? schema)
+    private static string? ValidateSelectable(string path, JSONSchemaProps? schema)
     {
         string[] steps = path.Split('.');
         foreach (string name in steps.Skip(1))
@@ -90,25 +90,25 @@ internal static class VersionPathRules
                 + "are allowed.";
     }
 
-    private static void CheckBelow(string path, FieldPath field, FieldFaults faults, params string[] roots)
+    private static void CheckBelow(string path, FieldPath field, FieldFaults errors, params string[] roots)
     {
         if (path.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
         else if (path[0] != '.')
         {
-            faults.Invalid(field, path, NoSimplePath);
+            errors.Invalid(field, path, NoSimplePath);
         }
         else if (roots.Length > 0 && !roots.Any(root => path.StartsWith($"{root}.", StringComparison.Ordinal)))
         {
             string either = roots.Length > 1 ? "either " : "";
-            faults.Invalid(field, path, $"should be a json path under {either}{string.Join(" or ", roots)}");
+            errors.Invalid(field, path, $"should be a json path under {either}{string.Join(" or ", roots)}");
         }
     }
 
-    private static void CheckChoice(string value, string[] allowed, FieldPath field, FieldFaults faults) =>
-        faults.InvalidIf(field, value, value.Length == 0 || allowed.Contains(value) ? null : OneOf(allowed));
+    private static void CheckChoice(string value, string[] allowed, FieldPath field, FieldFaults errors) =>
+        errors.InvalidIf(field, value, value.Length == 0 || allowed.Contains(value) ? null : OneOf(allowed));
 
     private static string OneOf(string[] allowed) => $"must be one of {string.Join(',', allowed)}";
 }

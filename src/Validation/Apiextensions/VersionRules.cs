@@ -11,9 +11,9 @@ namespace Keelson.Validation.Apiextensions;
 /// </summary>
 /// <param name="spec">The definition.</param>
 /// <param name="before">The stored one; null if it is new.</param>
-/// <param name="faults">Receives the errors.</param>
+/// <param name="errors">Receives the errors.</param>
 internal sealed class VersionRules(
-    CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults faults)
+    CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults errors)
 {
     private const int WarningBytesMax = 256;
 
@@ -46,17 +46,17 @@ internal sealed class VersionRules(
         {
             if (version.Schema?.OpenAPIV3Schema is null && FindBefore(version) is not { Schema: null })
             {
-                faults.Required(versions.At(index).Child("schema").Child("openAPIV3Schema"));
+                errors.Required(versions.At(index).Child("schema").Child("openAPIV3Schema"));
             }
         }
 
         foreach ((int index, CustomResourceDefinitionVersion version) in _all.Index())
         {
             FieldPath field = versions.At(index);
-            DefinitionNameRules.CheckLabel(version.Name, field.Child("name"), faults);
+            DefinitionNameRules.CheckLabel(version.Name, field.Child("name"), errors);
             if (version.DeprecationWarning is { } warning)
             {
-                faults.InvalidIf(field.Child("deprecationWarning"), warning, FaultOf(warning, version.Deprecated));
+                errors.InvalidIf(field.Child("deprecationWarning"), warning, Validate(warning, version.Deprecated));
             }
 
             Check(version, ~_common, field, field.Child("schema"));
@@ -89,7 +89,7 @@ internal sealed class VersionRules(
     private static bool AreEqual<T>(List<T>? left, List<T>? right, Func<T, T, bool> equal) =>
         (left?.Count ?? 0) == (right?.Count ?? 0) && (left ?? []).Zip(right ?? [], equal).All(static same => same);
 
-    private static string? FaultOf(string warning, bool isDeprecated) =>
+    private static string? Validate(string warning, bool isDeprecated) =>
         !isDeprecated ? "can only be set for deprecated versions"
         : Encoding.UTF8.GetByteCount(warning) > WarningBytesMax ? $"must be <= {WarningBytesMax} characters long"
         : warning.Length == 0 ? "must not be an empty string"
@@ -121,23 +121,23 @@ internal sealed class VersionRules(
         if (parts.HasFlag(Parts.Schema) && schema is not null)
         {
             FieldPath root = schemaField.Child("openAPIV3Schema");
-            SchemaRules.CheckRoot(schema, HasStatus(version), root, faults);
+            SchemaRules.CheckRoot(schema, HasStatus(version), root, errors);
             // What was accepted once stays valid, also if it was written under older rules.
             if (!schema.DeepEquals(FindBefore(version)?.Schema?.OpenAPIV3Schema))
             {
-                SchemaRules.Check(schema, root, faults);
+                SchemaRules.Check(schema, root, errors);
             }
         }
 
         if (parts.HasFlag(Parts.Subresources) && version.Subresources?.Scale is { } scale)
         {
-            VersionPathRules.CheckScale(scale, field.Child("subresources").Child("scale"), faults);
+            VersionPathRules.CheckScale(scale, field.Child("subresources").Child("scale"), errors);
         }
 
         if (parts.HasFlag(Parts.Columns))
         {
             VersionPathRules.CheckColumns(
-                version.AdditionalPrinterColumns ?? [], field.Child("additionalPrinterColumns"), faults);
+                version.AdditionalPrinterColumns ?? [], field.Child("additionalPrinterColumns"), errors);
         }
 
         if (parts.HasFlag(Parts.Selectable))
@@ -146,7 +146,7 @@ internal sealed class VersionRules(
             foreach (CustomResourceDefinitionVersion each in
                 _common.HasFlag(Parts.Selectable) && !_common.HasFlag(Parts.Schema) ? _all : [version])
             {
-                VersionPathRules.CheckSelectable(each, field.Child("selectableFields"), faults);
+                VersionPathRules.CheckSelectable(each, field.Child("selectableFields"), errors);
             }
         }
     }

@@ -9,40 +9,40 @@ internal sealed class ControllerRevisionRules : RulesOf<ControllerRevision>
 {
     private static readonly FieldPath Data = FieldPath.Of("data");
 
-    protected override void Check(ControllerRevision value, FieldFaults faults)
+    protected override void Check(ControllerRevision value, FieldFaults errors)
     {
     }
 
-    protected override void CheckNew(ControllerRevision value, FieldFaults faults)
+    protected override void CheckNew(ControllerRevision value, FieldFaults errors)
     {
         if (value.Data is null)
         {
-            faults.Required(Data, "data is mandatory");
+            errors.Required(Data, "data is mandatory");
         }
         else if (value.Data.Utf8.Span is not [(byte)'{', ..])
         {
-            faults.Required(Data, "data must be a valid JSON object");
+            errors.Required(Data, "data must be a valid JSON object");
         }
 
-        CheckNumber(value, faults);
+        CheckNumber(value, errors);
     }
 
     /// <summary>The data is immutable.</summary>
-    protected override void CheckChange(ControllerRevision value, ControllerRevision before, FieldFaults faults)
+    protected override void CheckChange(ControllerRevision value, ControllerRevision before, FieldFaults errors)
     {
         if (!Equals(value.Data, before.Data))
         {
-            faults.Immutable(Data, FieldValue.Of(value.Data, Objects.Codecs.RawJsonCodec.WriteJson));
+            errors.Immutable(Data, FieldValue.Of(value.Data, Objects.Codecs.RawJsonCodec.WriteJson));
         }
 
-        CheckNumber(value, faults);
+        CheckNumber(value, errors);
     }
 
-    private static void CheckNumber(ControllerRevision value, FieldFaults faults)
+    private static void CheckNumber(ControllerRevision value, FieldFaults errors)
     {
         if (value.Revision < 0)
         {
-            faults.Invalid(FieldPath.Of("revision"), value.Revision, "must be greater than or equal to 0");
+            errors.Invalid(FieldPath.Of("revision"), value.Revision, "must be greater than or equal to 0");
         }
     }
 }

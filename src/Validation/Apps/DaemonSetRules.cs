@@ -7,25 +7,25 @@ namespace Keelson.Validation.Apps;
 /// </summary>
 internal sealed class DaemonSetRules : RulesOf<DaemonSet>
 {
-    protected override void Check(DaemonSet value, FieldFaults faults)
+    protected override void Check(DaemonSet value, FieldFaults errors)
     {
         DaemonSetSpec spec = value.Spec;
         if (spec.Selector is not null)
         {
-            WorkloadRules.CheckSelector(spec.Selector, "daemonset", faults);
+            WorkloadRules.CheckSelector(spec.Selector, "daemonset", errors);
         }
 
-        _ = WorkloadRules.CheckLabels(spec.Selector, spec.Template, faults);
-        Pods.PodSpecRules.CheckTemplate(spec.Template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckAlwaysRestarts(spec.Template, "DaemonSet", faults);
+        _ = WorkloadRules.CheckLabels(spec.Selector, spec.Template, errors);
+        Pods.PodSpecRules.CheckTemplate(spec.Template, WorkloadRules.Template, errors);
+        WorkloadRules.CheckAlwaysRestarts(spec.Template, "DaemonSet", errors);
         FieldPath strategy = WorkloadRules.Spec.Child("updateStrategy");
         if (spec.UpdateStrategy.Type == "RollingUpdate")
         {
-            CheckUpdate(spec.UpdateStrategy.RollingUpdate, strategy.Child("rollingUpdate"), faults);
+            CheckUpdate(spec.UpdateStrategy.RollingUpdate, strategy.Child("rollingUpdate"), errors);
         }
         else if (spec.UpdateStrategy.Type != "OnDelete")
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 strategy,
                 FieldValue.Of(spec.UpdateStrategy, DaemonSetUpdateStrategy.WriteJson),
                 "RollingUpdate",
@@ -33,13 +33,13 @@ internal sealed class DaemonSetRules : RulesOf<DaemonSet>
         }
     }
 
-    protected override void CheckChange(DaemonSet value, DaemonSet before, FieldFaults faults)
+    protected override void CheckChange(DaemonSet value, DaemonSet before, FieldFaults errors)
     {
-        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, faults);
-        CheckWhole(value, faults);
+        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, errors);
+        CheckWhole(value, errors);
     }
 
-    protected override void CheckStatusChange(DaemonSet value, DaemonSet before, FieldFaults faults)
+    protected override void CheckStatusChange(DaemonSet value, DaemonSet before, FieldFaults errors)
     {
         DaemonSetStatus status = value.Status;
         ReplicaStatusRules.CheckCounts(
@@ -54,34 +54,34 @@ internal sealed class DaemonSetRules : RulesOf<DaemonSet>
                 ("numberUnavailable", status.NumberUnavailable),
                 ("collisionCount", status.CollisionCount),
             ],
-            faults);
-        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, faults);
+            errors);
+        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, errors);
     }
 
     /// <summary>Either the old pod stops first, or the new pod starts first.</summary>
-    private static void CheckUpdate(RollingUpdateDaemonSet? update, FieldPath field, FieldFaults faults)
+    private static void CheckUpdate(RollingUpdateDaemonSet? update, FieldPath field, FieldFaults errors)
     {
         if (update is null)
         {
-            faults.Required(field);
+            errors.Required(field);
             return;
         }
 
         FieldPath unavailable = field.Child("maxUnavailable");
         FieldPath surge = field.Child("maxSurge");
-        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, faults);
-        IntOrPercentRules.Check(update.MaxSurge, surge, faults);
-        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, faults);
-        IntOrPercentRules.CheckAtMost100Percent(update.MaxSurge, surge, faults);
+        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, errors);
+        IntOrPercentRules.Check(update.MaxSurge, surge, errors);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, errors);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxSurge, surge, errors);
         bool hasUnavailable = IntOrPercentRules.ValueOf(update.MaxUnavailable) != 0;
         bool hasSurge = IntOrPercentRules.ValueOf(update.MaxSurge) != 0;
         if (hasUnavailable && hasSurge)
         {
-            faults.Invalid(surge, update.MaxSurge!.Value, "may not be set when maxUnavailable is non-zero");
+            errors.Invalid(surge, update.MaxSurge!.Value, "may not be set when maxUnavailable is non-zero");
         }
         else if (!hasUnavailable && !hasSurge)
         {
-            faults.Required(unavailable, "cannot be 0 when maxSurge is 0");
+            errors.Required(unavailable, "cannot be 0 when maxSurge is 0");
         }
     }
 }

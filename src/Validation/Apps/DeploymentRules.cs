@@ -7,15 +7,15 @@ namespace Keelson.Validation.Apps;
 /// </summary>
 internal sealed class DeploymentRules : RulesOf<Deployment>
 {
-    protected override void Check(Deployment value, FieldFaults faults)
+    protected override void Check(Deployment value, FieldFaults errors)
     {
         DeploymentSpec spec = value.Spec;
-        WorkloadRules.CheckSelector(spec.Selector, "deployment", faults);
-        ReplicaSetRules.CheckTemplate(spec.Selector, spec.Template, faults);
-        CheckStrategy(spec.Strategy, WorkloadRules.Spec.Child("strategy"), faults);
+        WorkloadRules.CheckSelector(spec.Selector, "deployment", errors);
+        ReplicaSetRules.CheckTemplate(spec.Selector, spec.Template, errors);
+        CheckStrategy(spec.Strategy, WorkloadRules.Spec.Child("strategy"), errors);
         if (spec.ProgressDeadlineSeconds < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 WorkloadRules.Spec.Child("progressDeadlineSeconds"),
                 spec.ProgressDeadlineSeconds,
                 "must be greater than or equal to 0");
@@ -23,20 +23,20 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
 
         if (spec.ProgressDeadlineSeconds is { } seconds && seconds <= spec.MinReadySeconds)
         {
-            faults.Invalid(
+            errors.Invalid(
                 WorkloadRules.Spec.Child("progressDeadlineSeconds"),
                 seconds,
                 "must be greater than minReadySeconds");
         }
     }
 
-    protected override void CheckChange(Deployment value, Deployment before, FieldFaults faults)
+    protected override void CheckChange(Deployment value, Deployment before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
-        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, faults);
+        CheckWhole(value, errors);
+        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, errors);
     }
 
-    protected override void CheckStatusChange(Deployment value, Deployment before, FieldFaults faults)
+    protected override void CheckStatusChange(Deployment value, Deployment before, FieldFaults errors)
     {
         DeploymentStatus status = value.Status;
         ReplicaStatusRules.CheckCounts(
@@ -49,7 +49,7 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
                 ("unavailableReplicas", status.UnavailableReplicas),
                 ("collisionCount", status.CollisionCount),
             ],
-            faults);
+            errors);
         ReplicaStatusRules.CheckParts(
             status.Replicas,
             [
@@ -57,22 +57,22 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
                 ("readyReplicas", status.ReadyReplicas),
                 ("availableReplicas", status.AvailableReplicas),
             ],
-            faults);
-        ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", faults);
-        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, faults);
+            errors);
+        ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", errors);
+        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, errors);
     }
 
-    private static void CheckStrategy(DeploymentStrategy strategy, FieldPath field, FieldFaults faults)
+    private static void CheckStrategy(DeploymentStrategy strategy, FieldPath field, FieldFaults errors)
     {
         FieldPath rolling = field.Child("rollingUpdate");
         if (strategy is { Type: "Recreate", RollingUpdate: not null })
         {
-            faults.Forbidden(rolling, "may not be specified when strategy `type` is 'Recreate'");
+            errors.Forbidden(rolling, "may not be specified when strategy `type` is 'Recreate'");
         }
 
         if (strategy.Type is not ("Recreate" or "RollingUpdate"))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 field, FieldValue.Of(strategy, DeploymentStrategy.WriteJson), "Recreate", "RollingUpdate");
         }
 
@@ -82,14 +82,14 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
         }
 
         FieldPath unavailable = rolling.Child("maxUnavailable");
-        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, faults);
-        IntOrPercentRules.Check(update.MaxSurge, rolling.Child("maxSurge"), faults);
+        IntOrPercentRules.Check(update.MaxUnavailable, unavailable, errors);
+        IntOrPercentRules.Check(update.MaxSurge, rolling.Child("maxSurge"), errors);
         if (update.MaxUnavailable is { } max
             && IntOrPercentRules.ValueOf(max) == 0 && IntOrPercentRules.ValueOf(update.MaxSurge) == 0)
         {
-            faults.Invalid(unavailable, max, "may not be 0 when `maxSurge` is 0");
+            errors.Invalid(unavailable, max, "may not be 0 when `maxSurge` is 0");
         }
 
-        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, faults);
+        IntOrPercentRules.CheckAtMost100Percent(update.MaxUnavailable, unavailable, errors);
     }
 }

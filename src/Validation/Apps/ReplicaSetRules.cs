@@ -10,38 +10,38 @@ namespace Keelson.Validation.Apps;
 internal sealed class ReplicaSetRules : RulesOf<ReplicaSet>
 {
     /// <summary>Also used for deployments, which create replica sets.</summary>
-    public static void CheckTemplate(LabelSelector? selector, PodTemplateSpec template, FieldFaults faults)
+    public static void CheckTemplate(LabelSelector? selector, PodTemplateSpec template, FieldFaults errors)
     {
-        if (!WorkloadRules.CheckLabels(selector, template, faults))
+        if (!WorkloadRules.CheckLabels(selector, template, errors))
         {
-            faults.Invalid(
+            errors.Invalid(
                 WorkloadRules.Spec.Child("selector"),
                 FieldValue.Of(selector, LabelSelector.WriteJson),
                 "invalid label selector");
             return;
         }
 
-        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckAlwaysRestarts(template, "ReplicaSet", faults);
+        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, errors);
+        WorkloadRules.CheckAlwaysRestarts(template, "ReplicaSet", errors);
     }
 
-    protected override void Check(ReplicaSet value, FieldFaults faults)
+    protected override void Check(ReplicaSet value, FieldFaults errors)
     {
-        WorkloadRules.CheckSelector(value.Spec.Selector, "deployment", faults);
-        CheckTemplate(value.Spec.Selector, value.Spec.Template, faults);
+        WorkloadRules.CheckSelector(value.Spec.Selector, "deployment", errors);
+        CheckTemplate(value.Spec.Selector, value.Spec.Template, errors);
     }
 
-    protected override void CheckChange(ReplicaSet value, ReplicaSet before, FieldFaults faults)
+    protected override void CheckChange(ReplicaSet value, ReplicaSet before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
-        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, faults);
+        CheckWhole(value, errors);
+        WorkloadRules.CheckSameSelector(value.Spec.Selector, before.Spec.Selector, errors);
     }
 
-    protected override void CheckStatusChange(ReplicaSet value, ReplicaSet before, FieldFaults faults) =>
-        CheckCounts(value.Status, faults);
+    protected override void CheckStatusChange(ReplicaSet value, ReplicaSet before, FieldFaults errors) =>
+        CheckCounts(value.Status, errors);
 
     /// <summary>Also used for replication controllers.</summary>
-    public static void CheckCounts(ReplicaSetStatus status, FieldFaults faults)
+    public static void CheckCounts(ReplicaSetStatus status, FieldFaults errors)
     {
         (string, int)[] parts =
         [
@@ -50,8 +50,8 @@ internal sealed class ReplicaSetRules : RulesOf<ReplicaSet>
             ("availableReplicas", status.AvailableReplicas),
         ];
         ReplicaStatusRules.CheckCounts(
-            [("replicas", status.Replicas), .. parts, ("observedGeneration", status.ObservedGeneration)], faults);
-        ReplicaStatusRules.CheckParts(status.Replicas, parts, faults);
-        ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", faults);
+            [("replicas", status.Replicas), .. parts, ("observedGeneration", status.ObservedGeneration)], errors);
+        ReplicaStatusRules.CheckParts(status.Replicas, parts, errors);
+        ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", errors);
     }
 }

@@ -6,30 +6,30 @@ namespace Keelson.Validation.Apps;
 /// <summary>kubernetes, pkg/apis/core/validation: ValidateReplicationControllerSpec.</summary>
 internal sealed class ReplicationControllerRules : RulesOf<ReplicationController>
 {
-    protected override void Check(ReplicationController value, FieldFaults faults)
+    protected override void Check(ReplicationController value, FieldFaults errors)
     {
         if (value.Spec.Selector is not { Count: > 0 })
         {
-            faults.Required(WorkloadRules.Spec.Child("selector"));
+            errors.Required(WorkloadRules.Spec.Child("selector"));
         }
 
         if (value.Spec.Template is not { } template)
         {
-            faults.Required(WorkloadRules.Template);
+            errors.Required(WorkloadRules.Template);
             return;
         }
 
-        _ = WorkloadRules.CheckLabels(new LabelSelector { MatchLabels = value.Spec.Selector }, template, faults);
-        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, faults);
-        WorkloadRules.CheckAlwaysRestarts(template, "ReplicationController", faults);
+        _ = WorkloadRules.CheckLabels(new LabelSelector { MatchLabels = value.Spec.Selector }, template, errors);
+        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, errors);
+        WorkloadRules.CheckAlwaysRestarts(template, "ReplicationController", errors);
     }
 
     protected override void CheckChange(
-        ReplicationController value, ReplicationController before, FieldFaults faults) =>
-        CheckWholeTwice(value, faults);
+        ReplicationController value, ReplicationController before, FieldFaults errors) =>
+        CheckWholeTwice(value, errors);
 
     protected override void CheckStatusChange(
-        ReplicationController value, ReplicationController before, FieldFaults faults) => ReplicaSetRules.CheckCounts(
+        ReplicationController value, ReplicationController before, FieldFaults errors) => ReplicaSetRules.CheckCounts(
         new()
         {
             Replicas = value.Status.Replicas,
@@ -38,5 +38,5 @@ internal sealed class ReplicationControllerRules : RulesOf<ReplicationController
             AvailableReplicas = value.Status.AvailableReplicas,
             ObservedGeneration = value.Status.ObservedGeneration,
         },
-        faults);
+        errors);
 }

@@ -8,45 +8,45 @@ namespace Keelson.Validation.Apps;
 /// <summary>kubernetes, pkg/apis/apps/validation: ValidateStatefulSetSpec, ValidateStatefulSetUpdate.</summary>
 internal sealed class StatefulSetRules : RulesOf<StatefulSet>
 {
-    protected override void Check(StatefulSet value, FieldFaults faults)
+    protected override void Check(StatefulSet value, FieldFaults errors)
     {
-        CheckService(value.Spec.ServiceName, faults);
-        CheckSpec(value.Spec, faults);
-        StatefulSetTemplateRules.Check(value.Spec, faults);
+        CheckService(value.Spec.ServiceName, errors);
+        CheckSpec(value.Spec, errors);
+        StatefulSetTemplateRules.Check(value.Spec, errors);
     }
 
-    protected override void CheckNew(StatefulSet value, FieldFaults faults)
+    protected override void CheckNew(StatefulSet value, FieldFaults errors)
     {
         List<PersistentVolumeClaim> claims = value.Spec.VolumeClaimTemplates ?? [];
         for (int index = 0; index < claims.Count; index++)
         {
             PersistentVolumeClaimSpec claim = claims[index].Spec;
             FieldPath field = WorkloadRules.Spec.Child("volumeClaimTemplates").At(index).Child("spec");
-            int start = faults.Count;
-            PersistentVolumeClaimRules.CheckSpec(claim, field, faults);
-            faults.Overlap(start, () => claim.CheckFields(field, faults));
+            int start = errors.Count;
+            PersistentVolumeClaimRules.CheckSpec(claim, field, errors);
+            errors.Overlap(start, () => claim.CheckFields(field, errors));
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 
     /// <summary>These rules are newer than many existing sets, so updates are not checked for them.</summary>
-    protected override void CheckChange(StatefulSet value, StatefulSet before, FieldFaults faults)
+    protected override void CheckChange(StatefulSet value, StatefulSet before, FieldFaults errors)
     {
         if (value.Spec.ServiceName != before.Spec.ServiceName)
         {
-            CheckService(value.Spec.ServiceName, faults);
+            CheckService(value.Spec.ServiceName, errors);
         }
 
-        int start = faults.Count;
-        CheckSpec(value.Spec, faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        CheckSpec(value.Spec, errors);
+        CheckRest(value, start, errors);
         var old = new FieldFaults();
         CheckSpec(before.Spec, old);
         StatefulSetTemplateRules.Check(before.Spec, old);
         if (old.Count == 0)
         {
-            StatefulSetTemplateRules.Check(value.Spec, faults);
+            StatefulSetTemplateRules.Check(value.Spec, errors);
         }
 
         StatefulSetSpec rest = value.Spec.Clone();
@@ -59,7 +59,7 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
         rest.PersistentVolumeClaimRetentionPolicy = before.Spec.PersistentVolumeClaimRetentionPolicy;
         if (!rest.DeepEquals(before.Spec))
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 WorkloadRules.Spec,
                 "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', "
                     + "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and "
@@ -67,7 +67,7 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
         }
     }
 
-    protected override void CheckStatusChange(StatefulSet value, StatefulSet before, FieldFaults faults)
+    protected override void CheckStatusChange(StatefulSet value, StatefulSet before, FieldFaults errors)
     {
         StatefulSetStatus status = value.Status;
         ReplicaStatusRules.CheckCounts(
@@ -80,7 +80,7 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
                 ("observedGeneration", status.ObservedGeneration),
                 ("collisionCount", status.CollisionCount),
             ],
-            faults);
+            errors);
         ReplicaStatusRules.CheckParts(
             status.Replicas,
             [
@@ -89,53 +89,53 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
                 ("updatedReplicas", status.UpdatedReplicas),
                 ("availableReplicas", status.AvailableReplicas),
             ],
-            faults);
+            errors);
         ReplicaStatusRules.CheckAvailable(
-            status.AvailableReplicas, status.ReadyReplicas, "status.readyReplicas", faults);
-        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, faults);
+            status.AvailableReplicas, status.ReadyReplicas, "status.readyReplicas", errors);
+        ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, errors);
     }
 
     /// <summary>The service's name becomes part of the pods' host names.</summary>
-    private static void CheckService(string name, FieldFaults faults)
+    private static void CheckService(string name, FieldFaults errors)
     {
         if (name.Length > 0)
         {
-            faults.InvalidIf(WorkloadRules.Spec.Child("serviceName"), name, Names.FaultsOfDnsLabel(name));
+            errors.InvalidIf(WorkloadRules.Spec.Child("serviceName"), name, Names.FaultsOfDnsLabel(name));
         }
     }
 
-    private static void CheckSpec(StatefulSetSpec spec, FieldFaults faults)
+    private static void CheckSpec(StatefulSetSpec spec, FieldFaults errors)
     {
         if (spec.PodManagementPolicy is not ("OrderedReady" or "Parallel"))
         {
-            faults.Invalid(
+            errors.Invalid(
                 WorkloadRules.Spec.Child("podManagementPolicy"),
                 spec.PodManagementPolicy,
                 "must be 'OrderedReady' or 'Parallel'");
         }
 
-        CheckStrategy(spec.UpdateStrategy, WorkloadRules.Spec.Child("updateStrategy"), faults);
-        WorkloadRules.CheckSelector(spec.Selector, "statefulset", faults);
-        if (!WorkloadRules.CheckLabels(spec.Selector, spec.Template, faults))
+        CheckStrategy(spec.UpdateStrategy, WorkloadRules.Spec.Child("updateStrategy"), errors);
+        WorkloadRules.CheckSelector(spec.Selector, "statefulset", errors);
+        if (!WorkloadRules.CheckLabels(spec.Selector, spec.Template, errors))
         {
-            faults.Invalid(
+            errors.Invalid(
                 WorkloadRules.Spec.Child("selector"), FieldValue.Of(spec.Selector, LabelSelector.WriteJson), "");
         }
 
         Dictionary<string, string>? annotations = spec.Template.Metadata.Annotations;
         FieldPath field = WorkloadRules.Template.Child("annotations");
-        LabelRules.Check(spec.Template.Metadata.Labels, WorkloadRules.Template.Child("labels"), faults);
-        ObjectMetaRules.CheckAnnotations(annotations, field, faults);
-        Pods.PodAnnotationRules.Check(annotations, spec.Template.Spec, field, faults);
-        WorkloadRules.CheckAlwaysRestarts(spec.Template, "StatefulSet", faults);
+        LabelRules.Check(spec.Template.Metadata.Labels, WorkloadRules.Template.Child("labels"), errors);
+        ObjectMetaRules.CheckAnnotations(annotations, field, errors);
+        Pods.PodAnnotationRules.Check(annotations, spec.Template.Spec, field, errors);
+        WorkloadRules.CheckAlwaysRestarts(spec.Template, "StatefulSet", errors);
     }
 
-    private static void CheckStrategy(StatefulSetUpdateStrategy strategy, FieldPath field, FieldFaults faults)
+    private static void CheckStrategy(StatefulSetUpdateStrategy strategy, FieldPath field, FieldFaults errors)
     {
         FieldPath rolling = field.Child("rollingUpdate");
         if (strategy is { Type: "OnDelete", RollingUpdate: not null })
         {
-            faults.Invalid(
+            errors.Invalid(
                 rolling,
                 FieldValue.Of(strategy.RollingUpdate, RollingUpdateStatefulSetStrategy.WriteJson),
                 "only allowed for updateStrategy 'RollingUpdate'");
@@ -143,17 +143,17 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
         else if (strategy is { Type: "RollingUpdate", RollingUpdate.MaxUnavailable: { } max })
         {
             FieldPath unavailable = rolling.Child("maxUnavailable");
-            IntOrPercentRules.Check(max, unavailable, faults);
+            IntOrPercentRules.Check(max, unavailable, errors);
             if (IntOrPercentRules.ValueOf(max) == 0)
             {
-                faults.Invalid(unavailable, max, "cannot be 0");
+                errors.Invalid(unavailable, max, "cannot be 0");
             }
 
-            IntOrPercentRules.CheckAtMost100Percent(max, unavailable, faults);
+            IntOrPercentRules.CheckAtMost100Percent(max, unavailable, errors);
         }
         else if (strategy.Type is not ("OnDelete" or "RollingUpdate"))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 FieldValue.Of(strategy, StatefulSetUpdateStrategy.WriteJson),
                 "must be 'RollingUpdate' or 'OnDelete'");

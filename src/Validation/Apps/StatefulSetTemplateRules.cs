@@ -9,15 +9,15 @@ namespace Keelson.Validation.Apps;
 /// </summary>
 internal static class StatefulSetTemplateRules
 {
-    public static void Check(StatefulSetSpec spec, FieldFaults faults)
+    public static void Check(StatefulSetSpec spec, FieldFaults errors)
     {
         PodTemplateSpec template = spec.Template.Clone();
         template.Spec.Hostname = "";
         template.Spec.Subdomain = "";
         template.Spec.Volumes = VolumesOf(spec);
-        int start = faults.Count;
-        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, faults);
-        faults.Overlap(start, () => template.CheckFields(WorkloadRules.Template, faults));
+        int start = errors.Count;
+        Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, errors);
+        errors.Overlap(start, () => template.CheckFields(WorkloadRules.Template, errors));
     }
 
     /// <summary>Volumes of claim templates replace those with the same name.</summary>

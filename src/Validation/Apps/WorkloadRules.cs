@@ -12,19 +12,19 @@ internal static class WorkloadRules
 
     /// <param name="selector">Required.</param>
     /// <param name="kind">The kind in the message; upstream says "deployment" for replica sets too.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void CheckSelector(LabelSelector? selector, string kind, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void CheckSelector(LabelSelector? selector, string kind, FieldFaults errors)
     {
         if (selector is null)
         {
-            faults.Required(Spec.Child("selector"));
+            errors.Required(Spec.Child("selector"));
             return;
         }
 
-        LabelRules.CheckSelector(selector, Spec.Child("selector"), faults);
+        LabelRules.CheckSelector(selector, Spec.Child("selector"), errors);
         if (LabelRules.IsEmpty(selector))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("selector"),
                 FieldValue.Of(selector, LabelSelector.WriteJson),
                 $"empty selector is invalid for {kind}");
@@ -33,7 +33,7 @@ internal static class WorkloadRules
 
     /// <summary>The selector must match the labels of the template.</summary>
     /// <returns>False if the selector is invalid.</returns>
-    public static bool CheckLabels(LabelSelector? selector, PodTemplateSpec template, FieldFaults faults)
+    public static bool CheckLabels(LabelSelector? selector, PodTemplateSpec template, FieldFaults errors)
     {
         List<LabelRequirement>? requirements = selector is null ? [] : LabelRules.Read(selector);
         if (requirements is null)
@@ -43,7 +43,7 @@ internal static class WorkloadRules
 
         if (selector is null || !requirements.TrueForAll(requirement => requirement.Matches(template.Metadata.Labels)))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Template.Child("metadata").Child("labels"),
                 template.Metadata.Labels,
                 "`selector` does not match template `labels`");
@@ -53,27 +53,27 @@ internal static class WorkloadRules
     }
 
     /// <summary>The restart policy must be Always, and the pods may have no deadline.</summary>
-    public static void CheckAlwaysRestarts(PodTemplateSpec template, string kind, FieldFaults faults)
+    public static void CheckAlwaysRestarts(PodTemplateSpec template, string kind, FieldFaults errors)
     {
         FieldPath spec = Template.Child("spec");
         if (template.Spec.RestartPolicy is not ("Always" or ""))
         {
-            faults.NotSupported(spec.Child("restartPolicy"), template.Spec.RestartPolicy, "Always");
+            errors.NotSupported(spec.Child("restartPolicy"), template.Spec.RestartPolicy, "Always");
         }
 
         if (template.Spec.ActiveDeadlineSeconds is not null)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 spec.Child("activeDeadlineSeconds"), $"activeDeadlineSeconds in {kind} is not Supported");
         }
     }
 
     /// <summary>The selector is immutable: existing pods would no longer belong to the object.</summary>
-    public static void CheckSameSelector(LabelSelector? selector, LabelSelector? before, FieldFaults faults)
+    public static void CheckSameSelector(LabelSelector? selector, LabelSelector? before, FieldFaults errors)
     {
         if (!LabelSelector.AreEqual(selector, before))
         {
-            faults.Immutable(Spec.Child("selector"), FieldValue.Of(selector, LabelSelector.WriteJson));
+            errors.Immutable(Spec.Child("selector"), FieldValue.Of(selector, LabelSelector.WriteJson));
         }
     }
 }

@@ -7,31 +7,31 @@ namespace Keelson.Validation.Autoscaling;
 /// </summary>
 internal sealed class AutoscalerV1Rules : RulesOf<HorizontalPodAutoscaler>
 {
-    protected override void Check(HorizontalPodAutoscaler value, FieldFaults faults) =>
-        CheckSpec(value.Spec, null, faults);
+    protected override void Check(HorizontalPodAutoscaler value, FieldFaults errors) =>
+        CheckSpec(value.Spec, null, errors);
 
     protected override void CheckChange(
-        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults faults)
+        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckSpec(value.Spec, before.Spec.ScaleTargetRef.ApiVersion, faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        CheckSpec(value.Spec, before.Spec.ScaleTargetRef.ApiVersion, errors);
+        CheckRest(value, start, errors);
     }
 
-    private static void CheckSpec(HorizontalPodAutoscalerSpec spec, string? versionBefore, FieldFaults faults)
+    private static void CheckSpec(HorizontalPodAutoscalerSpec spec, string? versionBefore, FieldFaults errors)
     {
         FieldPath target = FieldPath.Of("spec", "scaleTargetRef");
-        ScaleTargetRules.CheckBounds(spec.MinReplicas, spec.MaxReplicas, faults);
-        ScaleTargetRules.CheckReference(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.Name, target, faults);
+        ScaleTargetRules.CheckBounds(spec.MinReplicas, spec.MaxReplicas, errors);
+        ScaleTargetRules.CheckReference(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.Name, target, errors);
         if (spec.ScaleTargetRef.ApiVersion != versionBefore)
         {
-            ScaleTargetRules.CheckVersion(spec.ScaleTargetRef.ApiVersion, true, target, faults);
+            ScaleTargetRules.CheckVersion(spec.ScaleTargetRef.ApiVersion, true, target, errors);
         }
 
         if (spec.TargetCPUUtilizationPercentage < 1)
         {
             // Upstream validates version 2 and reports its path.
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("spec", "metrics").At(0).Child("resource").Child("target").Child("averageUtilization"),
                 spec.TargetCPUUtilizationPercentage,
                 "must be greater than 0");

@@ -10,52 +10,52 @@ internal sealed class AutoscalerV2Rules : RulesOf<HorizontalPodAutoscaler>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(HorizontalPodAutoscaler value, FieldFaults faults) =>
-        CheckSpec(value.Spec, null, faults);
+    protected override void Check(HorizontalPodAutoscaler value, FieldFaults errors) =>
+        CheckSpec(value.Spec, null, errors);
 
     protected override void CheckChange(
-        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults faults)
+        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckSpec(value.Spec, before.Spec.ScaleTargetRef.ApiVersion, faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        CheckSpec(value.Spec, before.Spec.ScaleTargetRef.ApiVersion, errors);
+        CheckRest(value, start, errors);
     }
 
-    private static void CheckSpec(HorizontalPodAutoscalerSpec spec, string? versionBefore, FieldFaults faults)
+    private static void CheckSpec(HorizontalPodAutoscalerSpec spec, string? versionBefore, FieldFaults errors)
     {
         FieldPath target = FieldPath.Of("spec", "scaleTargetRef");
-        ScaleTargetRules.CheckBounds(spec.MinReplicas, spec.MaxReplicas, faults);
-        ScaleTargetRules.CheckReference(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.Name, target, faults);
+        ScaleTargetRules.CheckBounds(spec.MinReplicas, spec.MaxReplicas, errors);
+        ScaleTargetRules.CheckReference(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.Name, target, errors);
         if (spec.ScaleTargetRef.ApiVersion != versionBefore)
         {
-            ScaleTargetRules.CheckVersion(spec.ScaleTargetRef.ApiVersion, true, target, faults);
+            ScaleTargetRules.CheckVersion(spec.ScaleTargetRef.ApiVersion, true, target, errors);
         }
 
         for (int index = 0; index < (spec.Metrics?.Count ?? 0); index++)
         {
-            MetricRules.Check(spec.Metrics![index], Spec.Child("metrics").At(index), faults);
+            MetricRules.Check(spec.Metrics![index], Spec.Child("metrics").At(index), errors);
         }
 
         if (spec.MinReplicas == 0 && spec.Metrics?.Exists(static metric =>
             metric.Type is "Object" or "External") != true)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("metrics"),
                 "must specify at least one Object or External metric to support scaling to zero replicas");
         }
 
         FieldPath behavior = Spec.Child("behavior");
-        CheckScaling(spec.Behavior?.ScaleUp, behavior.Child("scaleUp"), faults);
-        CheckScaling(spec.Behavior?.ScaleDown, behavior.Child("scaleDown"), faults);
+        CheckScaling(spec.Behavior?.ScaleUp, behavior.Child("scaleUp"), errors);
+        CheckScaling(spec.Behavior?.ScaleDown, behavior.Child("scaleDown"), errors);
     }
 
     protected override void CheckStatusChange(
-        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults faults) =>
+        HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults errors) =>
         ReplicaStatusRules.CheckCounts(
             [("currentReplicas", value.Status.CurrentReplicas), ("desiredReplicas", value.Status.DesiredReplicas)],
-            faults);
+            errors);
 
-    private static void CheckScaling(HPAScalingRules? rules, FieldPath field, FieldFaults faults)
+    private static void CheckScaling(HPAScalingRules? rules, FieldPath field, FieldFaults errors)
     {
         if (rules is null)
         {
@@ -65,50 +65,50 @@ internal sealed class AutoscalerV2Rules : RulesOf<HorizontalPodAutoscaler>
         FieldPath window = field.Child("stabilizationWindowSeconds");
         if (rules.StabilizationWindowSeconds < 0)
         {
-            faults.Invalid(window, rules.StabilizationWindowSeconds, "must be greater than or equal to zero");
+            errors.Invalid(window, rules.StabilizationWindowSeconds, "must be greater than or equal to zero");
         }
         else if (rules.StabilizationWindowSeconds > WindowSecondsMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 window, rules.StabilizationWindowSeconds, $"must be less than or equal to {WindowSecondsMax}");
         }
 
         if (rules.Policies is not { Count: > 0 })
         {
-            faults.Required(field.Child("policies"), "must specify at least one Policy");
+            errors.Required(field.Child("policies"), "must specify at least one Policy");
         }
 
         for (int index = 0; index < (rules.Policies?.Count ?? 0); index++)
         {
-            CheckPolicy(rules.Policies![index], field.Child("policies").At(index), faults);
+            CheckPolicy(rules.Policies![index], field.Child("policies").At(index), errors);
         }
 
         if (rules.Tolerance is { } tolerance && tolerance < default(Quantity))
         {
-            faults.Invalid(field.Child("tolerance"), tolerance, "must be greater or equal to zero");
+            errors.Invalid(field.Child("tolerance"), tolerance, "must be greater or equal to zero");
         }
     }
 
-    private static void CheckPolicy(HPAScalingPolicy policy, FieldPath field, FieldFaults faults)
+    private static void CheckPolicy(HPAScalingPolicy policy, FieldPath field, FieldFaults errors)
     {
         if (policy.Type is not ("Percent" or "Pods"))
         {
-            faults.NotSupported(field.Child("type"), policy.Type, "Percent", "Pods");
+            errors.NotSupported(field.Child("type"), policy.Type, "Percent", "Pods");
         }
 
         if (policy.Value <= 0)
         {
-            faults.Invalid(field.Child("value"), policy.Value, "must be greater than zero");
+            errors.Invalid(field.Child("value"), policy.Value, "must be greater than zero");
         }
 
         FieldPath period = field.Child("periodSeconds");
         if (policy.PeriodSeconds <= 0)
         {
-            faults.Invalid(period, policy.PeriodSeconds, "must be greater than zero");
+            errors.Invalid(period, policy.PeriodSeconds, "must be greater than zero");
         }
         else if (policy.PeriodSeconds > PeriodSecondsMax)
         {
-            faults.Invalid(period, policy.PeriodSeconds, $"must be less than or equal to {PeriodSecondsMax}");
+            errors.Invalid(period, policy.PeriodSeconds, $"must be less than or equal to {PeriodSecondsMax}");
         }
     }
 }

@@ -12,14 +12,14 @@ internal sealed class CronJobRules : RulesOf<CronJob>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(CronJob value, FieldFaults faults)
+    protected override void Check(CronJob value, FieldFaults errors)
     {
         FieldPath job = Spec.Child("jobTemplate").Child("spec");
         JobSpec spec = value.Spec.JobTemplate.Spec;
-        JobSpecRules.Check(spec, job, faults);
+        JobSpecRules.Check(spec, job, errors);
         if (spec.Selector is { } selector)
         {
-            faults.Invalid(
+            errors.Invalid(
                 job.Child("selector"),
                 FieldValue.Of(selector, LabelSelector.WriteJson),
                 "`selector` will be auto-generated");
@@ -27,49 +27,49 @@ internal sealed class CronJobRules : RulesOf<CronJob>
 
         if (spec.ManualSelector == true)
         {
-            faults.NotSupported(job.Child("manualSelector"), true, "nil", "false");
+            errors.NotSupported(job.Child("manualSelector"), true, "nil", "false");
         }
     }
 
-    protected override void CheckNew(CronJob value, FieldFaults faults)
+    protected override void CheckNew(CronJob value, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckSchedule(value.Spec, null, faults);
-        CheckZone(value.Spec.TimeZone, Spec.Child("timeZone"), faults);
-        Check(value, faults);
-        CheckRest(value, start, faults);
+        int start = errors.Count;
+        CheckSchedule(value.Spec, null, errors);
+        CheckZone(value.Spec.TimeZone, Spec.Child("timeZone"), errors);
+        Check(value, errors);
+        CheckRest(value, start, errors);
         if (value.Metadata.Name.Length > NameLengthMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("metadata", "name"),
                 value.Metadata.Name,
                 $"must be no more than {NameLengthMax} characters");
         }
     }
 
-    protected override void CheckChange(CronJob value, CronJob before, FieldFaults faults)
+    protected override void CheckChange(CronJob value, CronJob before, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckSchedule(value.Spec, before.Spec, faults);
+        int start = errors.Count;
+        CheckSchedule(value.Spec, before.Spec, errors);
         if (value.Spec.TimeZone != before.Spec.TimeZone)
         {
-            CheckZone(value.Spec.TimeZone, Spec.Child("timeZone"), faults);
+            CheckZone(value.Spec.TimeZone, Spec.Child("timeZone"), errors);
         }
 
-        Check(value, faults);
-        CheckRest(value, start, faults);
+        Check(value, errors);
+        CheckRest(value, start, errors);
     }
 
-    private static void CheckSchedule(CronJobSpec spec, CronJobSpec? before, FieldFaults faults)
+    private static void CheckSchedule(CronJobSpec spec, CronJobSpec? before, FieldFaults errors)
     {
         FieldPath field = Spec.Child("schedule");
         if (spec.Schedule.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
             return;
         }
 
-        faults.InvalidIf(field, spec.Schedule, ScheduleText.FaultOf(spec.Schedule));
+        errors.InvalidIf(field, spec.Schedule, ScheduleText.Validate(spec.Schedule));
         if (!spec.Schedule.Contains("TZ", StringComparison.Ordinal))
         {
             return;
@@ -77,32 +77,32 @@ internal sealed class CronJobRules : RulesOf<CronJob>
 
         if (before?.Schedule.Contains("TZ", StringComparison.Ordinal) != true)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, spec.Schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead");
         }
         else if (spec.TimeZone is not null)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, spec.Schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule");
         }
     }
 
-    private static void CheckZone(string? zone, FieldPath field, FieldFaults faults)
+    private static void CheckZone(string? zone, FieldPath field, FieldFaults errors)
     {
         if (zone?.Length == 0)
         {
-            faults.Invalid(field, "", "timeZone must be nil or non-empty string");
+            errors.Invalid(field, "", "timeZone must be nil or non-empty string");
         }
         else if (string.Equals(zone, "Local", StringComparison.OrdinalIgnoreCase))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 zone,
                 "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
         }
         else if (zone is not null && !TimeZoneNames.Contains(zone))
         {
-            faults.Invalid(field, zone, $"unknown time zone {zone}");
+            errors.Invalid(field, zone, $"unknown time zone {zone}");
         }
     }
 }

@@ -8,16 +8,16 @@ internal static class IndexRules
     /// <param name="text">May be empty.</param>
     /// <param name="completions">The number of indexes that the job has.</param>
     /// <param name="count">The number of listed indexes; 0 if the text is invalid.</param>
-    public static string? FaultOf(string text, int completions, out int count)
+    public static string? Validate(string text, int completions, out int count)
     {
         count = 0;
         int total = 0;
         int last = -1;
         foreach (string interval in text.Length == 0 ? [] : text.Split(','))
         {
-            if (FaultOfInterval(interval, completions, out int first, out int end) is { } fault)
+            if (ValidateInterval(interval, completions, out int first, out int end) is { } error)
             {
-                return fault;
+                return error;
             }
 
             if (last >= first)
@@ -60,7 +60,7 @@ internal static class IndexRules
         List<(int First, int Last)> intervals = [];
         foreach (string interval in text.Split(','))
         {
-            if (FaultOfInterval(interval, completions, out int first, out int last) is null)
+            if (ValidateInterval(interval, completions, out int first, out int last) is null)
             {
                 intervals.Add((first, last));
             }
@@ -69,7 +69,7 @@ internal static class IndexRules
         return intervals;
     }
 
-    private static string? FaultOfInterval(string interval, int completions, out int first, out int last)
+    private static string? ValidateInterval(string interval, int completions, out int first, out int last)
     {
         first = 0;
         last = 0;
@@ -80,16 +80,16 @@ internal static class IndexRules
                 + "at most two parts separated by '-'";
         }
 
-        if ((FaultOfIndex(ends[0], completions, out first) ?? FaultOfIndex(
-            ends[^1], completions, out last)) is { } fault)
+        if ((ValidateIndex(ends[0], completions, out first) ?? ValidateIndex(
+            ends[^1], completions, out last)) is { } error)
         {
-            return fault;
+            return error;
         }
 
         return ends.Length == 2 && first >= last ? $"non-increasing order, previous: {first}, current: {last}" : null;
     }
 
-    private static string? FaultOfIndex(string text, int completions, out int index) =>
+    private static string? ValidateIndex(string text, int completions, out int index) =>
         !int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out index)
             ? $"cannot convert string to integer for index: {GoStrings.Quote(text)}"
         : index >= completions ? $"too large index: {GoStrings.Quote(text)}"

@@ -11,7 +11,7 @@ internal static class JobConditionRules
     public static bool Is(JobStatus status, string type, string expected = "True") =>
         status.Conditions?.Exists(condition => condition.Type == type && condition.Status == expected) == true;
 
-    public static void Check(Job value, FieldPath field, FieldFaults faults)
+    public static void Check(Job value, FieldPath field, FieldFaults errors)
     {
         bool isComplete = Is(value.Status, "Complete");
         bool isFailed = Is(value.Status, "Failed");
@@ -30,11 +30,11 @@ internal static class JobConditionRules
                     "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"),
             ],
             field,
-            faults);
+            errors);
     }
 
     /// <summary>These conditions can never be removed.</summary>
-    public static void CheckChange(JobStatus status, JobStatus before, FieldPath field, FieldFaults faults)
+    public static void CheckChange(JobStatus status, JobStatus before, FieldPath field, FieldFaults errors)
     {
         InvalidIf(
             [
@@ -44,19 +44,19 @@ internal static class JobConditionRules
                 (IsDisabled("SuccessCriteriaMet"), "cannot disable the SuccessCriteriaMet=True condition"),
             ],
             field,
-            faults);
+            errors);
 
         bool IsDisabled(string type) => Is(before, type) && !Is(status, type);
     }
 
     private static void InvalidIf(
-        ReadOnlySpan<(bool IsFault, string Detail)> rules, FieldPath field, FieldFaults faults)
+        ReadOnlySpan<(bool IsError, string Detail)> rules, FieldPath field, FieldFaults errors)
     {
-        foreach ((bool isFault, string detail) in rules)
+        foreach ((bool isError, string detail) in rules)
         {
-            if (isFault)
+            if (isError)
             {
-                faults.Invalid(field, FieldValue.Omitted, detail);
+                errors.Invalid(field, FieldValue.Omitted, detail);
             }
         }
     }

@@ -8,7 +8,7 @@ namespace Keelson.Validation.Batch;
 /// </summary>
 internal static class JobIndexStatusRules
 {
-    public static void Check(Job value, JobStatus before, FieldPath status, FieldFaults faults)
+    public static void Check(Job value, JobStatus before, FieldPath status, FieldFaults errors)
     {
         string completed = value.Status.CompletedIndexes;
         string? failed = value.Status.FailedIndexes;
@@ -29,27 +29,27 @@ internal static class JobIndexStatusRules
 
         if (hasCompleted && completed.Length > 0 && value.Spec.CompletionMode != "Indexed")
         {
-            faults.Invalid(
+            errors.Invalid(
                 completedField, completed, "cannot set non-empty completedIndexes when non-indexed completion mode");
         }
 
         if (hasFailed && value.Spec.BackoffLimitPerIndex is null)
         {
-            faults.Invalid(
+            errors.Invalid(
                 failedField, failed, "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
         }
 
         if ((hasCompleted || hasFailed) && failed is not null && completions is not null
             && IndexRules.FirstCommon(completed, failed, completions.Value) is { } index)
         {
-            faults.Invalid(failedField, failed, $"failedIndexes and completedIndexes overlap at index: {index}");
+            errors.Invalid(failedField, failed, $"failedIndexes and completedIndexes overlap at index: {index}");
         }
 
         void CheckForm(string name, string indexes)
         {
-            if (completions is { } count && IndexRules.FaultOf(indexes, count, out _) is { } fault)
+            if (completions is { } count && IndexRules.Validate(indexes, count, out _) is { } error)
             {
-                faults.Invalid(status.Child(name), indexes, $"error parsing {name}: {fault}");
+                errors.Invalid(status.Child(name), indexes, $"error parsing {name}: {error}");
             }
         }
     }

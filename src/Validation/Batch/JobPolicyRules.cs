@@ -12,12 +12,12 @@ internal static class JobPolicyRules
     private const int ExitCodesMax = 255;
     private const int IndexesLengthMax = 64 * 1024;
 
-    public static void Check(JobSpec spec, FieldPath field, FieldFaults faults)
+    public static void Check(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         if (spec.PodFailurePolicy is { } failure)
         {
             FieldPath rules = field.Child("podFailurePolicy").Child("rules");
-            CheckCount(failure.Rules, rules, faults);
+            CheckCount(failure.Rules, rules, errors);
             HashSet<string> containers =
             [
                 .. (spec.Template.Spec.Containers ?? []).Select(static container => container.Name),
@@ -25,13 +25,13 @@ internal static class JobPolicyRules
             ];
             for (int index = 0; index < (failure.Rules?.Count ?? 0); index++)
             {
-                CheckFailure(failure.Rules![index], spec, containers, rules.At(index), faults);
+                CheckFailure(failure.Rules![index], spec, containers, rules.At(index), errors);
             }
         }
 
         if (spec is { SuccessPolicy: { } policy, CompletionMode: not "Indexed" })
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("successPolicy"),
                 FieldValue.Of(policy, SuccessPolicy.WriteJson),
                 "requires indexed completion mode");
@@ -41,67 +41,67 @@ internal static class JobPolicyRules
             FieldPath rules = field.Child("successPolicy").Child("rules");
             if (success.Rules is not { Count: > 0 })
             {
-                faults.Required(rules, "at least one rules must be specified when the successPolicy is specified");
+                errors.Required(rules, "at least one rules must be specified when the successPolicy is specified");
             }
 
-            CheckCount(success.Rules, rules, faults);
+            CheckCount(success.Rules, rules, errors);
             for (int index = 0; index < (success.Rules?.Count ?? 0); index++)
             {
-                CheckSuccess(success.Rules![index], spec.Completions ?? 0, rules.At(index), faults);
+                CheckSuccess(success.Rules![index], spec.Completions ?? 0, rules.At(index), errors);
             }
         }
 
-        CheckReplacement(spec, field.Child("podReplacementPolicy"), faults);
+        CheckReplacement(spec, field.Child("podReplacementPolicy"), errors);
     }
 
     /// <summary>A failure policy can only be applied to terminated pods, so replacements must wait for that.</summary>
-    private static void CheckReplacement(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckReplacement(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         string[] policies = spec.PodFailurePolicy is null ? ["Failed", "TerminatingOrFailed"] : ["Failed"];
         if (spec.PodReplacementPolicy is { } policy && !policies.Contains(policy))
         {
-            faults.NotSupported(field, policy, policies);
+            errors.NotSupported(field, policy, policies);
         }
     }
 
-    private static void CheckCount<T>(List<T>? rules, FieldPath field, FieldFaults faults)
+    private static void CheckCount<T>(List<T>? rules, FieldPath field, FieldFaults errors)
     {
         if (rules?.Count > RulesMax)
         {
-            faults.TooMany(field, rules.Count, RulesMax);
+            errors.TooMany(field, rules.Count, RulesMax);
         }
     }
 
     private static void CheckFailure(
-        PodFailurePolicyRule rule, JobSpec spec, HashSet<string> containers, FieldPath field, FieldFaults faults)
+        PodFailurePolicyRule rule, JobSpec spec, HashSet<string> containers, FieldPath field, FieldFaults errors)
     {
         if (rule.Action.Length == 0)
         {
-            faults.Required(field.Child("action"));
+            errors.Required(field.Child("action"));
         }
 
         if (rule.Action == "FailIndex" && spec.BackoffLimitPerIndex is null)
         {
-            faults.Invalid(field.Child("action"), rule.Action, "requires the backoffLimitPerIndex to be set");
+            errors.Invalid(field.Child("action"), rule.Action, "requires the backoffLimitPerIndex to be set");
         }
 
         if (rule.OnExitCodes is { } codes)
         {
-            CheckExitCodes(codes, containers, field.Child("onExitCodes"), faults);
+            CheckExitCodes(codes, containers, field.Child("onExitCodes"), errors);
         }
 
-        CheckCount(rule.OnPodConditions, field.Child("onPodConditions"), faults);
+        CheckCount(rule.OnPodConditions, field.Child("onPodConditions"), errors);
         for (int index = 0; index < (rule.OnPodConditions?.Count ?? 0); index++)
         {
             string type = rule.OnPodConditions![index].Type;
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("onPodConditions").At(index).Child("type"), type, Names.FaultsOfQualifiedName(type));
         }
 
         bool hasConditions = rule.OnPodConditions is { Count: > 0 };
         if (rule.OnExitCodes is not null == hasConditions)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field,
                 FieldValue.Omitted,
                 hasConditions
@@ -114,16 +114,16 @@ internal static class JobPolicyRules
         PodFailurePolicyOnExitCodesRequirement codes,
         HashSet<string> containers,
         FieldPath field,
-        FieldFaults faults)
+        FieldFaults errors)
     {
         if (codes.Operator.Length == 0)
         {
-            faults.Required(field.Child("operator"));
+            errors.Required(field.Child("operator"));
         }
 
         if (codes.ContainerName is { } name && !containers.Contains(name))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("containerName"),
                 name,
                 "must be one of the container or initContainer names in the pod template");
@@ -133,11 +133,11 @@ internal static class JobPolicyRules
         List<int> values = codes.Values ?? [];
         if (values.Count == 0)
         {
-            faults.Invalid(path, Write(codes.Values), "at least one value is required");
+            errors.Invalid(path, Write(codes.Values), "at least one value is required");
         }
         else if (values.Count > ExitCodesMax)
         {
-            faults.TooMany(path, values.Count, ExitCodesMax);
+            errors.TooMany(path, values.Count, ExitCodesMax);
         }
 
         HashSet<int> seen = [];
@@ -145,18 +145,18 @@ internal static class JobPolicyRules
         {
             if (codes.Operator == "In" && values[index] == 0)
             {
-                faults.Invalid(path.At(index), 0, "must not be 0 for the In operator");
+                errors.Invalid(path.At(index), 0, "must not be 0 for the In operator");
             }
 
             if (!seen.Add(values[index]))
             {
-                faults.Duplicate(path.At(index), values[index]);
+                errors.Duplicate(path.At(index), values[index]);
             }
         }
 
         if (!values.SequenceEqual(values.Order()))
         {
-            faults.Invalid(path, Write(values), "must be ordered");
+            errors.Invalid(path, Write(values), "must be ordered");
         }
     }
 
@@ -164,11 +164,11 @@ internal static class JobPolicyRules
         FieldValue.Of(values, static (json, list) =>
             Objects.Codecs.ListCodec.WriteJson(json, list, Objects.Codecs.Int32Codec.WriteJson));
 
-    private static void CheckSuccess(SuccessPolicyRule rule, int completions, FieldPath field, FieldFaults faults)
+    private static void CheckSuccess(SuccessPolicyRule rule, int completions, FieldPath field, FieldFaults errors)
     {
         if (rule is { SucceededCount: null, SucceededIndexes: null })
         {
-            faults.Required(field, "at least one of succeededCount or succeededIndexes must be specified");
+            errors.Required(field, "at least one of succeededCount or succeededIndexes must be specified");
         }
 
         int indexes = 0;
@@ -177,18 +177,18 @@ internal static class JobPolicyRules
             FieldPath path = field.Child("succeededIndexes");
             if (text.Length > IndexesLengthMax)
             {
-                faults.TooLong(path, IndexesLengthMax);
+                errors.TooLong(path, IndexesLengthMax);
             }
 
-            if (IndexRules.FaultOf(text, completions, out indexes) is { } fault)
+            if (IndexRules.Validate(text, completions, out indexes) is { } error)
             {
-                faults.Invalid(path, text, $"error parsing succeededIndexes: {fault}");
+                errors.Invalid(path, text, $"error parsing succeededIndexes: {error}");
             }
         }
 
         if (rule.SucceededCount > completions)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("succeededCount"),
                 rule.SucceededCount,
                 $"must be less than or equal to {completions} (the number of specified completions)");
@@ -196,7 +196,7 @@ internal static class JobPolicyRules
 
         if (rule.SucceededIndexes is not null && rule.SucceededCount > indexes)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("succeededCount"),
                 rule.SucceededCount,
                 $"must be less than or equal to {indexes} (the number of indexes in the specified "

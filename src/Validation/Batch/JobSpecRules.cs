@@ -12,55 +12,55 @@ internal static class JobSpecRules
     private const int ManagerLengthMax = 63;
     private const string NeedsIndexes = "requires indexed completion mode";
 
-    public static void Check(JobSpec spec, FieldPath field, FieldFaults faults)
+    public static void Check(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         if (spec.Completions < 0)
         {
-            faults.Invalid(field.Child("completions"), spec.Completions, "must be greater than or equal to 0");
+            errors.Invalid(field.Child("completions"), spec.Completions, "must be greater than or equal to 0");
         }
 
         if (spec is { MaxFailedIndexes: not null, BackoffLimitPerIndex: null })
         {
-            faults.Required(field.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified");
+            errors.Required(field.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified");
         }
 
         if (spec.ManagedBy is { } manager)
         {
-            faults.InvalidIf(field.Child("managedBy"), manager, Names.FaultsOfDomainPath(manager));
+            errors.InvalidIf(field.Child("managedBy"), manager, Names.FaultsOfDomainPath(manager));
             if (manager.Length > ManagerLengthMax)
             {
-                faults.TooLong(field.Child("managedBy"), ManagerLengthMax);
+                errors.TooLong(field.Child("managedBy"), ManagerLengthMax);
             }
         }
 
         if (spec.CompletionMode == "Indexed")
         {
-            CheckIndexed(spec, field, faults);
+            CheckIndexed(spec, field, errors);
         }
         else if (spec.CompletionMode is null or "NonIndexed")
         {
-            CheckNonIndexed(spec, field, faults);
+            CheckNonIndexed(spec, field, errors);
         }
         else
         {
-            faults.NotSupported(field.Child("completionMode"), spec.CompletionMode, "NonIndexed", "Indexed");
+            errors.NotSupported(field.Child("completionMode"), spec.CompletionMode, "NonIndexed", "Indexed");
         }
 
-        JobPolicyRules.Check(spec, field, faults);
-        Pods.PodSpecRules.CheckTemplate(spec.Template, field.Child("template"), faults);
-        CheckRestart(spec, field.Child("template").Child("spec").Child("restartPolicy"), faults);
+        JobPolicyRules.Check(spec, field, errors);
+        Pods.PodSpecRules.CheckTemplate(spec.Template, field.Child("template"), errors);
+        CheckRestart(spec, field.Child("template").Child("spec").Child("restartPolicy"), errors);
     }
 
-    private static void CheckIndexed(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckIndexed(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         if (spec.Completions is null)
         {
-            faults.Required(field.Child("completions"), "when completion mode is Indexed");
+            errors.Required(field.Child("completions"), "when completion mode is Indexed");
         }
 
         if (spec.Parallelism > IndexesMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("parallelism"),
                 spec.Parallelism,
                 $"must be less than or equal to {IndexesMax} when completion mode is Indexed");
@@ -68,7 +68,7 @@ internal static class JobSpecRules
 
         if (spec.MaxFailedIndexes > spec.Completions)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("maxFailedIndexes"),
                 spec.MaxFailedIndexes,
                 "must be less than or equal to completions");
@@ -76,7 +76,7 @@ internal static class JobSpecRules
 
         if (spec.MaxFailedIndexes > IndexesMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("maxFailedIndexes"),
                 spec.MaxFailedIndexes,
                 $"must be less than or equal to {IndexesMax}");
@@ -84,60 +84,60 @@ internal static class JobSpecRules
 
         if (spec is { Completions: > IndexesMax, BackoffLimitPerIndex: not null })
         {
-            CheckIndexLimits(spec, field, faults);
+            CheckIndexLimits(spec, field, errors);
         }
     }
 
     /// <summary>The status lists failed indexes, so their number is limited.</summary>
-    private static void CheckIndexLimits(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckIndexLimits(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         string detail = $"must be less than or equal to {ManyIndexesMax} when completions are above {IndexesMax} and "
             + "used with backoff limit per index";
         if (spec.MaxFailedIndexes is null)
         {
-            faults.Required(
+            errors.Required(
                 field.Child("maxFailedIndexes"), $"must be specified when completions is above {IndexesMax}");
         }
 
         if (spec.Parallelism > ManyIndexesMax)
         {
-            faults.Invalid(field.Child("parallelism"), spec.Parallelism, detail);
+            errors.Invalid(field.Child("parallelism"), spec.Parallelism, detail);
         }
 
         if (spec.MaxFailedIndexes > ManyIndexesMax)
         {
-            faults.Invalid(field.Child("maxFailedIndexes"), spec.MaxFailedIndexes, detail);
+            errors.Invalid(field.Child("maxFailedIndexes"), spec.MaxFailedIndexes, detail);
         }
     }
 
-    private static void CheckNonIndexed(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckNonIndexed(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         if (spec.BackoffLimitPerIndex is { } limit)
         {
-            faults.Invalid(field.Child("backoffLimitPerIndex"), limit, NeedsIndexes);
+            errors.Invalid(field.Child("backoffLimitPerIndex"), limit, NeedsIndexes);
         }
 
         if (spec.MaxFailedIndexes is { } max)
         {
-            faults.Invalid(field.Child("maxFailedIndexes"), max, NeedsIndexes);
+            errors.Invalid(field.Child("maxFailedIndexes"), max, NeedsIndexes);
         }
     }
 
     /// <summary>The pods of a job must terminate.</summary>
-    private static void CheckRestart(JobSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckRestart(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         string policy = spec.Template.Spec.RestartPolicy;
         if (policy is "Always" or "")
         {
-            faults.Required(field, "valid values: \"OnFailure\", \"Never\"");
+            errors.Required(field, "valid values: \"OnFailure\", \"Never\"");
         }
         else if (policy is not ("OnFailure" or "Never"))
         {
-            faults.NotSupported(field, policy, "OnFailure", "Never");
+            errors.NotSupported(field, policy, "OnFailure", "Never");
         }
         else if (spec.PodFailurePolicy is not null && policy != "Never")
         {
-            faults.Invalid(field, policy, "only \"Never\" is supported when podFailurePolicy is specified");
+            errors.Invalid(field, policy, "only \"Never\" is supported when podFailurePolicy is specified");
         }
     }
 }

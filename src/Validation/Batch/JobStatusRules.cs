@@ -11,7 +11,7 @@ internal static class JobStatusRules
 {
     private static readonly FieldPath Status = FieldPath.Of("status");
 
-    public static void Check(Job value, Job before, FieldFaults faults)
+    public static void Check(Job value, Job before, FieldFaults errors)
     {
         JobStatus status = value.Status;
         ReplicaStatusRules.CheckCounts(
@@ -22,31 +22,31 @@ internal static class JobStatusRules
                 ("ready", status.Ready),
                 ("terminating", status.Terminating),
             ],
-            faults);
-        CheckUncounted(status.UncountedTerminatedPods, Status.Child("uncountedTerminatedPods"), faults);
-        JobConditionRules.Check(value, Status.Child("conditions"), faults);
-        CheckTimes(status, faults);
+            errors);
+        CheckUncounted(status.UncountedTerminatedPods, Status.Child("uncountedTerminatedPods"), errors);
+        JobConditionRules.Check(value, Status.Child("conditions"), errors);
+        CheckTimes(status, errors);
         if (IsFinished(status))
         {
-            CheckFinished(value, before.Status, faults);
+            CheckFinished(value, before.Status, errors);
         }
 
-        JobIndexStatusRules.Check(value, before.Status, Status, faults);
+        JobIndexStatusRules.Check(value, before.Status, Status, errors);
         if (status.Ready > status.Active)
         {
-            faults.Invalid(Status.Child("ready"), status.Ready, "cannot set more ready pods than active");
+            errors.Invalid(Status.Child("ready"), status.Ready, "cannot set more ready pods than active");
         }
 
-        JobConditionRules.CheckChange(status, before.Status, Status.Child("conditions"), faults);
-        CheckCountersChange(value, before.Status, faults);
-        CheckTimesChange(value, before.Status, faults);
+        JobConditionRules.CheckChange(status, before.Status, Status.Child("conditions"), errors);
+        CheckCountersChange(value, before.Status, errors);
+        CheckTimesChange(value, before.Status, errors);
     }
 
     private static bool IsFinished(JobStatus status) =>
         JobConditionRules.Is(status, "Complete") || JobConditionRules.Is(status, "Failed");
 
     /// <summary>A pod must not be listed twice.</summary>
-    private static void CheckUncounted(UncountedTerminatedPods? pods, FieldPath field, FieldFaults faults)
+    private static void CheckUncounted(UncountedTerminatedPods? pods, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         foreach ((string name, List<string>? ids) in
@@ -57,27 +57,27 @@ internal static class JobStatusRules
                 FieldPath path = field.Child(name).At(index);
                 if (ids![index].Length == 0)
                 {
-                    faults.Invalid(path, "", "must not be empty");
+                    errors.Invalid(path, "", "must not be empty");
                 }
                 else if (!seen.Add(ids[index]))
                 {
-                    faults.Duplicate(path, ids[index]);
+                    errors.Duplicate(path, ids[index]);
                 }
             }
         }
     }
 
-    private static void CheckTimes(JobStatus status, FieldFaults faults)
+    private static void CheckTimes(JobStatus status, FieldFaults errors)
     {
         FieldPath completion = Status.Child("completionTime");
         bool isComplete = JobConditionRules.Is(status, "Complete");
         if (status.CompletionTime is null && isComplete)
         {
-            faults.Required(completion, "completionTime is required for Complete jobs");
+            errors.Required(completion, "completionTime is required for Complete jobs");
         }
         else if (status.CompletionTime is not null && !isComplete)
         {
-            faults.Invalid(
+            errors.Invalid(
                 completion,
                 FieldValue.FromTime(status.CompletionTime),
                 "cannot set completionTime when there is no Complete=True condition");
@@ -85,29 +85,29 @@ internal static class JobStatusRules
 
         if (status.CompletionTime < status.StartTime)
         {
-            faults.Invalid(
+            errors.Invalid(
                 completion, FieldValue.FromTime(status.CompletionTime), "must be equal to or after `startTime`");
         }
     }
 
-    private static void CheckFinished(Job value, JobStatus before, FieldFaults faults)
+    private static void CheckFinished(Job value, JobStatus before, FieldFaults errors)
     {
         JobStatus status = value.Status;
         if (status.Active > 0)
         {
-            faults.Invalid(Status.Child("active"), status.Active, "active>0 is invalid for finished job");
+            errors.Invalid(Status.Child("active"), status.Active, "active>0 is invalid for finished job");
         }
 
         // A suspended job without work completes without a start time.
         bool isNew = !IsFinished(before) || before.StartTime is not null;
         if (isNew && status.StartTime is null && value.Spec is not { Suspend: true, Completions: 0 })
         {
-            faults.Required(Status.Child("startTime"), "startTime is required for finished job");
+            errors.Required(Status.Child("startTime"), "startTime is required for finished job");
         }
 
         if (status.UncountedTerminatedPods is { Succeeded.Count: > 0 } or { Failed.Count: > 0 })
         {
-            faults.Invalid(
+            errors.Invalid(
                 Status.Child("uncountedTerminatedPods"),
                 FieldValue.Of(status.UncountedTerminatedPods, UncountedTerminatedPods.WriteJson),
                 "must be empty for finished job");
@@ -115,40 +115,40 @@ internal static class JobStatusRules
 
         if (status.Terminating > 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Status.Child("terminating"), status.Terminating, "terminating>0 is invalid for finished job");
         }
     }
 
-    private static void CheckCountersChange(Job value, JobStatus before, FieldFaults faults)
+    private static void CheckCountersChange(Job value, JobStatus before, FieldFaults errors)
     {
         JobStatus status = value.Status;
         if (status.Failed < before.Failed)
         {
-            faults.Invalid(Status.Child("failed"), status.Failed, "cannot decrease the failed counter");
+            errors.Invalid(Status.Child("failed"), status.Failed, "cannot decrease the failed counter");
         }
 
         // After an indexed job shrank, its counters may decrease.
         bool canShrink = value.Spec.CompletionMode == "Indexed" && value.Spec.Completions == value.Spec.Parallelism;
         if (status.Succeeded < before.Succeeded && !canShrink)
         {
-            faults.Invalid(Status.Child("succeeded"), status.Succeeded, "cannot decrease the succeeded counter");
+            errors.Invalid(Status.Child("succeeded"), status.Succeeded, "cannot decrease the succeeded counter");
         }
     }
 
-    private static void CheckTimesChange(Job value, JobStatus before, FieldFaults faults)
+    private static void CheckTimesChange(Job value, JobStatus before, FieldFaults errors)
     {
         JobStatus status = value.Status;
         if (status.CompletionTime is { } end && before.CompletionTime is { } oldEnd && end != oldEnd)
         {
-            faults.Immutable(Status.Child("completionTime"), FieldValue.FromTime(end));
+            errors.Immutable(Status.Child("completionTime"), FieldValue.FromTime(end));
         }
 
         bool isResumed =
             JobConditionRules.Is(before, "Suspended") && JobConditionRules.Is(status, "Suspended", "False");
         if (before.StartTime is { } start && start != status.StartTime && value.Spec.Suspend != true && !isResumed)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Status.Child("startTime"),
                 FieldValue.FromTime(status.StartTime),
                 "field is immutable for unsuspended job once set");

@@ -10,26 +10,26 @@ internal sealed class APIServiceRules : RulesOf<APIService>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(APIService value, FieldFaults faults)
+    protected override void Check(APIService value, FieldFaults errors)
     {
         APIServiceSpec spec = value.Spec;
         string name = $"{spec.Version}.{spec.Group}";
-        CheckName("generateName", value.Metadata.GenerateName, name, faults);
-        CheckName("name", value.Metadata.Name, name, faults);
+        CheckName("generateName", value.Metadata.GenerateName, name, errors);
+        CheckName("name", value.Metadata.Name, name, errors);
         if (spec.Group.Length > 0)
         {
-            faults.InvalidIf(Spec.Child("group"), spec.Group, Names.FaultsOfSubdomain(spec.Group));
+            errors.InvalidIf(Spec.Child("group"), spec.Group, Names.FaultsOfSubdomain(spec.Group));
         }
         else if (spec.Version != "v1")
         {
-            faults.Required(
+            errors.Required(
                 Spec.Child("group"), "only v1 may have an empty group and it better be legacy kube");
         }
 
-        faults.InvalidIf(Spec.Child("version"), spec.Version, Names.FaultsOfDns1035Label(spec.Version));
+        errors.InvalidIf(Spec.Child("version"), spec.Version, Names.FaultsOfDns1035Label(spec.Version));
         if (spec.GroupPriorityMinimum is <= 0 or > GroupPriorityMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("groupPriorityMinimum"),
                 spec.GroupPriorityMinimum,
                 $"must be positive and less than {GroupPriorityMax}");
@@ -37,23 +37,23 @@ internal sealed class APIServiceRules : RulesOf<APIService>
 
         if (spec.VersionPriority is <= 0 or > VersionPriorityMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("versionPriority"),
                 spec.VersionPriority,
                 $"must be positive and less than {VersionPriorityMax}");
         }
 
-        CheckTrust(spec, faults);
+        CheckTrust(spec, errors);
     }
 
     /// <summary>
     /// A name that is not a valid path segment already gets an error for that, and no second one here.
     /// </summary>
-    private static void CheckName(string field, string found, string wanted, FieldFaults faults)
+    private static void CheckName(string field, string found, string wanted, FieldFaults errors)
     {
         if (found.Length > 0 && found != wanted && Names.FaultsOfPathSegment(found).Count == 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("metadata", field),
                 found,
                 $"must be `spec.version+\".\"+spec.group`: {GoStrings.Quote(wanted)}");
@@ -61,18 +61,18 @@ internal sealed class APIServiceRules : RulesOf<APIService>
     }
 
     /// <summary>API groups of the server itself are not reached over the network and need no certificate.</summary>
-    private static void CheckTrust(APIServiceSpec spec, FieldFaults faults)
+    private static void CheckTrust(APIServiceSpec spec, FieldFaults errors)
     {
         int bytes = spec.CaBundle?.Length ?? 0;
         if (spec.Service is null && bytes > 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("caBundle"), $"{bytes} bytes", "local APIServices may not have a caBundle");
         }
 
         if (spec.InsecureSkipTLSVerify && (spec.Service is null || bytes > 0))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("insecureSkipTLSVerify"),
                 true,
                 spec.Service is null

@@ -24,56 +24,56 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         "ocsp signing", "s/mime", "server auth", "signing", "timestamping",
     ];
 
-    protected override void Check(CertificateSigningRequest value, FieldFaults faults)
+    protected override void Check(CertificateSigningRequest value, FieldFaults errors)
     {
         CertificateSigningRequestSpec spec = value.Spec;
         string text = Encoding.ASCII.GetString(spec.Request ?? []);
         if (!text.Contains("-----BEGIN CERTIFICATE REQUEST-----", StringComparison.Ordinal))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("request"),
                 spec.Request is null ? FieldValue.Null : Convert.ToBase64String(spec.Request),
                 "PEM block type must be CERTIFICATE REQUEST");
         }
 
-        CheckUsages(spec.Usages ?? [], faults);
+        CheckUsages(spec.Usages ?? [], errors);
         if (spec.SignerName == "kubernetes.io/legacy-unknown")
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("signerName"), spec.SignerName, "the legacy signerName is not allowed via this API version");
         }
         else
         {
-            SignerRules.Check(spec.SignerName, Spec.Child("signerName"), faults);
+            SignerRules.Check(spec.SignerName, Spec.Child("signerName"), errors);
         }
 
         if (spec.ExpirationSeconds < SecondsMin)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("expirationSeconds"),
                 spec.ExpirationSeconds,
                 "may not specify a duration less than 600 seconds (10 minutes)");
         }
 
-        CheckConditions(value.Status.Conditions ?? [], faults);
+        CheckConditions(value.Status.Conditions ?? [], errors);
     }
 
     protected override void CheckStatusChange(
-        CertificateSigningRequest value, CertificateSigningRequest before, FieldFaults faults)
+        CertificateSigningRequest value, CertificateSigningRequest before, FieldFaults errors)
     {
-        CheckConditions(value.Status.Conditions ?? [], faults);
+        CheckConditions(value.Status.Conditions ?? [], errors);
         foreach (string type in (ReadOnlySpan<string>)[Approved, Denied, "Failed"])
         {
             if (Count(value, type) < Count(before, type))
             {
-                faults.Forbidden(Conditions, $"updates may not remove a condition of type \"{type}\"");
+                errors.Forbidden(Conditions, $"updates may not remove a condition of type \"{type}\"");
             }
         }
 
         byte[] certificate = before.Status.Certificate ?? [];
         if (certificate.Length > 0 && !certificate.AsSpan().SequenceEqual(value.Status.Certificate))
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 FieldPath.Of("status", "certificate"), "updates may not modify existing certificate content");
         }
     }
@@ -81,11 +81,11 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
     private static int Count(CertificateSigningRequest value, string type) =>
         value.Status.Conditions?.Count(condition => condition.Type == type) ?? 0;
 
-    private static void CheckUsages(List<string> usages, FieldFaults faults)
+    private static void CheckUsages(List<string> usages, FieldFaults errors)
     {
         if (usages.Count == 0)
         {
-            faults.Required(Spec.Child("usages"));
+            errors.Required(Spec.Child("usages"));
         }
 
         HashSet<string> seen = new(StringComparer.Ordinal);
@@ -94,17 +94,17 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
             FieldPath field = Spec.Child("usages").At(index);
             if (!Usages.Contains(usages[index]))
             {
-                faults.NotSupported(field, usages[index], Usages);
+                errors.NotSupported(field, usages[index], Usages);
             }
 
             if (!seen.Add(usages[index]))
             {
-                faults.Duplicate(field, usages[index]);
+                errors.Duplicate(field, usages[index]);
             }
         }
     }
 
-    private static void CheckConditions(List<CertificateSigningRequestCondition> conditions, FieldFaults faults)
+    private static void CheckConditions(List<CertificateSigningRequestCondition> conditions, FieldFaults errors)
     {
         HashSet<string> types = new(StringComparer.Ordinal);
         for (int index = 0; index < conditions.Count; index++)
@@ -114,17 +114,17 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
             string? other = type == Approved ? Denied : type == Denied ? Approved : null;
             if (other is not null && types.Contains(other))
             {
-                faults.Invalid(field, type, "Approved and Denied conditions are mutually exclusive");
+                errors.Invalid(field, type, "Approved and Denied conditions are mutually exclusive");
             }
 
             if (!types.Add(type))
             {
-                faults.Duplicate(field, type);
+                errors.Duplicate(field, type);
             }
 
             if (type is Approved or Denied or "Failed" && conditions[index].Status is not ("" or "True"))
             {
-                faults.NotSupported(Conditions.At(index).Child("status"), conditions[index].Status, "True");
+                errors.NotSupported(Conditions.At(index).Child("status"), conditions[index].Status, "True");
             }
         }
     }

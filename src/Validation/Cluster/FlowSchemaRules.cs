@@ -12,10 +12,10 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
     private static readonly string[] Verbs =
         ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
-    protected override void Check(FlowSchema value, FieldFaults faults)
+    protected override void Check(FlowSchema value, FieldFaults errors)
     {
         int precedence = value.Spec.MatchingPrecedence;
-        faults.InvalidIf(
+        errors.InvalidIf(
             Spec.Child("matchingPrecedence"),
             precedence,
             precedence <= 0 ? "must be a positive value"
@@ -27,111 +27,112 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         FieldPath name = Spec.Child("priorityLevelConfiguration").Child("name");
         if (level.Length == 0)
         {
-            faults.Required(name, "must reference a priority level");
+            errors.Required(name, "must reference a priority level");
         }
         else
         {
-            faults.InvalidIf(name, level, Names.FaultsOfSubdomain(level));
+            errors.InvalidIf(name, level, Names.FaultsOfSubdomain(level));
         }
 
         for (int index = 0; index < (value.Spec.Rules?.Count ?? 0); index++)
         {
-            CheckRule(value.Spec.Rules![index], Spec.Child("rules").At(index), faults);
+            CheckRule(value.Spec.Rules![index], Spec.Child("rules").At(index), errors);
         }
 
         if (DefaultFlows.IsMandatory(value.Metadata.Name)
-            && !value.Spec.DeepEquals(DefaultFlows.Schemas.First(one => one.Metadata.Name == value.Metadata.Name).Spec))
+            && !value.Spec.DeepEquals(
+                DefaultFlows.Schemas.First(schema => schema.Metadata.Name == value.Metadata.Name).Spec))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec,
                 FieldValue.Of(value.Spec, FlowSchemaSpec.WriteJson),
                 $"spec of '{value.Metadata.Name}' must equal the fixed value");
         }
     }
 
-    private static void CheckRule(PolicyRulesWithSubjects rule, FieldPath field, FieldFaults faults)
+    private static void CheckRule(PolicyRulesWithSubjects rule, FieldPath field, FieldFaults errors)
     {
         if (rule.Subjects is not { Count: > 0 })
         {
-            faults.Required(field.Child("subjects"), "subjects must contain at least one value");
+            errors.Required(field.Child("subjects"), "subjects must contain at least one value");
         }
 
         for (int index = 0; index < (rule.Subjects?.Count ?? 0); index++)
         {
-            CheckSubject(rule.Subjects![index], field.Child("subjects").At(index), faults);
+            CheckSubject(rule.Subjects![index], field.Child("subjects").At(index), errors);
         }
 
         if (rule is { ResourceRules: not { Count: > 0 }, NonResourceRules: not { Count: > 0 } })
         {
-            faults.Required(field, "at least one of resourceRules and nonResourceRules has to be non-empty");
+            errors.Required(field, "at least one of resourceRules and nonResourceRules has to be non-empty");
         }
 
         for (int index = 0; index < (rule.ResourceRules?.Count ?? 0); index++)
         {
-            CheckResources(rule.ResourceRules![index], field.Child("resourceRules").At(index), faults);
+            CheckResources(rule.ResourceRules![index], field.Child("resourceRules").At(index), errors);
         }
 
         for (int index = 0; index < (rule.NonResourceRules?.Count ?? 0); index++)
         {
             NonResourcePolicyRule paths = rule.NonResourceRules![index];
             FieldPath fieldPath = field.Child("nonResourceRules").At(index);
-            CheckVerbs(paths.Verbs ?? [], fieldPath.Child("verbs"), faults);
-            CheckPaths(paths.NonResourceURLs ?? [], fieldPath.Child("nonResourceURLs"), faults);
+            CheckVerbs(paths.Verbs ?? [], fieldPath.Child("verbs"), errors);
+            CheckPaths(paths.NonResourceURLs ?? [], fieldPath.Child("nonResourceURLs"), errors);
         }
     }
 
-    private static void CheckResources(ResourcePolicyRule rule, FieldPath field, FieldFaults faults)
+    private static void CheckResources(ResourcePolicyRule rule, FieldPath field, FieldFaults errors)
     {
         List<string> namespaceNames = rule.Namespaces ?? [];
-        CheckVerbs(rule.Verbs ?? [], field.Child("verbs"), faults);
+        CheckVerbs(rule.Verbs ?? [], field.Child("verbs"), errors);
         _ = CheckAll(
             rule.ApiGroups ?? [],
             "api groups",
             "resource rules must supply at least one api group",
             field.Child("apiGroups"),
-            faults);
+            errors);
         _ = CheckAll(
             rule.Resources ?? [],
             "resources",
             "resource rules must supply at least one resource",
             field.Child("resources"),
-            faults);
+            errors);
         FieldPath namespaces = field.Child("namespaces");
         if ((rule.ClusterScope && namespaceNames.Count == 0) || CheckAll(
             namespaceNames,
             "namespaces",
             "resource rules that are not cluster scoped must supply at least one namespace",
             namespaces,
-            faults))
+            errors))
         {
             return;
         }
 
         for (int index = 0; index < namespaceNames.Count; index++)
         {
-            foreach (string fault in Names.FaultsOfDnsLabel(namespaceNames[index]))
+            foreach (string error in Names.FaultsOfDnsLabel(namespaceNames[index]))
             {
-                faults.Invalid(
+                errors.Invalid(
                     namespaces.At(index),
                     namespaceNames[index],
-                    $"each member of this list must be '*' or a DNS-1123 label; {fault}");
+                    $"each member of this list must be '*' or a DNS-1123 label; {error}");
             }
         }
     }
 
-    private static void CheckVerbs(List<string> verbs, FieldPath field, FieldFaults faults)
+    private static void CheckVerbs(List<string> verbs, FieldPath field, FieldFaults errors)
     {
-        if (!CheckAll(verbs, "verbs", "verbs must contain at least one value", field, faults)
+        if (!CheckAll(verbs, "verbs", "verbs must contain at least one value", field, errors)
             && verbs.Exists(static verb => !Verbs.Contains(verb)))
         {
-            faults.NotSupported(field, verbs, Verbs);
+            errors.NotSupported(field, verbs, Verbs);
         }
     }
 
-    private static void CheckPaths(List<string> paths, FieldPath field, FieldFaults faults)
+    private static void CheckPaths(List<string> paths, FieldPath field, FieldFaults errors)
     {
         const string Needed = "nonResourceURLs must contain at least one value";
-        if (CheckAll(paths, "non-resource URLs", Needed, field, faults))
+        if (CheckAll(paths, "non-resource URLs", Needed, field, errors))
         {
             return;
         }
@@ -140,7 +141,7 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         {
             string path = paths[index];
             int wildcard = path.IndexOf('*', StringComparison.Ordinal);
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.At(index),
                 path,
                 path.Length == 0 ? "must not be empty"
@@ -156,11 +157,11 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
     /// <summary>Checks a list that must not be empty, and in which a wildcard must be the only entry.</summary>
     /// <returns>True if there is nothing else to check.</returns>
     private static bool CheckAll(
-        List<string> items, string name, string detail, FieldPath field, FieldFaults faults)
+        List<string> items, string name, string detail, FieldPath field, FieldFaults errors)
     {
         if (items.Count == 0)
         {
-            faults.Required(field, detail);
+            errors.Required(field, detail);
             return true;
         }
 
@@ -171,17 +172,17 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
 
         if (items.Count > 1)
         {
-            faults.Invalid(field, items, $"if '*' is present, must not specify other {name}");
+            errors.Invalid(field, items, $"if '*' is present, must not specify other {name}");
         }
 
         return true;
     }
 
-    private static void CheckSubject(Subject subject, FieldPath field, FieldFaults faults)
+    private static void CheckSubject(Subject subject, FieldPath field, FieldFaults errors)
     {
         if (subject.Kind is not ("ServiceAccount" or "User" or "Group"))
         {
-            faults.NotSupported(field.Child("kind"), subject.Kind, "Group", "ServiceAccount", "User");
+            errors.NotSupported(field.Child("kind"), subject.Kind, "Group", "ServiceAccount", "User");
             return;
         }
 
@@ -195,11 +196,11 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         {
             if (subject.Kind == kind && !isSet)
             {
-                faults.Required(field.Child(name), $"{name} is required when subject kind is '{kind}'");
+                errors.Required(field.Child(name), $"{name} is required when subject kind is '{kind}'");
             }
             else if (subject.Kind != kind && isSet)
             {
-                faults.Forbidden(field.Child(name), $"{name} is forbidden when subject kind is not '{kind}'");
+                errors.Forbidden(field.Child(name), $"{name} is forbidden when subject kind is not '{kind}'");
             }
         }
     }

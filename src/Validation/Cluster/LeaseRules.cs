@@ -7,24 +7,24 @@ internal sealed class LeaseRules : RulesOf<Lease>
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(Lease value, FieldFaults faults)
+    protected override void Check(Lease value, FieldFaults errors)
     {
         LeaseSpec spec = value.Spec;
         if (spec.LeaseDurationSeconds <= 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("leaseDurationSeconds"), spec.LeaseDurationSeconds, "must be greater than 0");
         }
 
         if (spec.LeaseTransitions < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("leaseTransitions"), spec.LeaseTransitions, "must be greater than or equal to 0");
         }
 
         if (!string.IsNullOrEmpty(spec.PreferredHolder) && string.IsNullOrEmpty(spec.Strategy))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("preferredHolder"),
                 spec.PreferredHolder,
                 "may only be specified if `strategy` is defined");

@@ -9,45 +9,45 @@ internal sealed class PodDisruptionBudgetRules : RulesOf<PodDisruptionBudget>
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(PodDisruptionBudget value, FieldFaults faults)
+    protected override void Check(PodDisruptionBudget value, FieldFaults errors)
     {
         PodDisruptionBudgetSpec spec = value.Spec;
         if (spec is { MinAvailable: not null, MaxUnavailable: not null })
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec,
                 FieldValue.Of(spec, PodDisruptionBudgetSpec.WriteJson),
                 "minAvailable and maxUnavailable cannot be both set");
         }
 
-        CheckIntOrPercent(spec.MinAvailable, Spec.Child("minAvailable"), faults);
-        CheckIntOrPercent(spec.MaxUnavailable, Spec.Child("maxUnavailable"), faults);
-        LabelRules.CheckSelector(spec.Selector, Spec.Child("selector"), faults);
+        CheckIntOrPercent(spec.MinAvailable, Spec.Child("minAvailable"), errors);
+        CheckIntOrPercent(spec.MaxUnavailable, Spec.Child("maxUnavailable"), errors);
+        LabelRules.CheckSelector(spec.Selector, Spec.Child("selector"), errors);
     }
 
     protected override void CheckStatusChange(
-        PodDisruptionBudget value, PodDisruptionBudget before, FieldFaults faults)
+        PodDisruptionBudget value, PodDisruptionBudget before, FieldFaults errors)
     {
         PodDisruptionBudgetStatus status = value.Status;
         FieldPath field = FieldPath.Of("status");
-        ConditionRules.Check(status.Conditions ?? [], field.Child("conditions"), faults);
-        CheckCount(status.DisruptionsAllowed, field.Child("disruptionsAllowed"), faults);
-        CheckCount(status.CurrentHealthy, field.Child("currentHealthy"), faults);
-        CheckCount(status.DesiredHealthy, field.Child("desiredHealthy"), faults);
-        CheckCount(status.ExpectedPods, field.Child("expectedPods"), faults);
+        ConditionRules.Check(status.Conditions ?? [], field.Child("conditions"), errors);
+        CheckCount(status.DisruptionsAllowed, field.Child("disruptionsAllowed"), errors);
+        CheckCount(status.CurrentHealthy, field.Child("currentHealthy"), errors);
+        CheckCount(status.DesiredHealthy, field.Child("desiredHealthy"), errors);
+        CheckCount(status.ExpectedPods, field.Child("expectedPods"), errors);
     }
 
-    private static void CheckCount(int count, FieldPath field, FieldFaults faults)
+    private static void CheckCount(int count, FieldPath field, FieldFaults errors)
     {
         if (count < 0)
         {
-            faults.Invalid(field, count, "must be greater than or equal to 0");
+            errors.Invalid(field, count, "must be greater than or equal to 0");
         }
     }
 
-    private static void CheckIntOrPercent(IntOrString? share, FieldPath field, FieldFaults faults)
+    private static void CheckIntOrPercent(IntOrString? share, FieldPath field, FieldFaults errors)
     {
-        IntOrPercentRules.Check(share, field, faults);
-        IntOrPercentRules.CheckAtMost100Percent(share, field, faults);
+        IntOrPercentRules.Check(share, field, errors);
+        IntOrPercentRules.CheckAtMost100Percent(share, field, errors);
     }
 }

@@ -14,11 +14,11 @@ internal sealed class PriorityClassRules : RulesOf<PriorityClass>
         ["system-cluster-critical"] = 2_000_000_000,
     };
 
-    protected override void Check(PriorityClass value, FieldFaults faults)
+    protected override void Check(PriorityClass value, FieldFaults errors)
     {
         if (value.PreemptionPolicy?.Length == 0)
         {
-            faults.Required(FieldPath.Of("preemptionPolicy"));
+            errors.Required(FieldPath.Of("preemptionPolicy"));
         }
 
         string name = value.Metadata.Name;
@@ -26,36 +26,36 @@ internal sealed class PriorityClassRules : RulesOf<PriorityClass>
         {
             if (value.Value > UserValueMax)
             {
-                faults.Forbidden(
+                errors.Forbidden(
                     FieldPath.Of("value"), $"maximum allowed value of a user defined priority is {UserValueMax}");
             }
 
             return;
         }
 
-        string? fault = !SystemValues.TryGetValue(name, out int expected)
+        string? error = !SystemValues.TryGetValue(name, out int expected)
                 ? $"{name} is not a known system priority class"
             : value.Value != expected ? $"value of {name} PriorityClass must be {expected}"
             : value.GlobalDefault ? $"globalDefault of {name} PriorityClass must be false"
             : null;
-        if (fault is not null)
+        if (error is not null)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 FieldPath.Of("metadata", "name"),
-                $"priority class names with 'system-' prefix are reserved for system use only. error: {fault}");
+                $"priority class names with 'system-' prefix are reserved for system use only. error: {error}");
         }
     }
 
-    protected override void CheckChange(PriorityClass value, PriorityClass before, FieldFaults faults)
+    protected override void CheckChange(PriorityClass value, PriorityClass before, FieldFaults errors)
     {
         if (value.Value != before.Value)
         {
-            faults.Forbidden(FieldPath.Of("value"), "may not be changed in an update.");
+            errors.Forbidden(FieldPath.Of("value"), "may not be changed in an update.");
         }
 
         if (value.PreemptionPolicy != before.PreemptionPolicy)
         {
-            faults.Immutable(FieldPath.Of("preemptionPolicy"), value.PreemptionPolicy);
+            errors.Immutable(FieldPath.Of("preemptionPolicy"), value.PreemptionPolicy);
         }
     }
 }

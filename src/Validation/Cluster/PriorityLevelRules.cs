@@ -9,85 +9,86 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(PriorityLevelConfiguration value, FieldFaults faults)
+    protected override void Check(PriorityLevelConfiguration value, FieldFaults errors)
     {
         PriorityLevelConfigurationSpec spec = value.Spec;
         if (value.Metadata.Name == "exempt" != (spec.Type == "Exempt"))
         {
-            faults.Invalid(Spec.Child("type"), spec.Type, "type must be 'Exempt' if and only if name is 'exempt'");
+            errors.Invalid(Spec.Child("type"), spec.Type, "type must be 'Exempt' if and only if name is 'exempt'");
         }
 
         if (spec is { Type: "Exempt", Limited: not null })
         {
-            faults.Forbidden(Spec.Child("limited"), "must be nil if the type is not Limited");
+            errors.Forbidden(Spec.Child("limited"), "must be nil if the type is not Limited");
         }
         else if (spec is { Type: "Limited", Limited: null })
         {
-            faults.Required(Spec.Child("limited"), "must not be empty when type is Limited");
+            errors.Required(Spec.Child("limited"), "must not be empty when type is Limited");
         }
         else if (spec.Limited is { } limited)
         {
-            CheckLimits(limited, Spec.Child("limited"), faults);
+            CheckLimits(limited, Spec.Child("limited"), errors);
         }
 
         if (value.Metadata.Name == DefaultFlows.CatchAll
-            && !spec.DeepEquals(DefaultFlows.Levels.First(one => one.Metadata.Name == value.Metadata.Name).Spec))
+            && !spec.DeepEquals(
+                DefaultFlows.Levels.First(configuration => configuration.Metadata.Name == value.Metadata.Name).Spec))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec,
                 FieldValue.Of(spec, PriorityLevelConfigurationSpec.WriteJson),
                 "spec of 'catch-all' must equal the fixed value");
         }
     }
 
-    private static void CheckLimits(LimitedPriorityLevelConfiguration limited, FieldPath field, FieldFaults faults)
+    private static void CheckLimits(LimitedPriorityLevelConfiguration limited, FieldPath field, FieldFaults errors)
     {
         if (limited.NominalConcurrencyShares < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("nominalConcurrencyShares"),
                 limited.NominalConcurrencyShares,
                 "must be a non-negative integer");
         }
 
-        CheckResponse(limited.LimitResponse, field.Child("limitResponse").Child("queuing"), faults);
+        CheckResponse(limited.LimitResponse, field.Child("limitResponse").Child("queuing"), errors);
         if (limited.LendablePercent is { } lendable)
         {
-            faults.InvalidOutside(field.Child("lendablePercent"), lendable, 0, 100);
+            errors.InvalidOutside(field.Child("lendablePercent"), lendable, 0, 100);
         }
 
         if (limited.BorrowingLimitPercent < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("borrowingLimitPercent"),
                 limited.BorrowingLimitPercent,
                 "if specified, must be a non-negative integer");
         }
     }
 
-    private static void CheckResponse(LimitResponse response, FieldPath field, FieldFaults faults)
+    private static void CheckResponse(LimitResponse response, FieldPath field, FieldFaults errors)
     {
         if (response is { Type: "Reject", Queuing: not null })
         {
-            faults.Forbidden(field, "must be nil if limited.limitResponse.type is not Limited");
+            errors.Forbidden(field, "must be nil if limited.limitResponse.type is not Limited");
         }
         else if (response is { Type: "Queue", Queuing: null })
         {
-            faults.Required(field, "must not be empty if limited.limitResponse.type is Limited");
+            errors.Required(field, "must not be empty if limited.limitResponse.type is Limited");
         }
         else if (response.Queuing is { } queuing)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("queueLengthLimit"),
                 queuing.QueueLengthLimit,
                 queuing.QueueLengthLimit <= 0 ? "must be positive" : null);
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("queues"),
                 queuing.Queues,
                 queuing.Queues <= 0 ? "must be positive"
                     : queuing.Queues > QueuesMax ? $"must not be greater than {QueuesMax}"
                     : null);
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("handSize"),
                 queuing.HandSize,
                 queuing.HandSize <= 0 ? "must be positive"

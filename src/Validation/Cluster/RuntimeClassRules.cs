@@ -8,14 +8,14 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
 {
     private static readonly FieldPath Handler = FieldPath.Of("handler");
 
-    protected override void Check(RuntimeClass value, FieldFaults faults)
+    protected override void Check(RuntimeClass value, FieldFaults errors)
     {
-        faults.InvalidIf(Handler, value.Handler, Names.FaultsOfDnsLabel(value.Handler));
+        errors.InvalidIf(Handler, value.Handler, Names.FaultsOfDnsLabel(value.Handler));
 
         if (value.Overhead?.PodFixed is { } overhead)
         {
             ResourceRules.Check(
-                new ResourceRequirements { Limits = overhead }, FieldPath.Of("overhead", "podFixed"), faults);
+                new ResourceRequirements { Limits = overhead }, FieldPath.Of("overhead", "podFixed"), errors);
         }
 
         if (value.Scheduling is not { } scheduling)
@@ -24,9 +24,9 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
         }
 
         FieldPath tolerations = FieldPath.Of("scheduling", "tolerations");
-        LabelRules.Check(scheduling.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), faults);
+        LabelRules.Check(scheduling.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), errors);
         // Upstream's path contains the list's name twice.
-        TolerationRules.Check(scheduling.Tolerations, tolerations.Child("tolerations"), faults);
+        TolerationRules.Check(scheduling.Tolerations, tolerations.Child("tolerations"), errors);
         HashSet<(string, string, string, string, long?)> seen = [];
         for (int index = 0; index < (scheduling.Tolerations?.Count ?? 0); index++)
         {
@@ -34,17 +34,17 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
             long? seconds = toleration.TolerationSeconds;
             if (!seen.Add((toleration.Key, toleration.Operator, toleration.Value, toleration.Effect, seconds)))
             {
-                faults.Duplicate(tolerations.At(index), FieldValue.Of(toleration, Toleration.WriteJson));
+                errors.Duplicate(tolerations.At(index), FieldValue.Of(toleration, Toleration.WriteJson));
             }
         }
     }
 
-    protected override void CheckChange(RuntimeClass value, RuntimeClass before, FieldFaults faults)
+    protected override void CheckChange(RuntimeClass value, RuntimeClass before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (value.Handler != before.Handler)
         {
-            faults.Immutable(Handler, value.Handler);
+            errors.Immutable(Handler, value.Handler);
         }
     }
 }

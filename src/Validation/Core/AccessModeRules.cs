@@ -5,11 +5,11 @@ internal static class AccessModeRules
 {
     private const string OnePod = "ReadWriteOncePod";
 
-    public static void Check(List<string>? modes, FieldPath spec, FieldFaults faults)
+    public static void Check(List<string>? modes, FieldPath spec, FieldFaults errors)
     {
         if (modes is not null && modes.Contains(OnePod) && modes.Exists(mode => mode != OnePod))
         {
-            faults.Forbidden(spec.Child("accessModes"), "may not use ReadWriteOncePod with other access modes");
+            errors.Forbidden(spec.Child("accessModes"), "may not use ReadWriteOncePod with other access modes");
         }
     }
 }

@@ -9,17 +9,17 @@ internal static class ClaimResizeRules
 {
     private const string Storage = "storage";
 
-    public static void Check(PersistentVolumeClaimStatus status, FieldFaults faults)
+    public static void Check(PersistentVolumeClaimStatus status, FieldFaults errors)
     {
         FieldPath states = FieldPath.Of("status", "allocatedResourceStatuses");
         foreach ((string name, string state) in status.AllocatedResourceStatuses ?? [])
         {
-            _ = CheckName(name, states, faults);
+            _ = CheckName(name, states, errors);
             if (state is not ("ControllerResizeInProgress" or "ControllerResizeInfeasible" or "NodeResizeInProgress"
                 or "NodeResizeInfeasible" or "NodeResizePending"))
             {
                 // Upstream shows the resource name instead of the status.
-                faults.NotSupported(
+                errors.NotSupported(
                     states,
                     name,
                     "ControllerResizeInProgress",
@@ -33,21 +33,21 @@ internal static class ClaimResizeRules
         FieldPath amounts = FieldPath.Of("status", "allocatedResources");
         foreach ((string name, Quantity amount) in status.AllocatedResources ?? [])
         {
-            if (CheckName(name, amounts, faults))
+            if (CheckName(name, amounts, errors))
             {
-                ResourceRules.CheckBasic(amount, amounts.Key(name), faults);
+                ResourceRules.CheckBasic(amount, amounts.Key(name), errors);
             }
         }
     }
 
     /// <summary>"storage" is the only built-in resource of a volume.</summary>
-    private static bool CheckName(string name, FieldPath field, FieldFaults faults)
+    private static bool CheckName(string name, FieldPath field, FieldFaults errors)
     {
         IReadOnlyList<string> found = Names.FaultsOfQualifiedName(name);
-        faults.InvalidIf(field, name, found);
+        errors.InvalidIf(field, name, found);
         if (found.Count == 0 && name != Storage && ResourceRules.IsNative(name))
         {
-            faults.NotSupported(field, name, Storage);
+            errors.NotSupported(field, name, Storage);
             return false;
         }
 

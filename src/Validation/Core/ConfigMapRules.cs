@@ -11,58 +11,58 @@ internal sealed class ConfigMapRules : RulesOf<ConfigMap>
     private static readonly FieldPath Data = FieldPath.Of("data");
     private static readonly FieldPath BinaryData = FieldPath.Of("binaryData");
 
-    protected override void Check(ConfigMap value, FieldFaults faults)
+    protected override void Check(ConfigMap value, FieldFaults errors)
     {
         long bytes = 0;
         foreach ((string key, string text) in value.Data ?? [])
         {
-            faults.InvalidIf(Data.Key(key), key, Names.FaultsOfConfigKey(key));
+            errors.InvalidIf(Data.Key(key), key, Names.FaultsOfConfigKey(key));
             bytes += System.Text.Encoding.UTF8.GetByteCount(text);
             if (value.BinaryData?.ContainsKey(key) == true)
             {
-                faults.Invalid(Data.Key(key), key, "duplicate of key present in binaryData");
+                errors.Invalid(Data.Key(key), key, "duplicate of key present in binaryData");
             }
         }
 
         foreach ((string key, byte[] content) in value.BinaryData ?? [])
         {
-            faults.InvalidIf(BinaryData.Key(key), key, Names.FaultsOfConfigKey(key));
+            errors.InvalidIf(BinaryData.Key(key), key, Names.FaultsOfConfigKey(key));
             bytes += content.Length;
         }
 
         if (bytes > BytesMax)
         {
             // Upstream's path has an empty name.
-            faults.TooLong(FieldPath.Of("[]"), BytesMax);
+            errors.TooLong(FieldPath.Of("[]"), BytesMax);
         }
     }
 
-    protected override void CheckChange(ConfigMap value, ConfigMap before, FieldFaults faults)
+    protected override void CheckChange(ConfigMap value, ConfigMap before, FieldFaults errors)
     {
         if (before.Immutable == true)
         {
-            CheckSame(value, before, faults);
+            CheckSame(value, before, errors);
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 
-    private static void CheckSame(ConfigMap value, ConfigMap before, FieldFaults faults)
+    private static void CheckSame(ConfigMap value, ConfigMap before, FieldFaults errors)
     {
         const string Detail = "field is immutable when `immutable` is set";
         if (value.Immutable != true)
         {
-            faults.Forbidden(FieldPath.Of("immutable"), Detail);
+            errors.Forbidden(FieldPath.Of("immutable"), Detail);
         }
 
         if (!MapCodec.AreEqual(value.Data, before.Data, string.Equals))
         {
-            faults.Forbidden(Data, Detail);
+            errors.Forbidden(Data, Detail);
         }
 
         if (!MapCodec.AreEqual(value.BinaryData, before.BinaryData, BytesCodec.AreEqual))
         {
-            faults.Forbidden(BinaryData, Detail);
+            errors.Forbidden(BinaryData, Detail);
         }
     }
 }

@@ -9,51 +9,51 @@ internal static class EventTextRules
     private const int ShortTextMax = 128;
     private const int MessageMax = 1024;
 
-    public static void CheckReporter(string controller, string instance, FieldFaults faults)
+    public static void CheckReporter(string controller, string instance, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("reportingController");
         if (controller.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
 
-        faults.InvalidIf(field, controller, Names.FaultsOfQualifiedName(controller));
-        CheckShortText(instance, "reportingInstance", faults);
+        errors.InvalidIf(field, controller, Names.FaultsOfQualifiedName(controller));
+        CheckShortText(instance, "reportingInstance", errors);
     }
 
-    public static void CheckText(string action, string reason, string message, FieldFaults faults)
+    public static void CheckText(string action, string reason, string message, FieldFaults errors)
     {
-        CheckShortText(action, "action", faults);
-        CheckShortText(reason, "reason", faults);
-        CheckLength(message, "message", MessageMax, faults);
+        CheckShortText(action, "action", errors);
+        CheckShortText(reason, "reason", errors);
+        CheckLength(message, "message", MessageMax, errors);
     }
 
-    public static void CheckNamespace(string name, string other, bool isNew, FieldFaults faults)
+    public static void CheckNamespace(string name, string other, bool isNew, FieldFaults errors)
     {
         bool fits = other.Length == 0
             ? name is "" or "default" || (isNew && name == "kube-system")
             : isNew || name == other;
         if (!fits)
         {
-            faults.Invalid(FieldPath.Of("involvedObject", "namespace"), other, "does not match event.namespace");
+            errors.Invalid(FieldPath.Of("involvedObject", "namespace"), other, "does not match event.namespace");
         }
     }
 
-    private static void CheckShortText(string text, string name, FieldFaults faults)
+    private static void CheckShortText(string text, string name, FieldFaults errors)
     {
         if (text.Length == 0)
         {
-            faults.Required(FieldPath.Of(name));
+            errors.Required(FieldPath.Of(name));
         }
 
-        CheckLength(text, name, ShortTextMax, faults);
+        CheckLength(text, name, ShortTextMax, errors);
     }
 
-    private static void CheckLength(string text, string name, int lengthMax, FieldFaults faults)
+    private static void CheckLength(string text, string name, int lengthMax, FieldFaults errors)
     {
         if (text.Length > lengthMax)
         {
-            faults.Invalid(FieldPath.Of(name), "", $"can have at most {lengthMax} characters");
+            errors.Invalid(FieldPath.Of(name), "", $"can have at most {lengthMax} characters");
         }
     }
 }

@@ -9,29 +9,29 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal sealed class EventsV1Rules : RulesOf<Event>
 {
-    protected override void Check(Event value, FieldFaults faults)
+    protected override void Check(Event value, FieldFaults errors)
     {
         bool isNew = value.EventTime is not null;
-        EventTextRules.CheckNamespace(value.Metadata.Namespace, value.Regarding.Namespace, isNew, faults);
+        EventTextRules.CheckNamespace(value.Metadata.Namespace, value.Regarding.Namespace, isNew, errors);
         if (isNew)
         {
-            EventTextRules.CheckReporter(value.ReportingController, value.ReportingInstance, faults);
-            EventTextRules.CheckText(value.Action, value.Reason, value.Note, faults);
+            EventTextRules.CheckReporter(value.ReportingController, value.ReportingInstance, errors);
+            EventTextRules.CheckText(value.Action, value.Reason, value.Note, errors);
         }
     }
 
-    protected override void CheckNew(Event value, FieldFaults faults)
+    protected override void CheckNew(Event value, FieldFaults errors)
     {
-        CheckWhole(value, faults);
-        CheckSeries(value, faults);
+        CheckWhole(value, errors);
+        CheckSeries(value, errors);
         if (value.EventTime is null)
         {
-            faults.Required(FieldPath.Of("eventTime"));
+            errors.Required(FieldPath.Of("eventTime"));
         }
 
         if (value.Type is not ("Normal" or "Warning"))
         {
-            faults.Invalid(FieldPath.Of("type"), "", $"has invalid value: {value.Type}");
+            errors.Invalid(FieldPath.Of("type"), "", $"has invalid value: {value.Type}");
         }
 
         ReadOnlySpan<(string Name, bool IsSet)> old =
@@ -45,22 +45,22 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         {
             if (isSet)
             {
-                faults.Invalid(FieldPath.Of(name), "", "needs to be unset");
+                errors.Invalid(FieldPath.Of(name), "", "needs to be unset");
             }
         }
     }
 
-    protected override void CheckChange(Event value, Event before, FieldFaults faults)
+    protected override void CheckChange(Event value, Event before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (value.Series is not null && !value.Series.DeepEquals(before.Series))
         {
-            CheckSeries(value, faults);
+            CheckSeries(value, errors);
         }
 
         if (!value.Regarding.DeepEquals(before.Regarding))
         {
-            faults.Immutable(
+            errors.Immutable(
                 FieldPath.Of("involvedObject"), FieldValue.Of(value.Regarding, ObjectReference.WriteJson));
         }
 
@@ -77,33 +77,33 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         ];
         if (value.EventTime != before.EventTime)
         {
-            faults.Immutable(FieldPath.Of("eventTime"), FieldValue.FromTime(value.EventTime));
+            errors.Immutable(FieldPath.Of("eventTime"), FieldValue.FromTime(value.EventTime));
         }
 
         if (!ObjectReference.AreEqual(value.Related, before.Related))
         {
-            faults.Immutable(FieldPath.Of("related"), FieldValue.Of(value.Related, ObjectReference.WriteJson));
+            errors.Immutable(FieldPath.Of("related"), FieldValue.Of(value.Related, ObjectReference.WriteJson));
         }
 
         foreach ((string name, string text, string old) in texts)
         {
             if (text != old)
             {
-                faults.Immutable(FieldPath.Of(name), text);
+                errors.Immutable(FieldPath.Of(name), text);
             }
         }
     }
 
-    private static void CheckSeries(Event value, FieldFaults faults)
+    private static void CheckSeries(Event value, FieldFaults errors)
     {
         if (value.Series?.Count < 2)
         {
-            faults.Invalid(FieldPath.Of("series.count"), "", "should be at least 2");
+            errors.Invalid(FieldPath.Of("series.count"), "", "should be at least 2");
         }
 
         if (value.Series is { LastObservedTime: null })
         {
-            faults.Required(FieldPath.Of("series.lastObservedTime"));
+            errors.Required(FieldPath.Of("series.lastObservedTime"));
         }
     }
 }

@@ -5,20 +5,20 @@ namespace Keelson.Validation.Core;
 /// <summary>kubernetes, pkg/apis/core/validation: ValidateLimitRange.</summary>
 internal sealed class LimitRangeRules : RulesOf<LimitRange>
 {
-    protected override void Check(LimitRange value, FieldFaults faults)
+    protected override void Check(LimitRange value, FieldFaults errors)
     {
         HashSet<string> types = new(StringComparer.Ordinal);
         for (int index = 0; index < (value.Spec.Limits?.Count ?? 0); index++)
         {
             LimitRangeItem limit = value.Spec.Limits![index];
             FieldPath field = FieldPath.Of("spec", "limits").At(index);
-            CheckType(limit.Type, field.Child("type"), faults);
+            CheckType(limit.Type, field.Child("type"), errors);
             if (!types.Add(limit.Type))
             {
-                faults.Duplicate(field.Child("type"), limit.Type);
+                errors.Duplicate(field.Child("type"), limit.Type);
             }
 
-            CheckNames(limit, field, faults);
+            CheckNames(limit, field, errors);
             string[] names =
             [
                 .. new[] { limit.Max, limit.Min, limit.Default, limit.DefaultRequest, limit.MaxLimitRequestRatio }
@@ -26,73 +26,73 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
             ];
             foreach (string name in names)
             {
-                CheckOrder(limit, name, field, faults);
-                CheckRatio(limit, name, field.Child("maxLimitRequestRatio").Key(name), faults);
+                CheckOrder(limit, name, field, errors);
+                CheckRatio(limit, name, field.Child("maxLimitRequestRatio").Key(name), errors);
             }
         }
     }
 
-    private static void CheckType(string type, FieldPath field, FieldFaults faults)
+    private static void CheckType(string type, FieldPath field, FieldFaults errors)
     {
         IReadOnlyList<string> found = Names.FaultsOfQualifiedName(type);
-        faults.InvalidIf(field, type, found);
+        errors.InvalidIf(field, type, found);
         if (found.Count == 0 && type is not ("Pod" or "Container" or "PersistentVolumeClaim")
             && !type.Contains('/', StringComparison.Ordinal))
         {
-            faults.Invalid(field, type, "must be a standard limit type or fully qualified");
+            errors.Invalid(field, type, "must be a standard limit type or fully qualified");
         }
     }
 
-    private static void CheckNames(LimitRangeItem limit, FieldPath field, FieldFaults faults)
+    private static void CheckNames(LimitRangeItem limit, FieldPath field, FieldFaults errors)
     {
         const string Detail = "may not be specified when `type` is 'Pod'";
-        CheckNames(limit.Max, limit.Type, field.Child("max"), faults);
-        CheckNames(limit.Min, limit.Type, field.Child("min"), faults);
+        CheckNames(limit.Max, limit.Type, field.Child("max"), errors);
+        CheckNames(limit.Min, limit.Type, field.Child("min"), errors);
         if (limit is { Type: "Pod", Default.Count: > 0 })
         {
-            faults.Forbidden(field.Child("default"), Detail);
+            errors.Forbidden(field.Child("default"), Detail);
         }
 
         if (limit is { Type: "Pod", DefaultRequest.Count: > 0 })
         {
-            faults.Forbidden(field.Child("defaultRequest"), Detail);
+            errors.Forbidden(field.Child("defaultRequest"), Detail);
         }
 
         if (limit.Type != "Pod")
         {
-            CheckNames(limit.Default, limit.Type, field.Child("default"), faults);
-            CheckNames(limit.DefaultRequest, limit.Type, field.Child("defaultRequest"), faults);
+            CheckNames(limit.Default, limit.Type, field.Child("default"), errors);
+            CheckNames(limit.DefaultRequest, limit.Type, field.Child("defaultRequest"), errors);
         }
 
         if (limit.Type == "PersistentVolumeClaim"
             && limit.Min?.ContainsKey("storage") != true && limit.Max?.ContainsKey("storage") != true)
         {
-            faults.Required(
+            errors.Required(
                 field.Child("limits"),
                 "either minimum or maximum storage value is required, but neither was provided");
         }
 
-        CheckNames(limit.MaxLimitRequestRatio, limit.Type, field.Child("maxLimitRequestRatio"), faults);
+        CheckNames(limit.MaxLimitRequestRatio, limit.Type, field.Child("maxLimitRequestRatio"), errors);
     }
 
     private static void CheckNames(
-        Dictionary<string, Quantity>? amounts, string type, FieldPath field, FieldFaults faults)
+        Dictionary<string, Quantity>? amounts, string type, FieldPath field, FieldFaults errors)
     {
         foreach (string name in amounts?.Keys.ToArray() ?? [])
         {
             if (type is "Pod" or "Container")
             {
-                ResourceRules.CheckContainerName(name, field.Key(name), faults);
+                ResourceRules.CheckContainerName(name, field.Key(name), errors);
             }
             else
             {
-                _ = ResourceRules.CheckName(name, field.Key(name), faults);
+                _ = ResourceRules.CheckName(name, field.Key(name), errors);
             }
         }
     }
 
     /// <summary>Minimum, default request, default limit and maximum must be in ascending order.</summary>
-    private static void CheckOrder(LimitRangeItem limit, string name, FieldPath field, FieldFaults faults)
+    private static void CheckOrder(LimitRangeItem limit, string name, FieldPath field, FieldFaults errors)
     {
         Quantity? min = Find(limit.Min, name);
         Quantity? max = Find(limit.Max, name);
@@ -113,18 +113,18 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
         {
             if (low is { } lower && high is { } upper && lower > upper)
             {
-                faults.Invalid(path, shown!.Value, string.Format(CultureInfo.InvariantCulture, words, lower, upper));
+                errors.Invalid(path, shown!.Value, string.Format(CultureInfo.InvariantCulture, words, lower, upper));
             }
         }
 
         if (allowed is { } limited && request is { } asked && limited != asked && !ResourceRules.CanOvercommit(name))
         {
-            faults.Invalid(
+            errors.Invalid(
                 requests, asked, $"default value {limited} must equal to defaultRequest value {asked} in {name}");
         }
     }
 
-    private static void CheckRatio(LimitRangeItem limit, string name, FieldPath field, FieldFaults faults)
+    private static void CheckRatio(LimitRangeItem limit, string name, FieldPath field, FieldFaults errors)
     {
         if (Find(limit.MaxLimitRequestRatio, name) is not { } ratio)
         {
@@ -133,7 +133,7 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
 
         if (ratio < Quantity.Of(1))
         {
-            faults.Invalid(field, ratio, $"ratio {ratio} is less than 1");
+            errors.Invalid(field, ratio, $"ratio {ratio} is less than 1");
         }
 
         if (Find(limit.Min, name) is { } min && Find(limit.Max, name) is { } max && !min.IsZero)
@@ -141,7 +141,7 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
             double highest = max.ToDouble() / min.ToDouble();
             if (ratio.ToDouble() > highest)
             {
-                faults.Invalid(
+                errors.Invalid(
                     field,
                     ratio,
                     string.Create(

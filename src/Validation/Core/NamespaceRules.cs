@@ -6,23 +6,23 @@ namespace Keelson.Validation.Core;
 internal sealed class NamespaceRules : RulesOf<Namespace>
 {
     /// <summary>Applies to the finalize subresource too.</summary>
-    protected override void Check(Namespace value, FieldFaults faults)
+    protected override void Check(Namespace value, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("spec", "finalizers");
         foreach (string finalizer in value.Spec.Finalizers ?? [])
         {
-            faults.InvalidIf(field, finalizer, Names.FaultsOfQualifiedName(finalizer));
-            ObjectMetaRules.CheckStandardFinalizer(finalizer, field, faults);
+            errors.InvalidIf(field, finalizer, Names.FaultsOfQualifiedName(finalizer));
+            ObjectMetaRules.CheckStandardFinalizer(finalizer, field, errors);
         }
     }
 
-    protected override void CheckStatusChange(Namespace value, Namespace before, FieldFaults faults)
+    protected override void CheckStatusChange(Namespace value, Namespace before, FieldFaults errors)
     {
         bool isTerminating = value.Metadata.DeletionTimestamp is not null;
         string expected = isTerminating ? "Terminating" : "Active";
         if (value.Status.Phase != expected)
         {
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("status", "Phase"),
                 value.Status.Phase,
                 $"may only be '{expected}' if `deletionTimestamp` is {(isTerminating ? "not " : "")}empty");

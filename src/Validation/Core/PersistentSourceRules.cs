@@ -10,22 +10,22 @@ internal static class PersistentSourceRules
     /// <param name="spec">The volume's spec.</param>
     /// <param name="name">The volume's.</param>
     /// <param name="field">The path of the spec.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void Check(PersistentVolumeSpec spec, string name, FieldPath field, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void Check(PersistentVolumeSpec spec, string name, FieldPath field, FieldFaults errors)
     {
-        var type = new OneOf(field, "may not specify more than 1 volume type", faults);
+        var type = new OneOf(field, "may not specify more than 1 volume type", errors);
         // In upstream's order, because the second source is reported.
-        CheckFirst(spec, field, type, faults);
+        CheckFirst(spec, field, type, errors);
         if (type.Takes(spec.Iscsi, "iscsi"))
         {
-            CheckIscsi(spec.Iscsi, name, field.Child("iscsi"), faults);
+            CheckIscsi(spec.Iscsi, name, field.Child("iscsi"), errors);
         }
 
-        CheckNext(spec, field, type, faults);
-        CheckLast(spec, field, type, faults);
+        CheckNext(spec, field, type, errors);
+        CheckLast(spec, field, type, errors);
         if (!type.IsTaken)
         {
-            faults.Required(field, "must specify a volume type");
+            errors.Required(field, "must specify a volume type");
         }
     }
 
@@ -45,26 +45,26 @@ internal static class PersistentSourceRules
         return source;
     }
 
-    private static void CheckFirst(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults faults)
+    private static void CheckFirst(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults errors)
     {
         if (type.Takes(spec.HostPath, "hostPath"))
         {
-            VolumeSourceRules.Check(spec.HostPath, field.Child("hostPath"), faults);
+            VolumeSourceRules.Check(spec.HostPath, field.Child("hostPath"), errors);
         }
 
         if (type.Takes(spec.GcePersistentDisk, "gcePersistentDisk"))
         {
-            ProviderVolumeRules.Check(spec.GcePersistentDisk, field, faults);
+            ProviderVolumeRules.Check(spec.GcePersistentDisk, field, errors);
         }
 
         if (type.Takes(spec.AwsElasticBlockStore, "awsElasticBlockStore"))
         {
-            ProviderVolumeRules.Check(spec.AwsElasticBlockStore, field, faults);
+            ProviderVolumeRules.Check(spec.AwsElasticBlockStore, field, errors);
         }
 
         if (type.Takes(spec.Glusterfs, "glusterfs") && spec.Glusterfs.EndpointsNamespace is { } place)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("glusterfs").Child("endpointsNamespace"),
                 place,
                 place.Length == 0 ? ["if the endpointnamespace is set, it must be a valid namespace name"]
@@ -73,44 +73,44 @@ internal static class PersistentSourceRules
 
         if (type.Takes(spec.Flocker, "flocker"))
         {
-            VolumeSourceRules.Check(spec.Flocker, field.Child("flocker"), faults);
+            VolumeSourceRules.Check(spec.Flocker, field.Child("flocker"), errors);
         }
 
         if (type.Takes(spec.Nfs, "nfs"))
         {
-            VolumeSourceRules.Check(spec.Nfs, field.Child("nfs"), faults);
+            VolumeSourceRules.Check(spec.Nfs, field.Child("nfs"), errors);
         }
 
         _ = type.Takes(spec.Rbd, "rbd");
         if (type.Takes(spec.Quobyte, "quobyte"))
         {
-            ProviderVolumeRules.Check(spec.Quobyte, field, faults);
+            ProviderVolumeRules.Check(spec.Quobyte, field, errors);
         }
 
         _ = type.Takes(spec.Cephfs, "cephFS");
     }
 
-    private static void CheckNext(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults faults)
+    private static void CheckNext(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults errors)
     {
         if (type.Takes(spec.Cinder, "cinder"))
         {
             ProviderVolumeRules.CheckSecret(
-                spec.Cinder.SecretRef?.Name, spec.Cinder.SecretRef?.Namespace, field.Child("cinder"), faults);
+                spec.Cinder.SecretRef?.Name, spec.Cinder.SecretRef?.Namespace, field.Child("cinder"), errors);
         }
 
         if (type.Takes(spec.Fc, "fc"))
         {
-            VolumeSourceRules.Check(spec.Fc, field.Child("fc"), faults);
+            VolumeSourceRules.Check(spec.Fc, field.Child("fc"), errors);
         }
 
         if (type.Takes(spec.FlexVolume, "flexVolume"))
         {
-            VolumeSourceRules.CheckFlexOptions(spec.FlexVolume.Options, field.Child("flexVolume"), faults);
+            VolumeSourceRules.CheckFlexOptions(spec.FlexVolume.Options, field.Child("flexVolume"), errors);
         }
 
         if (type.Takes(spec.AzureFile, "azureFile") && spec.AzureFile.SecretNamespace is "")
         {
-            faults.Required(field.Child("azureFile").Child("secretNamespace"));
+            errors.Required(field.Child("azureFile").Child("secretNamespace"));
         }
 
         _ = type.Takes(spec.VsphereVolume, "vsphereVolume");
@@ -118,19 +118,19 @@ internal static class PersistentSourceRules
         _ = type.Takes(spec.PortworxVolume, "portworxVolume");
         if (type.Takes(spec.AzureDisk, "azureDisk"))
         {
-            VolumeSourceRules.Check(spec.AzureDisk, field.Child("azureDisk"), faults);
+            VolumeSourceRules.Check(spec.AzureDisk, field.Child("azureDisk"), errors);
         }
     }
 
-    private static void CheckLast(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults faults)
+    private static void CheckLast(PersistentVolumeSpec spec, FieldPath field, OneOf type, FieldFaults errors)
     {
         _ = type.Takes(spec.ScaleIO, "scaleIO");
         if (type.Takes(spec.Local, "local"))
         {
-            PathRules.CheckNoBacksteps(spec.Local.Path, field.Child("local").Child("path"), faults);
+            PathRules.CheckNoBacksteps(spec.Local.Path, field.Child("local").Child("path"), errors);
             if (spec.NodeAffinity is null)
             {
-                faults.Required(field.Child("nodeAffinity"), "Local volume requires node affinity");
+                errors.Required(field.Child("nodeAffinity"), "Local volume requires node affinity");
             }
         }
 
@@ -138,58 +138,58 @@ internal static class PersistentSourceRules
         {
             FieldPath place = field.Child("storageos");
             ProviderVolumeRules.CheckStorageOs(
-                spec.Storageos.VolumeName, spec.Storageos.VolumeNamespace, place, faults);
+                spec.Storageos.VolumeName, spec.Storageos.VolumeNamespace, place, errors);
             ProviderVolumeRules.CheckSecret(
-                spec.Storageos.SecretRef?.Name, spec.Storageos.SecretRef?.Namespace, place, faults);
+                spec.Storageos.SecretRef?.Name, spec.Storageos.SecretRef?.Namespace, place, errors);
         }
 
         if (type.Takes(spec.Csi, "csi"))
         {
-            CheckCsi(spec.Csi, field.Child("csi"), faults);
+            CheckCsi(spec.Csi, field.Child("csi"), errors);
         }
     }
 
     private static void CheckIscsi(
-        ISCSIPersistentVolumeSource source, string volumeName, FieldPath field, FieldFaults faults)
+        ISCSIPersistentVolumeSource source, string volumeName, FieldPath field, FieldFaults errors)
     {
         const string Detail = "must be valid format";
         if (source.InitiatorName is not null)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("targetportal"),
                 source.TargetPortal,
-                VolumeSourceRules.FaultOfPortal(volumeName, source.TargetPortal));
+                VolumeSourceRules.ValidatePortal(volumeName, source.TargetPortal));
         }
 
         if (source.Iqn.Length > 0)
         {
-            VolumeSourceRules.CheckQualifiedName(source.Iqn, field.Child("iqn"), faults, Detail);
+            VolumeSourceRules.CheckQualifiedName(source.Iqn, field.Child("iqn"), errors, Detail);
         }
 
-        VolumeSourceRules.CheckLun(source.Lun, field, faults);
+        VolumeSourceRules.CheckLun(source.Lun, field, errors);
         if ((source.ChapAuthDiscovery || source.ChapAuthSession) && source.SecretRef is null)
         {
-            faults.Required(field.Child("secretRef"));
+            errors.Required(field.Child("secretRef"));
         }
 
-        ProviderVolumeRules.CheckSecret(source.SecretRef?.Name, null, field, faults);
+        ProviderVolumeRules.CheckSecret(source.SecretRef?.Name, null, field, errors);
         if (source.InitiatorName is { } name)
         {
-            VolumeSourceRules.CheckQualifiedName(name, field.Child("initiatorname"), faults, Detail);
+            VolumeSourceRules.CheckQualifiedName(name, field.Child("initiatorname"), errors, Detail);
         }
     }
 
-    private static void CheckCsi(CSIPersistentVolumeSource source, FieldPath field, FieldFaults faults)
+    private static void CheckCsi(CSIPersistentVolumeSource source, FieldPath field, FieldFaults errors)
     {
-        VolumeSourceRules.CheckDriver(source.Driver, field.Child("driver"), faults);
-        CheckSecret(source.ControllerPublishSecretRef, field.Child("controllerPublishSecretRef"), faults);
-        CheckSecret(source.ControllerExpandSecretRef, field.Child("controllerExpandSecretRef"), faults);
-        CheckSecret(source.NodePublishSecretRef, field.Child("nodePublishSecretRef"), faults);
-        CheckSecret(source.NodeExpandSecretRef, field.Child("nodeExpandSecretRef"), faults);
+        VolumeSourceRules.CheckDriver(source.Driver, field.Child("driver"), errors);
+        CheckSecret(source.ControllerPublishSecretRef, field.Child("controllerPublishSecretRef"), errors);
+        CheckSecret(source.ControllerExpandSecretRef, field.Child("controllerExpandSecretRef"), errors);
+        CheckSecret(source.NodePublishSecretRef, field.Child("nodePublishSecretRef"), errors);
+        CheckSecret(source.NodeExpandSecretRef, field.Child("nodeExpandSecretRef"), errors);
     }
 
     /// <summary>Persistent volumes have no namespace, so the reference needs one.</summary>
-    private static void CheckSecret(SecretReference? secret, FieldPath field, FieldFaults faults)
+    private static void CheckSecret(SecretReference? secret, FieldPath field, FieldFaults errors)
     {
         if (secret is null)
         {
@@ -198,20 +198,20 @@ internal static class PersistentSourceRules
 
         if (secret.Name.Length == 0)
         {
-            faults.Required(field.Child("name"));
+            errors.Required(field.Child("name"));
         }
         else
         {
-            faults.InvalidIf(field.Child("name"), secret.Name, Names.FaultsOfSubdomain(secret.Name));
+            errors.InvalidIf(field.Child("name"), secret.Name, Names.FaultsOfSubdomain(secret.Name));
         }
 
         if (secret.Namespace.Length == 0)
         {
-            faults.Required(field.Child("namespace"));
+            errors.Required(field.Child("namespace"));
         }
         else
         {
-            faults.InvalidIf(field.Child("namespace"), secret.Namespace, Names.FaultsOfDnsLabel(secret.Namespace));
+            errors.InvalidIf(field.Child("namespace"), secret.Namespace, Names.FaultsOfDnsLabel(secret.Namespace));
         }
     }
 }

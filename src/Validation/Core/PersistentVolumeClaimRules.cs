@@ -12,54 +12,54 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
     /// <summary>Also used for ephemeral volumes of pods.</summary>
-    internal static void CheckSpec(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults faults)
+    internal static void CheckSpec(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults errors)
     {
         if (spec.AccessModes is not { Count: > 0 })
         {
-            faults.Required(field.Child("accessModes"), "at least 1 access mode is required");
+            errors.Required(field.Child("accessModes"), "at least 1 access mode is required");
         }
 
-        LabelRules.CheckSelector(spec.Selector, field.Child("selector"), faults);
-        AccessModeRules.Check(spec.AccessModes, field, faults);
+        LabelRules.CheckSelector(spec.Selector, field.Child("selector"), errors);
+        AccessModeRules.Check(spec.AccessModes, field, errors);
         FieldPath size = field.Child("resources").Key(Storage);
         if (SizeOf(spec.Resources.Requests) is { } requested)
         {
-            ResourceRules.CheckPositive(requested, size, faults);
+            ResourceRules.CheckPositive(requested, size, errors);
         }
         else
         {
-            faults.Required(size);
+            errors.Required(size);
         }
 
         if (!string.IsNullOrEmpty(spec.StorageClassName))
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
         }
 
         if (!string.IsNullOrEmpty(spec.VolumeAttributesClassName))
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("volumeAttributesClassName"),
                 spec.VolumeAttributesClassName,
                 Names.FaultsOfSubdomain(spec.VolumeAttributesClassName));
         }
 
-        CheckSources(spec, field, faults);
+        CheckSources(spec, field, errors);
     }
 
-    protected override void Check(PersistentVolumeClaim value, FieldFaults faults) =>
-        CheckSpec(value.Spec, Spec, faults);
+    protected override void Check(PersistentVolumeClaim value, FieldFaults errors) =>
+        CheckSpec(value.Spec, Spec, errors);
 
-    protected override void CheckChange(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults faults)
+    protected override void CheckChange(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
-        CheckWholeTwice(value, faults);
-        CheckOldClass(value, before, faults);
+        CheckWholeTwice(value, errors);
+        CheckOldClass(value, before, errors);
         PersistentVolumeClaimSpec rest = WithoutChangeable(value, before);
         if (!rest.DeepEquals(before.Spec))
         {
             string difference = Difference.Describe(before.Spec, rest, PersistentVolumeClaimSpec.WriteJson);
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec,
                 "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound "
                     + $"claims\n{difference}");
@@ -69,46 +69,46 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
         if (size < (SizeOf(before.Spec.Resources.Requests) ?? default)
             && size <= (SizeOf(before.Status.Capacity) ?? default))
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("resources").Child("requests").Child(Storage),
                 "field can not be less than status.capacity");
         }
 
         if (value.Spec.VolumeMode != before.Spec.VolumeMode)
         {
-            faults.Immutable(FieldPath.Of("volumeMode"), value.Spec.VolumeMode);
+            errors.Immutable(FieldPath.Of("volumeMode"), value.Spec.VolumeMode);
         }
 
         if (before.Status.CurrentVolumeAttributesClassName is not null
             && value.Spec.VolumeAttributesClassName != before.Spec.VolumeAttributesClassName)
         {
-            CheckAttributes(value.Spec.VolumeAttributesClassName, faults);
+            CheckAttributes(value.Spec.VolumeAttributesClassName, errors);
         }
     }
 
     protected override void CheckStatusChange(
-        PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults faults)
+        PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
         foreach ((string name, Quantity amount) in value.Status.Capacity ?? [])
         {
-            ResourceRules.CheckBasic(amount, FieldPath.Of("status", "capacity").Key(name), faults);
+            ResourceRules.CheckBasic(amount, FieldPath.Of("status", "capacity").Key(name), errors);
         }
 
-        ClaimResizeRules.Check(value.Status, faults);
+        ClaimResizeRules.Check(value.Status, errors);
     }
 
     private static string? OldClassOf(PersistentVolumeClaim claim) =>
         claim.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation);
 
     /// <summary>The storage class can move from the old annotation to the field, but not change.</summary>
-    private static void CheckOldClass(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults faults)
+    private static void CheckOldClass(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
         string? name = OldClassOf(value);
         string? old = OldClassOf(before);
         bool isMoved = name is null && before.Spec.StorageClassName is null && value.Spec.StorageClassName == old;
         if (name != old && !isMoved)
         {
-            faults.Immutable(FieldPath.Of("metadata", "annotations").Child(WellKnown.BetaClassAnnotation), name ?? "");
+            errors.Immutable(FieldPath.Of("metadata", "annotations").Child(WellKnown.BetaClassAnnotation), name ?? "");
         }
     }
 
@@ -146,11 +146,11 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     }
 
     /// <summary>The attributes class can change, but not be removed.</summary>
-    private static void CheckAttributes(string? name, FieldFaults faults)
+    private static void CheckAttributes(string? name, FieldFaults errors)
     {
         if (string.IsNullOrEmpty(name))
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("volumeAttributesClassName"),
                 $"update to {(name is null ? "nil" : "empty string")} is forbidden when "
                     + "status.currentVolumeAttributesClassName is not nil");
@@ -158,60 +158,60 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     }
 
     /// <summary>The source of the volume's initial content. dataSource and dataSourceRef must agree.</summary>
-    private static void CheckSources(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults faults)
+    private static void CheckSources(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults errors)
     {
         TypedLocalObjectReference? source = spec.DataSource;
         TypedObjectReference? reference = spec.DataSourceRef;
         if (source is not null)
         {
-            CheckSource(source.ApiGroup, source.Kind, source.Name, field.Child("dataSource"), faults);
+            CheckSource(source.ApiGroup, source.Kind, source.Name, field.Child("dataSource"), errors);
         }
 
         if (reference is not null)
         {
             CheckSource(
-                reference.ApiGroup, reference.Kind, reference.Name, field.Child("dataSourceRef"), faults);
+                reference.ApiGroup, reference.Kind, reference.Name, field.Child("dataSourceRef"), errors);
         }
 
         if (!string.IsNullOrEmpty(reference?.Namespace))
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("dataSourceRef").Child("namespace"),
                 reference.Namespace,
                 Names.FaultsOfDnsLabel(reference.Namespace));
             if (source is not null)
             {
-                faults.Invalid(
+                errors.Invalid(
                     field, FieldValue.Path, "may not be specified when dataSourceRef.namespace is specified");
             }
         }
         else if (source is not null && reference is not null
             && (source.ApiGroup, source.Kind, source.Name) != (reference.ApiGroup, reference.Kind, reference.Name))
         {
-            faults.Invalid(field, FieldValue.Path, "must match dataSourceRef");
+            errors.Invalid(field, FieldValue.Path, "must match dataSourceRef");
         }
     }
 
-    private static void CheckSource(string? group, string kind, string name, FieldPath field, FieldFaults faults)
+    private static void CheckSource(string? group, string kind, string name, FieldPath field, FieldFaults errors)
     {
         if (name.Length == 0)
         {
-            faults.Required(field.Child("name"));
+            errors.Required(field.Child("name"));
         }
 
         if (kind.Length == 0)
         {
-            faults.Required(field.Child("kind"));
+            errors.Required(field.Child("kind"));
         }
 
         if (string.IsNullOrEmpty(group) && kind != nameof(PersistentVolumeClaim))
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
         }
         else if (!string.IsNullOrEmpty(group))
         {
-            faults.InvalidIf(field.Child("apiGroup"), group, Names.FaultsOfSubdomain(group));
+            errors.InvalidIf(field.Child("apiGroup"), group, Names.FaultsOfSubdomain(group));
         }
     }
 }

@@ -10,45 +10,45 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(PersistentVolume value, FieldFaults faults)
+    protected override void Check(PersistentVolume value, FieldFaults errors)
     {
         PersistentVolumeSpec spec = value.Spec;
         if (spec.AccessModes is not { Count: > 0 })
         {
-            faults.Required(Spec.Child("accessModes"));
+            errors.Required(Spec.Child("accessModes"));
         }
 
-        AccessModeRules.Check(spec.AccessModes, Spec, faults);
-        CheckCapacity(spec.Capacity, faults);
+        AccessModeRules.Check(spec.AccessModes, Spec, errors);
+        CheckCapacity(spec.Capacity, errors);
         if (spec.NodeAffinity is { Required: null })
         {
-            faults.Required(Spec.Child("nodeAffinity").Child("required"), "must specify required node constraints");
+            errors.Required(Spec.Child("nodeAffinity").Child("required"), "must specify required node constraints");
         }
         else if (spec.NodeAffinity is { } affinity)
         {
-            NodeSelectorRules.Check(affinity.Required!, Spec.Child("nodeAffinity").Child("required"), faults);
+            NodeSelectorRules.Check(affinity.Required!, Spec.Child("nodeAffinity").Child("required"), errors);
         }
 
-        PersistentSourceRules.Check(spec, value.Metadata.Name, Spec, faults);
+        PersistentSourceRules.Check(spec, value.Metadata.Name, Spec, errors);
         if (spec is { HostPath: { } directory, PersistentVolumeReclaimPolicy: "Recycle" }
             && directory.Path.AsSpan().Trim("/.").IsEmpty)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
         }
 
-        CheckClasses(spec, faults);
+        CheckClasses(spec, errors);
         if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !SupportsMountOptions(spec))
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 FieldPath.Of("metadata", "annotations").Child(MountOptions),
                 "may not specify mount options for this volume type");
         }
     }
 
-    protected override void CheckChange(PersistentVolume value, PersistentVolume before, FieldFaults faults)
+    protected override void CheckChange(PersistentVolume value, PersistentVolume before, FieldFaults errors)
     {
-        CheckWholeTwice(value, faults);
+        CheckWholeTwice(value, errors);
         PersistentVolumeSpec source = PersistentSourceRules.OnlySource(value.Spec);
         PersistentVolumeSpec sourceBefore = PersistentSourceRules.OnlySource(before.Spec);
         if (source.Csi is not null && sourceBefore.Csi is { ControllerExpandSecretRef: null })
@@ -59,61 +59,61 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         if (!source.DeepEquals(sourceBefore))
         {
             string difference = Difference.Describe(sourceBefore, source, PersistentVolumeSpec.WriteJson);
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("persistentvolumesource"),
                 $"spec.persistentvolumesource is immutable after creation\n{difference}");
         }
 
         if (value.Spec.VolumeMode != before.Spec.VolumeMode)
         {
-            faults.Immutable(FieldPath.Of("volumeMode"), value.Spec.VolumeMode);
+            errors.Immutable(FieldPath.Of("volumeMode"), value.Spec.VolumeMode);
         }
 
         if (before.Spec.NodeAffinity is { } affinity && value.Spec.NodeAffinity?.DeepEquals(affinity) != true)
         {
-            faults.Invalid(
+            errors.Invalid(
                 FieldPath.Of("nodeAffinity"),
                 FieldValue.Of(value.Spec.NodeAffinity, VolumeNodeAffinity.WriteJson),
                 "field is immutable, except for updating from beta label to GA");
         }
 
-        CheckAttributes(value.Spec.VolumeAttributesClassName, before.Spec.VolumeAttributesClassName, faults);
+        CheckAttributes(value.Spec.VolumeAttributesClassName, before.Spec.VolumeAttributesClassName, errors);
     }
 
-    private static void CheckAttributes(string? name, string? before, FieldFaults faults)
+    private static void CheckAttributes(string? name, string? before, FieldFaults errors)
     {
         if (name is null && before is not null)
         {
-            faults.Forbidden(
+            errors.Forbidden(
                 Spec.Child("volumeAttributesClassName"), "update from non-nil value to nil is forbidden");
         }
     }
 
-    private static void CheckCapacity(Dictionary<string, Quantity>? capacity, FieldFaults faults)
+    private static void CheckCapacity(Dictionary<string, Quantity>? capacity, FieldFaults errors)
     {
         FieldPath field = Spec.Child("capacity");
         if (capacity is not { Count: > 0 })
         {
-            faults.Required(field);
+            errors.Required(field);
         }
 
         if (capacity?.Count != 1 || !capacity.ContainsKey(Storage))
         {
-            faults.NotSupported(field, FieldValue.FromAmounts(capacity), Storage);
+            errors.NotSupported(field, FieldValue.FromAmounts(capacity), Storage);
         }
 
         foreach ((string name, Quantity amount) in capacity ?? [])
         {
-            ResourceRules.CheckBasic(amount, field.Key(name), faults);
-            ResourceRules.CheckPositive(amount, field.Key(name), faults);
+            ResourceRules.CheckBasic(amount, field.Key(name), errors);
+            ResourceRules.CheckPositive(amount, field.Key(name), errors);
         }
     }
 
-    private static void CheckClasses(PersistentVolumeSpec spec, FieldFaults faults)
+    private static void CheckClasses(PersistentVolumeSpec spec, FieldFaults errors)
     {
         if (spec.StorageClassName.Length > 0)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 Spec.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
         }
 
@@ -125,16 +125,16 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         FieldPath field = Spec.Child("volumeAttributesClassName");
         if (name.Length == 0)
         {
-            faults.Required(field, "an empty string is disallowed");
+            errors.Required(field, "an empty string is disallowed");
         }
         else
         {
-            faults.InvalidIf(field, name, Names.FaultsOfSubdomain(name));
+            errors.InvalidIf(field, name, Names.FaultsOfSubdomain(name));
         }
 
         if (spec.Csi is null)
         {
-            faults.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
+            errors.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
         }
     }
 
@@ -150,6 +150,6 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
             spec.Iscsi, spec.Cinder, spec.Cephfs, spec.AzureFile, spec.VsphereVolume, spec.AzureDisk,
             spec.PhotonPersistentDisk,
         ];
-        return Array.Exists(sources, static one => one is not null);
+        return Array.Exists(sources, static source => source is not null);
     }
 }

@@ -12,75 +12,75 @@ internal static class ProviderVolumeRules
     private const int TenantLengthMax = 64;
     private const string Pairs = "must be a host:port pair or multiple pairs separated by commas";
 
-    public static void Check(GCEPersistentDiskVolumeSource source, FieldPath volume, FieldFaults faults)
+    public static void Check(GCEPersistentDiskVolumeSource source, FieldPath volume, FieldFaults errors)
     {
         // Upstream's path has this other name.
         FieldPath field = volume.Child("persistentDisk");
         if (source.PdName.Length == 0)
         {
-            faults.Required(field.Child("pdName"));
+            errors.Required(field.Child("pdName"));
         }
 
-        CheckPartition(source.Partition, field, faults);
+        CheckPartition(source.Partition, field, errors);
     }
 
-    public static void Check(AWSElasticBlockStoreVolumeSource source, FieldPath volume, FieldFaults faults) =>
-        CheckPartition(source.Partition, volume.Child("awsElasticBlockStore"), faults);
+    public static void Check(AWSElasticBlockStoreVolumeSource source, FieldPath volume, FieldFaults errors) =>
+        CheckPartition(source.Partition, volume.Child("awsElasticBlockStore"), errors);
 
-    public static void Check(QuobyteVolumeSource source, FieldPath volume, FieldFaults faults)
+    public static void Check(QuobyteVolumeSource source, FieldPath volume, FieldFaults errors)
     {
         FieldPath field = volume.Child("quobyte");
         if (source.Registry.Length == 0)
         {
-            faults.Required(field.Child("registry"), Pairs);
+            errors.Required(field.Child("registry"), Pairs);
         }
         else if (source.Tenant.Length > TenantLengthMax)
         {
-            faults.Required(
+            errors.Required(
                 field.Child("tenant"), $"must be a UUID and may not exceed a length of {TenantLengthMax} characters");
         }
         else if (!source.Registry.Split(',').All(HasPort))
         {
-            faults.Invalid(field.Child("registry"), source.Registry, Pairs);
+            errors.Invalid(field.Child("registry"), source.Registry, Pairs);
         }
     }
 
-    public static void CheckStorageOs(string name, string ns, FieldPath field, FieldFaults faults)
+    public static void CheckStorageOs(string name, string ns, FieldPath field, FieldFaults errors)
     {
         if (name.Length > 0)
         {
-            faults.InvalidIf(field.Child("volumeName"), name, Names.FaultsOfDnsLabel(name));
+            errors.InvalidIf(field.Child("volumeName"), name, Names.FaultsOfDnsLabel(name));
         }
 
         if (ns.Length > 0)
         {
-            faults.InvalidIf(field.Child("volumeNamespace"), ns, Names.FaultsOfDnsLabel(ns));
+            errors.InvalidIf(field.Child("volumeNamespace"), ns, Names.FaultsOfDnsLabel(ns));
         }
     }
 
     /// <param name="name">Name of the secret; null if there is none.</param>
     /// <param name="ns">Namespace of the secret; null in a pod, where it is the pod's.</param>
     /// <param name="volume">Path of the volume's source.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void CheckSecret(string? name, string? ns, FieldPath volume, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void CheckSecret(string? name, string? ns, FieldPath volume, FieldFaults errors)
     {
         if (name?.Length == 0)
         {
-            faults.Required(volume.Child("secretRef").Child("name"));
+            errors.Required(volume.Child("secretRef").Child("name"));
         }
 
         if (name is not null && ns?.Length == 0)
         {
-            faults.Required(volume.Child("secretRef").Child("namespace"));
+            errors.Required(volume.Child("secretRef").Child("namespace"));
         }
     }
 
     /// <summary>Zero is accepted too, contrary to the message.</summary>
-    private static void CheckPartition(int partition, FieldPath field, FieldFaults faults)
+    private static void CheckPartition(int partition, FieldPath field, FieldFaults errors)
     {
         if (partition is < 0 or > PartitionMax)
         {
-            faults.Invalid(field.Child("partition"), partition, $"must be between 1 and {PartitionMax}, inclusive");
+            errors.Invalid(field.Child("partition"), partition, $"must be between 1 and {PartitionMax}, inclusive");
         }
     }
 

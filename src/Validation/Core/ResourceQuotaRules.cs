@@ -13,45 +13,45 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
         "pods", "cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory",
     ];
 
-    protected override void Check(ResourceQuota value, FieldFaults faults)
+    protected override void Check(ResourceQuota value, FieldFaults errors)
     {
         ResourceQuotaSpec spec = value.Spec;
-        CheckAmounts(spec.Hard, Spec.Child("hard"), faults);
-        CheckScopes(spec, faults);
-        CheckSelector(spec, faults);
+        CheckAmounts(spec.Hard, Spec.Child("hard"), errors);
+        CheckScopes(spec, errors);
+        CheckSelector(spec, errors);
     }
 
-    protected override void CheckChange(ResourceQuota value, ResourceQuota before, FieldFaults faults)
+    protected override void CheckChange(ResourceQuota value, ResourceQuota before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!(value.Spec.Scopes ?? []).ToHashSet().SetEquals(before.Spec.Scopes ?? []))
         {
-            faults.Immutable(Spec.Child("scopes"), value.Spec.Scopes);
+            errors.Immutable(Spec.Child("scopes"), value.Spec.Scopes);
         }
     }
 
-    protected override void CheckStatusChange(ResourceQuota value, ResourceQuota before, FieldFaults faults)
+    protected override void CheckStatusChange(ResourceQuota value, ResourceQuota before, FieldFaults errors)
     {
-        CheckAmounts(value.Status.Hard, Status.Child("hard"), faults);
-        CheckAmounts(value.Status.Used, Status.Child("used"), faults);
+        CheckAmounts(value.Status.Hard, Status.Child("hard"), errors);
+        CheckAmounts(value.Status.Used, Status.Child("used"), errors);
     }
 
-    private static void CheckAmounts(Dictionary<string, Quantity>? amounts, FieldPath field, FieldFaults faults)
+    private static void CheckAmounts(Dictionary<string, Quantity>? amounts, FieldPath field, FieldFaults errors)
     {
         foreach ((string name, Quantity amount) in amounts ?? [])
         {
             FieldPath path = field.Key(name);
-            _ = ResourceRules.CheckName(name, path, faults);
+            _ = ResourceRules.CheckName(name, path, errors);
             if (!name.Contains('/', StringComparison.Ordinal) && !ResourceRules.IsQuotaResource(name))
             {
-                faults.Invalid(path, name, "must be a standard resource for quota");
+                errors.Invalid(path, name, "must be a standard resource for quota");
             }
 
-            ResourceRules.CheckAmount(name, amount, path, faults);
+            ResourceRules.CheckAmount(name, amount, path, errors);
         }
     }
 
-    private static void CheckScopes(ResourceQuotaSpec spec, FieldFaults faults)
+    private static void CheckScopes(ResourceQuotaSpec spec, FieldFaults errors)
     {
         FieldPath field = Spec.Child("scopes");
         HashSet<string> unsupported = FindUnsupported(spec.Scopes ?? [], spec);
@@ -59,22 +59,22 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
         {
             if (!IsScope(scope))
             {
-                faults.Invalid(field, spec.Scopes, "unsupported scope");
+                errors.Invalid(field, spec.Scopes, "unsupported scope");
             }
 
             if (unsupported.Contains(scope))
             {
-                faults.Invalid(field, spec.Scopes, "unsupported scope applied to resource");
+                errors.Invalid(field, spec.Scopes, "unsupported scope applied to resource");
             }
         }
 
         if (Conflict(spec.Scopes ?? []))
         {
-            faults.Invalid(field, spec.Scopes, "conflicting scopes");
+            errors.Invalid(field, spec.Scopes, "conflicting scopes");
         }
     }
 
-    private static void CheckSelector(ResourceQuotaSpec spec, FieldFaults faults)
+    private static void CheckSelector(ResourceQuotaSpec spec, FieldFaults errors)
     {
         FieldPath field = Spec.Child("scopeSelector").Child("matchExpressions");
         List<ScopedResourceSelectorRequirement> expressions = spec.ScopeSelector?.MatchExpressions ?? [];
@@ -84,34 +84,34 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
         {
             if (!IsScope(expression.ScopeName))
             {
-                faults.Invalid(field.Child("scopeName"), expression.ScopeName, "unsupported scope");
+                errors.Invalid(field.Child("scopeName"), expression.ScopeName, "unsupported scope");
             }
 
             if (unsupported.Contains(expression.ScopeName))
             {
-                faults.Invalid(
+                errors.Invalid(
                     field,
                     FieldValue.Of(spec.ScopeSelector, ScopeSelector.WriteJson),
                     "unsupported scope applied to resource");
             }
 
-            CheckOperator(expression, field, faults);
+            CheckOperator(expression, field, errors);
         }
 
         if (Conflict(scopes))
         {
-            faults.Invalid(field, spec.Scopes, "conflicting scopes");
+            errors.Invalid(field, spec.Scopes, "conflicting scopes");
         }
     }
 
     private static void CheckOperator(
-        ScopedResourceSelectorRequirement expression, FieldPath field, FieldFaults faults)
+        ScopedResourceSelectorRequirement expression, FieldPath field, FieldFaults errors)
     {
         bool hasValues = expression.Values is { Count: > 0 };
         if (expression.ScopeName is not ("PriorityClass" or "VolumeAttributesClass")
             && IsScope(expression.ScopeName) && expression.Operator != "Exists")
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("operator"),
                 expression.Operator,
                 "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
@@ -121,20 +121,20 @@ internal sealed class ResourceQuotaRules : RulesOf<ResourceQuota>
 
         if (expression.Operator is "In" or "NotIn" && !hasValues)
         {
-            faults.Required(
+            errors.Required(
                 field.Child("values"),
                 "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
         }
         else if (expression.Operator is "Exists" or "DoesNotExist" && hasValues)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("values"),
                 expression.Values,
                 "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector");
         }
         else if (expression.Operator is not ("In" or "NotIn" or "Exists" or "DoesNotExist"))
         {
-            faults.Invalid(field.Child("operator"), expression.Operator, "not a valid selector operator");
+            errors.Invalid(field.Child("operator"), expression.Operator, "not a valid selector operator");
         }
     }
 

@@ -13,96 +13,96 @@ internal sealed class SecretRules : RulesOf<Secret>
 
     private static readonly FieldPath Data = FieldPath.Of("data");
 
-    protected override void Check(Secret value, FieldFaults faults)
+    protected override void Check(Secret value, FieldFaults errors)
     {
         long bytes = 0;
         foreach ((string key, byte[] content) in value.Data ?? [])
         {
-            faults.InvalidIf(Data.Key(key), key, Names.FaultsOfConfigKey(key));
+            errors.InvalidIf(Data.Key(key), key, Names.FaultsOfConfigKey(key));
             bytes += content.Length;
         }
 
         if (bytes > BytesMax)
         {
-            faults.TooLong(Data, BytesMax);
+            errors.TooLong(Data, BytesMax);
         }
 
-        CheckType(value, faults);
+        CheckType(value, errors);
     }
 
-    protected override void CheckChange(Secret value, Secret before, FieldFaults faults)
+    protected override void CheckChange(Secret value, Secret before, FieldFaults errors)
     {
         if (value.Type != before.Type)
         {
-            faults.Immutable(FieldPath.Of("type"), value.Type);
+            errors.Immutable(FieldPath.Of("type"), value.Type);
         }
 
         const string Detail = "field is immutable when `immutable` is set";
         if (before.Immutable == true && value.Immutable != true)
         {
-            faults.Forbidden(FieldPath.Of("immutable"), Detail);
+            errors.Forbidden(FieldPath.Of("immutable"), Detail);
         }
 
         if (before.Immutable == true && !MapCodec.AreEqual(value.Data, before.Data, BytesCodec.AreEqual))
         {
-            faults.Forbidden(Data, Detail);
+            errors.Forbidden(Data, Detail);
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 
-    private static void CheckType(Secret value, FieldFaults faults)
+    private static void CheckType(Secret value, FieldFaults errors)
     {
         switch (value.Type)
         {
             case "kubernetes.io/service-account-token":
                 if (string.IsNullOrEmpty(value.Metadata.Annotations?.GetValueOrDefault(AccountName)))
                 {
-                    faults.Required(FieldPath.Of("metadata", "annotations").Key(AccountName));
+                    errors.Required(FieldPath.Of("metadata", "annotations").Key(AccountName));
                 }
 
                 break;
             case "kubernetes.io/dockercfg":
-                CheckJson(value, ".dockercfg", faults);
+                CheckJson(value, ".dockercfg", errors);
                 break;
             case "kubernetes.io/dockerconfigjson":
-                CheckJson(value, ".dockerconfigjson", faults);
+                CheckJson(value, ".dockerconfigjson", errors);
                 break;
             case "kubernetes.io/basic-auth" when !Has(value, "username") && !Has(value, "password"):
-                faults.Required(Data.Key("username"));
-                faults.Required(Data.Key("password"));
+                errors.Required(Data.Key("username"));
+                errors.Required(Data.Key("password"));
                 break;
             case "kubernetes.io/ssh-auth" when value.Data?.GetValueOrDefault("ssh-privatekey") is not { Length: > 0 }:
-                faults.Required(Data.Key("ssh-privatekey"));
+                errors.Required(Data.Key("ssh-privatekey"));
                 break;
             case "kubernetes.io/tls":
-                CheckPresence(value, "tls.crt", faults);
-                CheckPresence(value, "tls.key", faults);
+                CheckPresence(value, "tls.crt", errors);
+                CheckPresence(value, "tls.key", errors);
                 break;
         }
     }
 
     private static bool Has(Secret value, string key) => value.Data?.ContainsKey(key) == true;
 
-    private static void CheckPresence(Secret value, string key, FieldFaults faults)
+    private static void CheckPresence(Secret value, string key, FieldFaults errors)
     {
         if (!Has(value, key))
         {
-            faults.Required(Data.Key(key));
+            errors.Required(Data.Key(key));
         }
     }
 
-    private static void CheckJson(Secret value, string key, FieldFaults faults)
+    private static void CheckJson(Secret value, string key, FieldFaults errors)
     {
-        CheckPresence(value, key, faults);
-        if (value.Data?.GetValueOrDefault(key) is { } content && FaultOfObject(content) is { } fault)
+        CheckPresence(value, key, errors);
+        if (value.Data?.GetValueOrDefault(key) is { } content && ValidateObject(content) is { } error)
         {
-            faults.Invalid(Data.Key(key), "<secret contents redacted>", fault);
+            errors.Invalid(Data.Key(key), "<secret contents redacted>", error);
         }
     }
 
     /// <summary>The first two messages are Go's (encoding/json).</summary>
-    private static string? FaultOfObject(byte[] content)
+    private static string? ValidateObject(byte[] content)
     {
         if (content.Length == 0)
         {

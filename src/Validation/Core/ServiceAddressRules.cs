@@ -17,7 +17,7 @@ internal static class ServiceAddressRules
     /// <summary>A headless service has no address; its DNS name resolves to its pods.</summary>
     public static bool IsHeadless(ServiceSpec spec) => spec.ClusterIPs is ["None"];
 
-    public static void Check(ServiceSpec spec, FieldFaults faults)
+    public static void Check(ServiceSpec spec, FieldFaults errors)
     {
         if (spec.Type == "ExternalName")
         {
@@ -27,36 +27,36 @@ internal static class ServiceAddressRules
         List<string> addresses = spec.ClusterIPs ?? [];
         if (spec.ClusterIP.Length > 0 && addresses.Count == 0)
         {
-            faults.Required(Addresses);
+            errors.Required(Addresses);
         }
         else if (spec.ClusterIP.Length > 0 && addresses[0] != spec.ClusterIP)
         {
-            faults.Invalid(Addresses, addresses, "first value must match `clusterIP`");
+            errors.Invalid(Addresses, addresses, "first value must match `clusterIP`");
         }
         else if (spec.ClusterIP.Length == 0 && addresses.Count > 0)
         {
-            faults.Invalid(Addresses, addresses, "must be empty when `clusterIP` is not specified");
+            errors.Invalid(Addresses, addresses, "must be empty when `clusterIP` is not specified");
         }
 
-        CheckFamilies(spec.IpFamilies ?? [], faults);
-        if (!CheckAddresses(addresses, faults))
+        CheckFamilies(spec.IpFamilies ?? [], errors);
+        if (!CheckAddresses(addresses, errors))
         {
             return;
         }
 
         if (addresses.Count > 1 && !NetworkRules.AreOfDifferentVersions(addresses))
         {
-            faults.Invalid(Addresses, addresses, "may specify no more than one IP for each IP family");
+            errors.Invalid(Addresses, addresses, "may specify no more than one IP for each IP family");
         }
 
         if (!IsHeadless(spec))
         {
-            CheckMatch(addresses, spec.IpFamilies ?? [], faults);
+            CheckMatch(addresses, spec.IpFamilies ?? [], errors);
         }
     }
 
     /// <summary>The first address is immutable; a secondary one can be added and removed.</summary>
-    public static void CheckChange(ServiceSpec value, ServiceSpec before, FieldFaults faults)
+    public static void CheckChange(ServiceSpec value, ServiceSpec before, FieldFaults errors)
     {
         if (value.Type == "ExternalName" || before.Type == "ExternalName")
         {
@@ -67,22 +67,22 @@ internal static class ServiceAddressRules
         bool wasHeadless = IsHeadless(before);
         if (!isHeadless || !wasHeadless)
         {
-            CheckList(value, value.ClusterIPs ?? [], before.ClusterIPs ?? [], Addresses, faults);
+            CheckList(value, value.ClusterIPs ?? [], before.ClusterIPs ?? [], Addresses, errors);
         }
 
         if (!isHeadless && !wasHeadless)
         {
-            CheckList(value, value.IpFamilies ?? [], before.IpFamilies ?? [], Families, faults);
+            CheckList(value, value.IpFamilies ?? [], before.IpFamilies ?? [], Families, errors);
         }
     }
 
     private static void CheckList(
-        ServiceSpec spec, List<string> value, List<string> before, FieldPath field, FieldFaults faults)
+        ServiceSpec spec, List<string> value, List<string> before, FieldPath field, FieldFaults errors)
     {
         string word = field == Addresses ? "clusterIP" : "ipFamily";
         if (value.Count == 0 && before.Count > 0)
         {
-            faults.Invalid(field.At(0), value, $"primary {word} can not be unset");
+            errors.Invalid(field.At(0), value, $"primary {word} can not be unset");
         }
 
         int common = value.Count == before.Count ? value.Count : Math.Min(1, Math.Min(value.Count, before.Count));
@@ -90,37 +90,37 @@ internal static class ServiceAddressRules
         {
             if (value[index] != before[index])
             {
-                faults.Invalid(field.At(field == Addresses ? index : 0), value, NotChanged);
+                errors.Invalid(field.At(field == Addresses ? index : 0), value, NotChanged);
             }
         }
 
         if (before.Count > 1 && value.Count == 1 && spec.IpFamilyPolicy != "SingleStack")
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("ipFamilyPolicy"),
                 spec.IpFamilyPolicy,
                 $"must be set to 'SingleStack' when releasing the secondary {word}");
         }
     }
 
-    private static void CheckFamilies(List<string> families, FieldFaults faults)
+    private static void CheckFamilies(List<string> families, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int index = 0; index < families.Count; index++)
         {
             if (families[index] is not ("IPv4" or "IPv6"))
             {
-                faults.NotSupported(Families.At(index), families[index], "IPv4", "IPv6");
+                errors.NotSupported(Families.At(index), families[index], "IPv4", "IPv6");
             }
 
             if (!seen.Add(families[index]))
             {
-                faults.Duplicate(Families.At(index), families[index]);
+                errors.Duplicate(Families.At(index), families[index]);
             }
         }
     }
 
-    private static bool CheckAddresses(List<string> addresses, FieldFaults faults)
+    private static bool CheckAddresses(List<string> addresses, FieldFaults errors)
     {
         bool areValid = true;
         for (int index = 0; index < addresses.Count; index++)
@@ -130,31 +130,31 @@ internal static class ServiceAddressRules
                 if (addresses.Count > 1)
                 {
                     areValid = false;
-                    faults.Invalid(Addresses, addresses, "'None' must be the first and only value");
+                    errors.Invalid(Addresses, addresses, "'None' must be the first and only value");
                 }
             }
-            else if (NetworkRules.FaultOfAddress(addresses[index]) is { } fault)
+            else if (NetworkRules.ValidateAddress(addresses[index]) is { } error)
             {
                 areValid = false;
-                faults.Invalid(Addresses.At(index), addresses[index], fault);
+                errors.Invalid(Addresses.At(index), addresses[index], error);
             }
         }
 
         if (addresses.Count > 2)
         {
-            faults.Invalid(Addresses, addresses, "may only hold up to 2 values");
+            errors.Invalid(Addresses, addresses, "may only hold up to 2 values");
         }
 
         return areValid;
     }
 
-    private static void CheckMatch(List<string> addresses, List<string> families, FieldFaults faults)
+    private static void CheckMatch(List<string> addresses, List<string> families, FieldFaults errors)
     {
         for (int index = 0; index < Math.Min(addresses.Count, families.Count); index++)
         {
             if (families[index] == "IPv6" != NetworkRules.IsVersion6(addresses[index]))
             {
-                faults.Invalid(
+                errors.Invalid(
                     Addresses.At(index),
                     addresses[index],
                     $"expected an {families[index]} value as indicated by `ipFamilies[{index}]`");

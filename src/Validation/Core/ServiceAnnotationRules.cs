@@ -12,14 +12,14 @@ internal static class ServiceAnnotationRules
 
     private static readonly FieldPath Annotations = FieldPath.Of("metadata", "annotations");
 
-    public static void Check(Service value, FieldFaults faults)
+    public static void Check(Service value, FieldFaults errors)
     {
         Dictionary<string, string> annotations = value.Metadata.Annotations ?? [];
         if (annotations.TryGetValue(WellKnown.TopologyModeAnnotation, out string? mode)
             && annotations.TryGetValue(WellKnown.TopologyHintsAnnotation, out string? hints)
             && mode != hints)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Annotations.Key(WellKnown.TopologyModeAnnotation),
                 mode,
                 $"must match annotations[{WellKnown.TopologyHintsAnnotation}] when both are specified");
@@ -28,20 +28,20 @@ internal static class ServiceAnnotationRules
         if (annotations.TryGetValue(SourceRanges, out string? ranges)
             && value.Spec.LoadBalancerSourceRanges is not { Count: > 0 })
         {
-            CheckRanges(ranges.Trim(), value.Spec.Type, Annotations.Key(SourceRanges), faults);
+            CheckRanges(ranges.Trim(), value.Spec.Type, Annotations.Key(SourceRanges), errors);
         }
     }
 
-    private static void CheckRanges(string ranges, string type, FieldPath field, FieldFaults faults)
+    private static void CheckRanges(string ranges, string type, FieldPath field, FieldFaults errors)
     {
         if (type != "LoadBalancer")
         {
-            faults.Forbidden(field, ServiceRules.OnlyLoadBalancer);
+            errors.Forbidden(field, ServiceRules.OnlyLoadBalancer);
         }
 
         foreach (string range in ranges.Length == 0 ? [] : ranges.Split(',', StringSplitOptions.TrimEntries))
         {
-            faults.InvalidIf(field, range, NetworkRules.FaultOfRange(range));
+            errors.InvalidIf(field, range, NetworkRules.ValidateRange(range));
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal static class ServicePortRules
 {
-    public static void Check(ServiceSpec spec, FieldPath field, FieldFaults faults)
+    public static void Check(ServiceSpec spec, FieldPath field, FieldFaults errors)
     {
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < (spec.Ports?.Count ?? 0); index++)
@@ -16,33 +16,33 @@ internal static class ServicePortRules
             FieldPath path = field.At(index);
             if (port.Name.Length > 0)
             {
-                faults.InvalidIf(path.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
+                errors.InvalidIf(path.Child("name"), port.Name, Names.FaultsOfDnsLabel(port.Name));
                 if (!names.Add(port.Name))
                 {
-                    faults.Duplicate(path.Child("name"), port.Name);
+                    errors.Duplicate(path.Child("name"), port.Name);
                 }
             }
             else if (spec.Ports.Count > 1)
             {
-                faults.Required(path.Child("name"));
+                errors.Required(path.Child("name"));
             }
 
-            faults.InvalidOutside(path.Child("port"), port.Port, 1, NetworkRules.PortMax);
+            errors.InvalidOutside(path.Child("port"), port.Port, 1, NetworkRules.PortMax);
             if (port.Protocol is not ("SCTP" or "TCP" or "UDP"))
             {
-                faults.NotSupported(path.Child("protocol"), port.Protocol, "SCTP", "TCP", "UDP");
+                errors.NotSupported(path.Child("protocol"), port.Protocol, "SCTP", "TCP", "UDP");
             }
 
-            NetworkRules.CheckPort(port.TargetPort, path.Child("targetPort"), faults);
+            NetworkRules.CheckPort(port.TargetPort, path.Child("targetPort"), errors);
 
             if (port.AppProtocol is { } protocol)
             {
-                faults.InvalidIf(path.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
+                errors.InvalidIf(path.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
             }
         }
     }
 
-    public static void CheckUnique(ServiceSpec spec, FieldPath field, FieldFaults faults)
+    public static void CheckUnique(ServiceSpec spec, FieldPath field, FieldFaults errors)
     {
         HashSet<(string Protocol, int Port)> nodePorts = [];
         HashSet<(string Protocol, int Port)> ports = [];
@@ -52,17 +52,17 @@ internal static class ServicePortRules
             FieldPath nodePort = field.At(index).Child("nodePort");
             if (port.NodePort != 0 && spec.Type == "ClusterIP")
             {
-                faults.Forbidden(nodePort, "may not be used when `type` is 'ClusterIP'");
+                errors.Forbidden(nodePort, "may not be used when `type` is 'ClusterIP'");
             }
 
             if (port.NodePort != 0 && !nodePorts.Add((port.Protocol, port.NodePort)))
             {
-                faults.Duplicate(nodePort, port.NodePort);
+                errors.Duplicate(nodePort, port.NodePort);
             }
 
             if (!ports.Add((port.Protocol, port.Port)))
             {
-                faults.Duplicate(
+                errors.Duplicate(
                     field.At(index),
                     FieldValue.Of(new ServicePort { Protocol = port.Protocol, Port = port.Port }, WriteAsGo));
             }

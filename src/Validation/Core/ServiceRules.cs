@@ -15,143 +15,143 @@ internal sealed class ServiceRules : RulesOf<Service>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(Service value, FieldFaults faults)
+    protected override void Check(Service value, FieldFaults errors)
     {
         ServiceSpec spec = value.Spec;
-        ServiceAnnotationRules.Check(value, faults);
-        CheckType(spec, faults);
-        ServicePortRules.Check(spec, Spec.Child("ports"), faults);
-        LabelRules.Check(spec.Selector, Spec.Child("selector"), faults);
-        CheckAffinity(spec, faults);
-        ServiceAddressRules.Check(spec, faults);
+        ServiceAnnotationRules.Check(value, errors);
+        CheckType(spec, errors);
+        ServicePortRules.Check(spec, Spec.Child("ports"), errors);
+        LabelRules.Check(spec.Selector, Spec.Child("selector"), errors);
+        CheckAffinity(spec, errors);
+        ServiceAddressRules.Check(spec, errors);
         for (int index = 0; index < (spec.ExternalIPs?.Count ?? 0); index++)
         {
             string address = spec.ExternalIPs![index];
             FieldPath field = Spec.Child("externalIPs").At(index);
-            faults.InvalidIf(field, address, NetworkRules.FaultOfAddress(address));
-            NetworkRules.CheckReachable(address, field, faults);
+            errors.InvalidIf(field, address, NetworkRules.ValidateAddress(address));
+            NetworkRules.CheckReachable(address, field, errors);
         }
 
         if (spec.Type is not ("ClusterIP" or "ExternalName" or "LoadBalancer" or "NodePort"))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 Spec.Child("type"), spec.Type, "ClusterIP", "ExternalName", "LoadBalancer", "NodePort");
         }
 
-        ServicePortRules.CheckUnique(spec, Spec.Child("ports"), faults);
-        CheckBalancer(spec, faults);
-        CheckTraffic(spec, faults);
+        ServicePortRules.CheckUnique(spec, Spec.Child("ports"), errors);
+        CheckBalancer(spec, errors);
+        CheckTraffic(spec, errors);
     }
 
-    protected override void CheckChange(Service value, Service before, FieldFaults faults)
+    protected override void CheckChange(Service value, Service before, FieldFaults errors)
     {
-        ServiceAddressRules.CheckChange(value.Spec, before.Spec, faults);
+        ServiceAddressRules.CheckChange(value.Spec, before.Spec, errors);
         if (value.Spec.Type == "LoadBalancer" && before.Spec.Type == "LoadBalancer"
             && value.Spec.LoadBalancerClass != before.Spec.LoadBalancerClass)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("loadBalancerClass"), value.Spec.LoadBalancerClass, "may not change once set");
         }
 
         if (NeedsHealthCheck(value.Spec) && NeedsHealthCheck(before.Spec)
             && value.Spec.HealthCheckNodePort != before.Spec.HealthCheckNodePort)
         {
-            faults.Forbidden(Spec.Child("healthCheckNodePort"), "field is immutable");
+            errors.Forbidden(Spec.Child("healthCheckNodePort"), "field is immutable");
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 
-    protected override void CheckStatusChange(Service value, Service before, FieldFaults faults)
+    protected override void CheckStatusChange(Service value, Service before, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("status", "loadBalancer").Child("ingress");
         List<LoadBalancerIngress> ingress = value.Status.LoadBalancer.Ingress ?? [];
         if (value.Spec.Type != "LoadBalancer" && ingress.Count > 0)
         {
-            faults.Forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
+            errors.Forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
             return;
         }
 
         for (int index = 0; index < ingress.Count; index++)
         {
-            CheckIngress(ingress[index], field.At(index), faults);
+            CheckIngress(ingress[index], field.At(index), errors);
         }
     }
 
-    private static void CheckIngress(LoadBalancerIngress ingress, FieldPath field, FieldFaults faults)
+    private static void CheckIngress(LoadBalancerIngress ingress, FieldPath field, FieldFaults errors)
     {
         if (ingress.Ip.Length > 0)
         {
-            faults.InvalidIf(field.Child("ip"), ingress.Ip, NetworkRules.FaultOfAddress(ingress.Ip));
+            errors.InvalidIf(field.Child("ip"), ingress.Ip, NetworkRules.ValidateAddress(ingress.Ip));
             if (ingress.IpMode is null)
             {
-                faults.Required(field.Child("ipMode"), "must be specified when `ip` is set");
+                errors.Required(field.Child("ipMode"), "must be specified when `ip` is set");
             }
         }
         else if (ingress.IpMode is not null)
         {
-            faults.Forbidden(field.Child("ipMode"), "may not be specified when `ip` is not set");
+            errors.Forbidden(field.Child("ipMode"), "may not be specified when `ip` is not set");
         }
 
-        IngressRules.CheckHostname(ingress.Hostname, field.Child("hostname"), faults);
+        IngressRules.CheckHostname(ingress.Hostname, field.Child("hostname"), errors);
     }
 
-    private static void CheckType(ServiceSpec spec, FieldFaults faults)
+    private static void CheckType(ServiceSpec spec, FieldFaults errors)
     {
         bool isHeadless = ServiceAddressRules.IsHeadless(spec);
         if (spec.Ports is not { Count: > 0 } && !isHeadless && spec.Type != "ExternalName")
         {
-            faults.Required(Spec.Child("ports"));
+            errors.Required(Spec.Child("ports"));
         }
 
         if (isHeadless && spec.Type is ("LoadBalancer" or "NodePort"))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("clusterIPs").At(0), "None", $"may not be set to 'None' for {spec.Type} services");
         }
 
         if (spec.Type == "ExternalName")
         {
-            CheckExternal(spec, faults);
+            CheckExternal(spec, errors);
         }
     }
 
     /// <summary>ExternalName services have no cluster IPs.</summary>
-    private static void CheckExternal(ServiceSpec spec, FieldFaults faults)
+    private static void CheckExternal(ServiceSpec spec, FieldFaults errors)
     {
         const string Detail = "may not be set for ExternalName services";
         if (spec.ClusterIPs is { Count: > 0 })
         {
-            faults.Forbidden(Spec.Child("clusterIPs"), Detail);
+            errors.Forbidden(Spec.Child("clusterIPs"), Detail);
         }
 
         if (spec.IpFamilies is { Count: > 0 })
         {
-            faults.Forbidden(Spec.Child("ipFamilies"), Detail);
+            errors.Forbidden(Spec.Child("ipFamilies"), Detail);
         }
 
         if (spec.IpFamilyPolicy is not null)
         {
-            faults.Forbidden(Spec.Child("ipFamilyPolicy"), Detail);
+            errors.Forbidden(Spec.Child("ipFamilyPolicy"), Detail);
         }
 
         string name = spec.ExternalName.EndsWith('.') ? spec.ExternalName[..^1] : spec.ExternalName;
         if (name.Length == 0)
         {
-            faults.Required(Spec.Child("externalName"));
+            errors.Required(Spec.Child("externalName"));
         }
         else
         {
-            faults.InvalidIf(Spec.Child("externalName"), name, Names.FaultsOfSubdomain(name));
+            errors.InvalidIf(Spec.Child("externalName"), name, Names.FaultsOfSubdomain(name));
         }
     }
 
-    private static void CheckAffinity(ServiceSpec spec, FieldFaults faults)
+    private static void CheckAffinity(ServiceSpec spec, FieldFaults errors)
     {
         FieldPath config = Spec.Child("sessionAffinityConfig");
         if (spec is { SessionAffinity: "None", SessionAffinityConfig: not null })
         {
-            faults.Forbidden(config, "must not be set when session affinity is None");
+            errors.Forbidden(config, "must not be set when session affinity is None");
         }
 
         if (spec.SessionAffinity != "ClientIP")
@@ -163,59 +163,59 @@ internal sealed class ServiceRules : RulesOf<Service>
         FieldPath timeout = config.Child("clientIP").Child("timeoutSeconds");
         if (spec.SessionAffinityConfig is null)
         {
-            faults.Required(config, Detail);
+            errors.Required(config, Detail);
         }
         else if (spec.SessionAffinityConfig.ClientIP is null)
         {
-            faults.Required(config.Child("clientIP"), Detail);
+            errors.Required(config.Child("clientIP"), Detail);
         }
         else if (spec.SessionAffinityConfig.ClientIP.TimeoutSeconds is not { } seconds)
         {
-            faults.Required(timeout, Detail);
+            errors.Required(timeout, Detail);
         }
         else if (seconds is <= 0 or > AffinitySecondsMax)
         {
-            faults.Invalid(timeout, seconds, $"must be greater than 0 and less than {AffinitySecondsMax}");
+            errors.Invalid(timeout, seconds, $"must be greater than 0 and less than {AffinitySecondsMax}");
         }
     }
 
-    private static void CheckBalancer(ServiceSpec spec, FieldFaults faults)
+    private static void CheckBalancer(ServiceSpec spec, FieldFaults errors)
     {
         bool isLoadBalancer = spec.Type == "LoadBalancer";
         FieldPath ranges = Spec.Child("LoadBalancerSourceRanges");
         if (!isLoadBalancer && spec.LoadBalancerSourceRanges is { Count: > 0 })
         {
-            faults.Forbidden(ranges, OnlyLoadBalancer);
+            errors.Forbidden(ranges, OnlyLoadBalancer);
         }
 
         for (int index = 0; index < (spec.LoadBalancerSourceRanges?.Count ?? 0); index++)
         {
             string range = spec.LoadBalancerSourceRanges![index].Trim();
-            faults.InvalidIf(ranges.At(index), range, NetworkRules.FaultOfRange(range));
+            errors.InvalidIf(ranges.At(index), range, NetworkRules.ValidateRange(range));
         }
 
         if (!isLoadBalancer && spec.AllocateLoadBalancerNodePorts is not null)
         {
-            faults.Forbidden(Spec.Child("allocateLoadBalancerNodePorts"), OnlyLoadBalancer);
+            errors.Forbidden(Spec.Child("allocateLoadBalancerNodePorts"), OnlyLoadBalancer);
         }
 
         if (!isLoadBalancer && spec.LoadBalancerClass is not null)
         {
-            faults.Forbidden(Spec.Child("loadBalancerClass"), OnlyLoadBalancer);
+            errors.Forbidden(Spec.Child("loadBalancerClass"), OnlyLoadBalancer);
         }
         else if (spec.LoadBalancerClass is { } name)
         {
-            faults.InvalidIf(Spec.Child("loadBalancerClass"), name, Names.FaultsOfQualifiedName(name));
+            errors.InvalidIf(Spec.Child("loadBalancerClass"), name, Names.FaultsOfQualifiedName(name));
         }
     }
 
-    private static void CheckTraffic(ServiceSpec spec, FieldFaults faults)
+    private static void CheckTraffic(ServiceSpec spec, FieldFaults errors)
     {
         bool isReachable = spec.Type is "LoadBalancer" or "NodePort"
             || (spec.Type == "ClusterIP" && spec.ExternalIPs is { Count: > 0 });
         if (!isReachable && spec.ExternalTrafficPolicy.Length > 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("externalTrafficPolicy"),
                 spec.ExternalTrafficPolicy,
                 "may only be set for externally-accessible services");
@@ -223,20 +223,20 @@ internal sealed class ServiceRules : RulesOf<Service>
 
         if (isReachable && spec.ExternalTrafficPolicy is not ("" or "Cluster" or "Local"))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 Spec.Child("externalTrafficPolicy"), spec.ExternalTrafficPolicy, "Cluster", "Local");
         }
 
         if (!NeedsHealthCheck(spec) && spec.HealthCheckNodePort != 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("healthCheckNodePort"),
                 spec.HealthCheckNodePort,
                 "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
         }
         else if (spec.HealthCheckNodePort != 0)
         {
-            faults.InvalidOutside(
+            errors.InvalidOutside(
                 Spec.Child("healthCheckNodePort"), spec.HealthCheckNodePort, 1, NetworkRules.PortMax);
         }
     }

@@ -7,13 +7,13 @@ internal sealed class DeviceClassRules : RulesOf<DeviceClass>
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(DeviceClass value, FieldFaults faults)
+    protected override void Check(DeviceClass value, FieldFaults errors)
     {
-        DeviceRules.CheckSelectors(value.Spec.Selectors, Spec.Child("selectors"), faults);
-        DeviceRules.CheckList(value.Spec.Config, DeviceRules.ItemsMax, Spec.Child("config"), faults, (config, place) =>
-            DeviceRules.CheckSettings(config.Opaque, place.Child("opaque"), faults));
+        DeviceRules.CheckSelectors(value.Spec.Selectors, Spec.Child("selectors"), errors);
+        DeviceRules.CheckList(value.Spec.Config, DeviceRules.ItemsMax, Spec.Child("config"), errors, (config, place) =>
+            DeviceRules.CheckSettings(config.Opaque, place.Child("opaque"), errors));
     }
 
-    protected override void CheckChange(DeviceClass value, DeviceClass before, FieldFaults faults) =>
-        CheckWholeTwice(value, faults);
+    protected override void CheckChange(DeviceClass value, DeviceClass before, FieldFaults errors) =>
+        CheckWholeTwice(value, errors);
 }

@@ -16,7 +16,7 @@ internal static class DeviceRules
 
     /// <summary>Checks the number of items and each item.</summary>
     public static void CheckList<T>(
-        List<T>? items, int countMax, FieldPath field, FieldFaults faults, Action<T, FieldPath> check)
+        List<T>? items, int countMax, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
     {
         for (int index = 0; index < (items?.Count ?? 0); index++)
         {
@@ -25,7 +25,7 @@ internal static class DeviceRules
 
         if (items?.Count > countMax)
         {
-            faults.TooMany(field, items.Count, countMax);
+            errors.TooMany(field, items.Count, countMax);
         }
     }
 
@@ -33,8 +33,8 @@ internal static class DeviceRules
     /// <param name="names">The items' names.</param>
     /// <param name="child">The name's field in an item; null if the item is the name.</param>
     /// <param name="field">The list's path.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void CheckUnique(IEnumerable<string>? names, string? child, FieldPath field, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void CheckUnique(IEnumerable<string>? names, string? child, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         int index = 0;
@@ -43,118 +43,118 @@ internal static class DeviceRules
             FieldPath path = field.At(index++);
             if (!seen.Add(name))
             {
-                faults.Duplicate(child is null ? path : path.Child(child), name);
+                errors.Duplicate(child is null ? path : path.Child(child), name);
             }
         }
     }
 
     /// <summary>A pool name consists of DNS subdomains, separated by slashes.</summary>
-    public static void CheckPool(string pool, FieldPath field, FieldFaults faults)
+    public static void CheckPool(string pool, FieldPath field, FieldFaults errors)
     {
         if (pool.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
             return;
         }
 
         if (pool.Length > PoolLengthMax)
         {
-            faults.TooLong(field, PoolLengthMax);
+            errors.TooLong(field, PoolLengthMax);
         }
 
         foreach (string part in pool.Split('/'))
         {
-            faults.InvalidIf(field, part, Names.FaultsOfSubdomain(part));
+            errors.InvalidIf(field, part, Names.FaultsOfSubdomain(part));
         }
     }
 
     /// <summary>Names of attributes and capacities: <c>memory</c> or <c>driver.example.com/memory</c>.</summary>
-    public static void CheckQualifiedName(string name, FieldPath field, FieldFaults faults)
+    public static void CheckQualifiedName(string name, FieldPath field, FieldFaults errors)
     {
         string[] parts = name.Split('/');
         if (name.Length == 0)
         {
-            faults.Required(field, "name required");
+            errors.Required(field, "name required");
         }
         else if (parts.Length == 1)
         {
-            CheckIdentifier(name, field, faults);
+            CheckIdentifier(name, field, errors);
         }
         else if (parts.Length == 2)
         {
             if (parts[0].Length == 0)
             {
-                faults.Required(field, "the domain must not be empty");
+                errors.Required(field, "the domain must not be empty");
             }
             else
             {
-                VolumeSourceRules.CheckDriver(parts[0], field, faults);
+                VolumeSourceRules.CheckDriver(parts[0], field, errors);
             }
 
             if (parts[1].Length == 0)
             {
-                faults.Required(field, "the name must not be empty");
+                errors.Required(field, "the name must not be empty");
             }
             else
             {
-                CheckIdentifier(parts[1], field, faults);
+                CheckIdentifier(parts[1], field, errors);
             }
         }
     }
 
-    public static void CheckSelectors(List<DeviceSelector>? selectors, FieldPath field, FieldFaults faults) =>
-        CheckList(selectors, ItemsMax, field, faults, (selector, path) =>
+    public static void CheckSelectors(List<DeviceSelector>? selectors, FieldPath field, FieldFaults errors) =>
+        CheckList(selectors, ItemsMax, field, errors, (selector, path) =>
         {
             FieldPath expression = path.Child("cel").Child("expression");
             if (selector.Cel is null)
             {
-                faults.Required(path.Child("cel"));
+                errors.Required(path.Child("cel"));
             }
             else if (selector.Cel.Expression.Length > ExpressionLengthMax)
             {
-                faults.TooLong(expression, ExpressionLengthMax);
+                errors.TooLong(expression, ExpressionLengthMax);
             }
             else
             {
-                DeviceSelectors.Check(selector.Cel.Expression, expression, faults);
+                DeviceSelectors.Check(selector.Cel.Expression, expression, errors);
             }
         });
 
-    public static void CheckSettings(OpaqueDeviceConfiguration? settings, FieldPath field, FieldFaults faults)
+    public static void CheckSettings(OpaqueDeviceConfiguration? settings, FieldPath field, FieldFaults errors)
     {
         if (settings is null)
         {
-            faults.Required(field);
+            errors.Required(field);
             return;
         }
 
-        VolumeSourceRules.CheckDriver(settings.Driver, field.Child("driver"), faults);
+        VolumeSourceRules.CheckDriver(settings.Driver, field.Child("driver"), errors);
         FieldPath parameters = field.Child("parameters");
         if (settings.Parameters is not { } json || json.Utf8.Span.SequenceEqual("null"u8))
         {
-            faults.Required(parameters);
+            errors.Required(parameters);
         }
         else if (json.Utf8.Length > ParametersLengthMax)
         {
-            faults.TooLong(parameters, ParametersLengthMax);
+            errors.TooLong(parameters, ParametersLengthMax);
         }
         else if (json.Utf8.Span is not [(byte)'{', ..])
         {
-            faults.Invalid(parameters, "<value omitted>", "parameters must be a valid JSON object");
+            errors.Invalid(parameters, "<value omitted>", "parameters must be a valid JSON object");
         }
     }
 
-    private static void CheckIdentifier(string name, FieldPath field, FieldFaults faults)
+    private static void CheckIdentifier(string name, FieldPath field, FieldFaults errors)
     {
         if (name.Length > IdentifierLengthMax)
         {
-            faults.TooLong(field, IdentifierLengthMax);
+            errors.TooLong(field, IdentifierLengthMax);
         }
 
         if (char.IsAsciiDigit(name[0]) || !name.All(static character =>
             char.IsAsciiLetterOrDigit(character) || character == '_'))
         {
-            faults.WrongType(
+            errors.WrongType(
                 field,
                 name,
                 "a valid C identifier must start with alphabetic character or '_', followed by a string of "

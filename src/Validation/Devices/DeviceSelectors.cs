@@ -22,22 +22,22 @@ internal static class DeviceSelectors
             ["capacity"] = ByDomainAndName(CelQuantity.Self),
         }));
 
-    public static void Check(string expression, FieldPath field, FieldFaults faults)
+    public static void Check(string expression, FieldPath field, FieldFaults errors)
     {
         CelCompilation compiled = Environment.Compile(expression);
         if (compiled.Program is not { } program)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field, expression,
                 $"{(compiled.IsWellTyped ? "program instantiation" : "compilation")} failed: {compiled.Error}");
         }
         else if (program.OutputType.Kind is not (CelKind.Bool or CelKind.Dyn))
         {
-            faults.Invalid(field, expression, $"must evaluate to bool or the unknown type, not {program.OutputType}");
+            errors.Invalid(field, expression, $"must evaluate to bool or the unknown type, not {program.OutputType}");
         }
         else if (program.EstimateCost(SizeAt).Max > CelProgram.CostMax)
         {
-            faults.Forbidden(field, "too complex, exceeds cost limit");
+            errors.Forbidden(field, "too complex, exceeds cost limit");
         }
     }
 

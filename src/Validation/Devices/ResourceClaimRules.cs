@@ -11,31 +11,31 @@ internal sealed class ResourceClaimRules : RulesOf<ResourceClaim>
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Status = FieldPath.Of("status");
 
-    protected override void Check(ResourceClaim value, FieldFaults faults) =>
-        DeviceClaimRules.Check(value.Spec.Devices, Spec.Child("devices"), faults);
+    protected override void Check(ResourceClaim value, FieldFaults errors) =>
+        DeviceClaimRules.Check(value.Spec.Devices, Spec.Child("devices"), errors);
 
-    protected override void CheckChange(ResourceClaim value, ResourceClaim before, FieldFaults faults)
+    protected override void CheckChange(ResourceClaim value, ResourceClaim before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!value.Spec.DeepEquals(before.Spec))
         {
-            faults.Immutable(Spec, FieldValue.Of(value.Spec, ResourceClaimSpec.WriteJson));
-            CheckWhole(value, faults);
+            errors.Immutable(Spec, FieldValue.Of(value.Spec, ResourceClaimSpec.WriteJson));
+            CheckWhole(value, errors);
         }
     }
 
     /// <summary>An allocation is immutable and can only be removed as a whole.</summary>
-    protected override void CheckStatusChange(ResourceClaim value, ResourceClaim before, FieldFaults faults)
+    protected override void CheckStatusChange(ResourceClaim value, ResourceClaim before, FieldFaults errors)
     {
         AllocationResult? given = value.Status.Allocation;
         if (given is null && value.Status.ReservedFor is { Count: > 0 })
         {
-            faults.Forbidden(Status.Child("reservedFor"), "may not be specified when `allocated` is not set");
+            errors.Forbidden(Status.Child("reservedFor"), "may not be specified when `allocated` is not set");
         }
 
         if (given is not null && before.Status.Allocation is { } old && !given.DeepEquals(old))
         {
-            faults.Immutable(Status.Child("allocation"), FieldValue.Of(given, AllocationResult.WriteJson));
+            errors.Immutable(Status.Child("allocation"), FieldValue.Of(given, AllocationResult.WriteJson));
         }
     }
 }

@@ -9,19 +9,19 @@ internal sealed class ResourceClaimTemplateRules : RulesOf<ResourceClaimTemplate
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(ResourceClaimTemplate value, FieldFaults faults)
+    protected override void Check(ResourceClaimTemplate value, FieldFaults errors)
     {
-        ObjectMetaRules.CheckTemplate(value.Spec.Metadata, Spec.Child("metadata"), faults);
-        DeviceClaimRules.Check(value.Spec.Spec.Devices, Spec.Child("spec").Child("devices"), faults);
+        ObjectMetaRules.CheckTemplate(value.Spec.Metadata, Spec.Child("metadata"), errors);
+        DeviceClaimRules.Check(value.Spec.Spec.Devices, Spec.Child("spec").Child("devices"), errors);
     }
 
-    protected override void CheckChange(ResourceClaimTemplate value, ResourceClaimTemplate before, FieldFaults faults)
+    protected override void CheckChange(ResourceClaimTemplate value, ResourceClaimTemplate before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!value.Spec.DeepEquals(before.Spec))
         {
-            faults.Immutable(Spec, FieldValue.Of(value.Spec, ResourceClaimTemplateSpec.WriteJson));
-            CheckWhole(value, faults);
+            errors.Immutable(Spec, FieldValue.Of(value.Spec, ResourceClaimTemplateSpec.WriteJson));
+            CheckWhole(value, errors);
         }
     }
 }

@@ -15,33 +15,33 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
     private static readonly FieldPath Endpoints = FieldPath.Of("endpoints");
     private static readonly FieldPath Ports = FieldPath.Of("ports");
 
-    protected override void Check(EndpointSlice value, FieldFaults faults)
+    protected override void Check(EndpointSlice value, FieldFaults errors)
     {
-        CheckPorts(value.Ports ?? [], faults);
-        CheckEndpoints(value, faults);
+        CheckPorts(value.Ports ?? [], errors);
+        CheckEndpoints(value, errors);
     }
 
-    protected override void CheckChange(EndpointSlice value, EndpointSlice before, FieldFaults faults)
+    protected override void CheckChange(EndpointSlice value, EndpointSlice before, FieldFaults errors)
     {
-        int start = faults.Count;
-        CheckPorts(value.Ports ?? [], faults);
+        int start = errors.Count;
+        CheckPorts(value.Ports ?? [], errors);
         if (!ListCodec.AreEqual(value.Endpoints, before.Endpoints, Endpoint.AreEqual))
         {
-            CheckEndpoints(value, faults);
+            CheckEndpoints(value, errors);
         }
 
-        CheckRest(value, start, faults);
+        CheckRest(value, start, errors);
         if (value.AddressType != before.AddressType)
         {
-            faults.Immutable(FieldPath.Of("addressType"), value.AddressType);
+            errors.Immutable(FieldPath.Of("addressType"), value.AddressType);
         }
     }
 
-    private static void CheckPorts(List<EndpointPort> ports, FieldFaults faults)
+    private static void CheckPorts(List<EndpointPort> ports, FieldFaults errors)
     {
         if (ports.Count > PortsMax)
         {
-            faults.TooMany(Ports, ports.Count, PortsMax);
+            errors.TooMany(Ports, ports.Count, PortsMax);
             return;
         }
 
@@ -52,111 +52,111 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
             FieldPath field = Ports.At(index);
             if (name.Length > 0)
             {
-                faults.InvalidIf(field.Child("name"), name, Names.FaultsOfDnsLabel(name));
+                errors.InvalidIf(field.Child("name"), name, Names.FaultsOfDnsLabel(name));
             }
 
             if (!names.Add(name))
             {
-                faults.Duplicate(field.Child("name"), name);
+                errors.Duplicate(field.Child("name"), name);
             }
 
             if (ports[index].AppProtocol is { } protocol)
             {
-                faults.InvalidIf(field.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
+                errors.InvalidIf(field.Child("appProtocol"), protocol, Names.FaultsOfQualifiedName(protocol));
             }
         }
     }
 
-    private static void CheckEndpoints(EndpointSlice value, FieldFaults faults)
+    private static void CheckEndpoints(EndpointSlice value, FieldFaults errors)
     {
         List<Endpoint> endpoints = value.Endpoints ?? [];
         if (endpoints.Count > EndpointsMax)
         {
-            faults.TooMany(Endpoints, endpoints.Count, EndpointsMax);
+            errors.TooMany(Endpoints, endpoints.Count, EndpointsMax);
             return;
         }
 
         for (int index = 0; index < endpoints.Count; index++)
         {
-            CheckEndpoint(endpoints[index], value.AddressType, Endpoints.At(index), faults);
+            CheckEndpoint(endpoints[index], value.AddressType, Endpoints.At(index), errors);
         }
     }
 
-    private static void CheckEndpoint(Endpoint endpoint, string type, FieldPath field, FieldFaults faults)
+    private static void CheckEndpoint(Endpoint endpoint, string type, FieldPath field, FieldFaults errors)
     {
         List<string> addresses = endpoint.Addresses ?? [];
         if (addresses.Count == 0)
         {
-            faults.Required(field.Child("addresses"), "must contain at least 1 address");
+            errors.Required(field.Child("addresses"), "must contain at least 1 address");
         }
         else if (addresses.Count > AddressesMax)
         {
-            faults.TooMany(field.Child("addresses"), addresses.Count, AddressesMax);
+            errors.TooMany(field.Child("addresses"), addresses.Count, AddressesMax);
         }
 
         for (int index = 0; index < addresses.Count; index++)
         {
-            CheckAddress(addresses[index], index, type, field.Child("addresses"), faults);
+            CheckAddress(addresses[index], index, type, field.Child("addresses"), errors);
         }
 
         if (endpoint.NodeName is { } node)
         {
-            faults.InvalidIf(field.Child("nodeName"), node, Names.FaultsOfSubdomain(node));
+            errors.InvalidIf(field.Child("nodeName"), node, Names.FaultsOfSubdomain(node));
         }
 
         FieldPath topology = field.Child("deprecatedTopology");
         if (endpoint.DeprecatedTopology?.Count > TopologyLabelsMax)
         {
-            faults.TooMany(topology, endpoint.DeprecatedTopology.Count, TopologyLabelsMax);
+            errors.TooMany(topology, endpoint.DeprecatedTopology.Count, TopologyLabelsMax);
         }
 
-        LabelRules.Check(endpoint.DeprecatedTopology, topology, faults);
+        LabelRules.Check(endpoint.DeprecatedTopology, topology, errors);
         if (endpoint.Hostname is { } host)
         {
-            faults.InvalidIf(field.Child("hostname"), host, Names.FaultsOfDnsLabel(host));
+            errors.InvalidIf(field.Child("hostname"), host, Names.FaultsOfDnsLabel(host));
         }
 
         CheckHints(
             endpoint.Hints?.ForZones?.ConvertAll(zone => zone.Name) ?? [],
             Names.FaultsOfLabelValue,
             field.Child("hints").Child("forZones"),
-            faults);
+            errors);
         CheckHints(
             endpoint.Hints?.ForNodes?.ConvertAll(zone => zone.Name) ?? [],
             Names.FaultsOfSubdomain,
             field.Child("hints").Child("forNodes"),
-            faults);
+            errors);
     }
 
     private static void CheckAddress(
-        string address, int index, string type, FieldPath field, FieldFaults faults)
+        string address, int index, string type, FieldPath field, FieldFaults errors)
     {
         if (type == "FQDN")
         {
-            faults.InvalidIf(field.At(index), address, Names.FaultsOfFullDomain(address));
+            errors.InvalidIf(field.At(index), address, Names.FaultsOfFullDomain(address));
         }
         else if (type is "IPv4" or "IPv6")
         {
             bool isAddress = NetworkAddress.TryParse(address, out NetworkAddress parsed);
             if (!isAddress)
             {
-                faults.InvalidIf(field.At(index), address, NetworkRules.FaultOfAddress(address));
+                errors.InvalidIf(field.At(index), address, NetworkRules.ValidateAddress(address));
             }
             else if (parsed.IsVersion6 != (type == "IPv6"))
             {
-                faults.Invalid(field, address, $"must be an {type} address");
+                errors.Invalid(field, address, $"must be an {type} address");
             }
 
-            NetworkRules.CheckReachable(address, field.At(index), faults);
+            NetworkRules.CheckReachable(address, field.At(index), errors);
         }
     }
 
     private static void CheckHints(
-        List<string> names, Func<string, IReadOnlyList<string>> faultsOf, FieldPath field, FieldFaults faults)
+        List<string> names, Func<string, IReadOnlyList<string>> errorsOf, FieldPath field, FieldFaults errors)
     {
         if (names.Count > HintsMax)
         {
-            faults.TooMany(field, names.Count, HintsMax);
+            errors.TooMany(field, names.Count, HintsMax);
             return;
         }
 
@@ -165,10 +165,10 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
         {
             if (!seen.Add(names[index]))
             {
-                faults.Duplicate(field.At(index).Child("name"), names[index]);
+                errors.Duplicate(field.At(index).Child("name"), names[index]);
             }
 
-            faults.InvalidIf(field.At(index).Child("name"), names[index], faultsOf(names[index]));
+            errors.InvalidIf(field.At(index).Child("name"), names[index], errorsOf(names[index]));
         }
     }
 }

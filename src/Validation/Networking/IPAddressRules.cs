@@ -8,30 +8,30 @@ internal sealed class IPAddressRules : RulesOf<IPAddress>
 {
     private static readonly FieldPath Parent = FieldPath.Of("spec", "parentRef");
 
-    protected override void Check(IPAddress value, FieldFaults faults)
+    protected override void Check(IPAddress value, FieldFaults errors)
     {
         if (value.Spec.ParentRef is not { } parent)
         {
-            faults.Required(Parent);
+            errors.Required(Parent);
             return;
         }
 
         if (parent.Group.Length > 0)
         {
-            faults.InvalidIf(Parent.Child("group"), parent.Group, Names.FaultsOfSubdomain(parent.Group));
+            errors.InvalidIf(Parent.Child("group"), parent.Group, Names.FaultsOfSubdomain(parent.Group));
         }
 
-        CheckName(parent.Resource, Parent.Child("resource"), faults);
-        CheckName(parent.Name, Parent.Child("name"), faults);
-        faults.InvalidIf(Parent.Child("namespace"), parent.Namespace, Names.FaultsOfPathSegment(parent.Namespace));
+        CheckName(parent.Resource, Parent.Child("resource"), errors);
+        CheckName(parent.Name, Parent.Child("name"), errors);
+        errors.InvalidIf(Parent.Child("namespace"), parent.Namespace, Names.FaultsOfPathSegment(parent.Namespace));
     }
 
-    protected override void CheckChange(IPAddress value, IPAddress before, FieldFaults faults)
+    protected override void CheckChange(IPAddress value, IPAddress before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!ParentReference.AreEqual(value.Spec.ParentRef, before.Spec.ParentRef))
         {
-            faults.Immutable(Parent, FieldValue.Of(value.Spec.ParentRef, WriteAsGo));
+            errors.Immutable(Parent, FieldValue.Of(value.Spec.ParentRef, WriteAsGo));
         }
     }
 
@@ -49,15 +49,15 @@ internal sealed class IPAddressRules : RulesOf<IPAddress>
         json.Raw("}"u8);
     }
 
-    private static void CheckName(string name, FieldPath field, FieldFaults faults)
+    private static void CheckName(string name, FieldPath field, FieldFaults errors)
     {
         if (name.Length == 0)
         {
-            faults.Required(field);
+            errors.Required(field);
         }
         else
         {
-            faults.InvalidIf(field, name, Names.FaultsOfPathSegment(name));
+            errors.InvalidIf(field, name, Names.FaultsOfPathSegment(name));
         }
     }
 }

@@ -8,39 +8,39 @@ internal static class IngressBackendRules
     private static readonly string[] ForbiddenParts = ["//", "/./", "/../", "%2f", "%2F"];
     private static readonly string[] ForbiddenEnds = ["/..", "/."];
 
-    public static void Check(IngressBackend backend, FieldPath field, FieldFaults faults)
+    public static void Check(IngressBackend backend, FieldPath field, FieldFaults errors)
     {
         if (backend is { Resource: not null, Service: not null })
         {
-            faults.Invalid(field, "", "cannot set both resource and service backends");
+            errors.Invalid(field, "", "cannot set both resource and service backends");
         }
         else if (backend.Resource is { } resource)
         {
-            CheckReference(resource.ApiGroup, resource.Kind, resource.Name, field.Child("resource"), faults);
+            CheckReference(resource.ApiGroup, resource.Kind, resource.Name, field.Child("resource"), errors);
         }
         else if (backend.Service is { } service)
         {
-            CheckService(service, field, faults);
+            CheckService(service, field, errors);
         }
         else
         {
-            faults.Invalid(field, "", "resource or service backend is required");
+            errors.Invalid(field, "", "resource or service backend is required");
         }
     }
 
-    public static void CheckPath(HTTPIngressPath path, FieldPath field, FieldFaults faults)
+    public static void CheckPath(HTTPIngressPath path, FieldPath field, FieldFaults errors)
     {
         if (path.PathType is null)
         {
-            faults.Required(field.Child("pathType"), "pathType must be specified");
+            errors.Required(field.Child("pathType"), "pathType must be specified");
             return;
         }
 
         if (path.PathType is not ("Exact" or "ImplementationSpecific" or "Prefix"))
         {
-            faults.NotSupported(
+            errors.NotSupported(
                 field.Child("pathType"), path.PathType, "Exact", "ImplementationSpecific", "Prefix");
-            Check(path.Backend, field.Child("backend"), faults);
+            Check(path.Backend, field.Child("backend"), errors);
             return;
         }
 
@@ -48,14 +48,14 @@ internal static class IngressBackendRules
         bool isFree = path.PathType == "ImplementationSpecific";
         if (!path.Path.StartsWith('/') && !(isFree && path.Path.Length == 0))
         {
-            faults.Invalid(fieldPath, path.Path, "must be an absolute path");
+            errors.Invalid(fieldPath, path.Path, "must be an absolute path");
         }
 
         foreach (string part in isFree ? [] : ForbiddenParts)
         {
             if (path.Path.Contains(part, StringComparison.Ordinal))
             {
-                faults.Invalid(fieldPath, path.Path, $"must not contain '{part}'");
+                errors.Invalid(fieldPath, path.Path, $"must not contain '{part}'");
             }
         }
 
@@ -63,53 +63,53 @@ internal static class IngressBackendRules
         {
             if (path.Path.EndsWith(end, StringComparison.Ordinal))
             {
-                faults.Invalid(fieldPath, path.Path, $"cannot end with '{end}'");
+                errors.Invalid(fieldPath, path.Path, $"cannot end with '{end}'");
             }
         }
 
-        Check(path.Backend, field.Child("backend"), faults);
+        Check(path.Backend, field.Child("backend"), errors);
     }
 
     /// <summary>A reference to an object of any kind, whose parts are used in a path.</summary>
-    public static void CheckReference(string? group, string kind, string name, FieldPath field, FieldFaults faults)
+    public static void CheckReference(string? group, string kind, string name, FieldPath field, FieldFaults errors)
     {
         if (group is not null)
         {
-            faults.InvalidIf(field.Child("apiGroup"), group, Names.FaultsOfSubdomain(group));
+            errors.InvalidIf(field.Child("apiGroup"), group, Names.FaultsOfSubdomain(group));
         }
 
-        ScaleTargetRules.CheckReference(kind, name, field, faults);
+        ScaleTargetRules.CheckReference(kind, name, field, errors);
     }
 
-    private static void CheckService(IngressServiceBackend service, FieldPath field, FieldFaults faults)
+    private static void CheckService(IngressServiceBackend service, FieldPath field, FieldFaults errors)
     {
         FieldPath fieldPath = field.Child("service");
         if (service.Name.Length == 0)
         {
-            faults.Required(fieldPath.Child("name"));
+            errors.Required(fieldPath.Child("name"));
         }
         else
         {
-            faults.InvalidIf(fieldPath.Child("name"), service.Name, Names.FaultsOfDns1035Label(service.Name));
+            errors.InvalidIf(fieldPath.Child("name"), service.Name, Names.FaultsOfDns1035Label(service.Name));
         }
 
         ServiceBackendPort port = service.Port;
         if (port.Name.Length > 0 && port.Number != 0)
         {
-            faults.Invalid(field, "", "cannot set both port name & port number");
+            errors.Invalid(field, "", "cannot set both port name & port number");
         }
         else if (port.Name.Length > 0)
         {
-            faults.InvalidIf(fieldPath.Child("port").Child("name"), port.Name, Names.FaultsOfPortName(port.Name));
+            errors.InvalidIf(fieldPath.Child("port").Child("name"), port.Name, Names.FaultsOfPortName(port.Name));
         }
         else if (port.Number != 0)
         {
-            faults.InvalidIf(
-                fieldPath.Child("port").Child("number"), port.Number, NetworkRules.FaultOfPort(port.Number));
+            errors.InvalidIf(
+                fieldPath.Child("port").Child("number"), port.Number, NetworkRules.ValidatePort(port.Number));
         }
         else
         {
-            faults.Required(field, "port name or number is required");
+            errors.Required(field, "port name or number is required");
         }
     }
 }

@@ -10,55 +10,55 @@ internal sealed class IngressClassRules : RulesOf<IngressClass>
     private static readonly FieldPath Controller = FieldPath.Of("spec", "controller");
     private static readonly FieldPath Parameters = FieldPath.Of("spec", "parameters");
 
-    protected override void Check(IngressClass value, FieldFaults faults)
+    protected override void Check(IngressClass value, FieldFaults errors)
     {
         string controller = value.Spec.Controller;
         if (controller.Length > ControllerLengthMax)
         {
-            faults.TooLong(Controller, ControllerLengthMax);
+            errors.TooLong(Controller, ControllerLengthMax);
         }
 
         if (controller.Length == 0)
         {
-            faults.Required(Controller);
+            errors.Required(Controller);
         }
         else
         {
-            faults.InvalidIf(Controller, controller, Names.FaultsOfDomainPath(controller));
+            errors.InvalidIf(Controller, controller, Names.FaultsOfDomainPath(controller));
         }
 
         if (value.Spec.Parameters is { } parameters)
         {
-            CheckParameters(parameters, faults);
+            CheckParameters(parameters, errors);
         }
     }
 
-    protected override void CheckChange(IngressClass value, IngressClass before, FieldFaults faults)
+    protected override void CheckChange(IngressClass value, IngressClass before, FieldFaults errors)
     {
         if (value.Spec.Controller != before.Spec.Controller)
         {
-            faults.Immutable(Controller, value.Spec.Controller);
+            errors.Immutable(Controller, value.Spec.Controller);
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 
-    private static void CheckParameters(IngressClassParametersReference parameters, FieldFaults faults)
+    private static void CheckParameters(IngressClassParametersReference parameters, FieldFaults errors)
     {
         IngressBackendRules.CheckReference(
-            parameters.ApiGroup, parameters.Kind, parameters.Name, Parameters, faults);
+            parameters.ApiGroup, parameters.Kind, parameters.Name, Parameters, errors);
         FieldPath field = Parameters.Child("namespace");
         if (parameters.Scope == "Cluster" && parameters.Namespace is not null)
         {
-            faults.Forbidden(field, "`parameters.scope` is set to 'Cluster'");
+            errors.Forbidden(field, "`parameters.scope` is set to 'Cluster'");
         }
         else if (parameters.Scope == "Namespace" && parameters.Namespace is null)
         {
-            faults.Required(field, "`parameters.scope` is set to 'Namespace'");
+            errors.Required(field, "`parameters.scope` is set to 'Namespace'");
         }
         else if (parameters.Namespace is { } name)
         {
-            faults.InvalidIf(field, name, Names.FaultsOfDnsLabel(name));
+            errors.InvalidIf(field, name, Names.FaultsOfDnsLabel(name));
         }
     }
 }

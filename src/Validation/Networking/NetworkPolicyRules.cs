@@ -9,27 +9,27 @@ internal sealed class NetworkPolicyRules : RulesOf<NetworkPolicy>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(NetworkPolicy value, FieldFaults faults)
+    protected override void Check(NetworkPolicy value, FieldFaults errors)
     {
         NetworkPolicySpec spec = value.Spec;
-        LabelRules.CheckSelector(spec.PodSelector, Spec.Child("podSelector"), faults);
+        LabelRules.CheckSelector(spec.PodSelector, Spec.Child("podSelector"), errors);
         for (int index = 0; index < (spec.Ingress?.Count ?? 0); index++)
         {
             FieldPath field = Spec.Child("ingress").At(index);
-            CheckPorts(spec.Ingress![index].Ports ?? [], field.Child("ports"), faults);
-            CheckPeers(spec.Ingress[index].From ?? [], field.Child("from"), faults);
+            CheckPorts(spec.Ingress![index].Ports ?? [], field.Child("ports"), errors);
+            CheckPeers(spec.Ingress[index].From ?? [], field.Child("from"), errors);
         }
 
         for (int index = 0; index < (spec.Egress?.Count ?? 0); index++)
         {
             FieldPath field = Spec.Child("egress").At(index);
-            CheckPorts(spec.Egress![index].Ports ?? [], field.Child("ports"), faults);
-            CheckPeers(spec.Egress[index].To ?? [], field.Child("to"), faults);
+            CheckPorts(spec.Egress![index].Ports ?? [], field.Child("ports"), errors);
+            CheckPeers(spec.Egress[index].To ?? [], field.Child("to"), errors);
         }
 
         if (spec.PolicyTypes?.Count > TypeCountMax)
         {
-            faults.Invalid(
+            errors.Invalid(
                 Spec.Child("policyTypes"), spec.PolicyTypes, "may not specify more than two policyTypes");
             return;
         }
@@ -38,87 +38,87 @@ internal sealed class NetworkPolicyRules : RulesOf<NetworkPolicy>
         {
             if (spec.PolicyTypes![index] is not ("Ingress" or "Egress"))
             {
-                faults.NotSupported(Spec.Child("policyTypes").At(index), spec.PolicyTypes[index], "Ingress", "Egress");
+                errors.NotSupported(Spec.Child("policyTypes").At(index), spec.PolicyTypes[index], "Ingress", "Egress");
             }
         }
     }
 
-    protected override void CheckChange(NetworkPolicy value, NetworkPolicy before, FieldFaults faults) =>
-        CheckWholeTwice(value, faults);
+    protected override void CheckChange(NetworkPolicy value, NetworkPolicy before, FieldFaults errors) =>
+        CheckWholeTwice(value, errors);
 
-    private static void CheckPorts(List<NetworkPolicyPort> ports, FieldPath field, FieldFaults faults)
+    private static void CheckPorts(List<NetworkPolicyPort> ports, FieldPath field, FieldFaults errors)
     {
         for (int index = 0; index < ports.Count; index++)
         {
             if (ports[index].Port is { } port)
             {
-                NetworkRules.CheckPort(port, field.At(index).Child("port"), faults);
+                NetworkRules.CheckPort(port, field.At(index).Child("port"), errors);
             }
 
             if (ports[index].EndPort is { } end)
             {
-                CheckEnd(end, ports[index].Port, field.At(index).Child("endPort"), faults);
+                CheckEnd(end, ports[index].Port, field.At(index).Child("endPort"), errors);
             }
         }
     }
 
-    private static void CheckEnd(int end, IntOrString? port, FieldPath field, FieldFaults faults)
+    private static void CheckEnd(int end, IntOrString? port, FieldPath field, FieldFaults errors)
     {
         if (port is not { } first)
         {
-            faults.Invalid(field, end, "may not be specified when `port` is not specified");
+            errors.Invalid(field, end, "may not be specified when `port` is not specified");
         }
         else if (first.Text is not null)
         {
-            faults.Invalid(field, end, "may not be specified when `port` is non-numeric");
+            errors.Invalid(field, end, "may not be specified when `port` is non-numeric");
         }
         else
         {
             if (end < first.Number)
             {
                 // Upstream shows the first port.
-                faults.Invalid(field, first.Number, "must be greater than or equal to `port`");
+                errors.Invalid(field, first.Number, "must be greater than or equal to `port`");
             }
 
-            faults.InvalidIf(field, end, NetworkRules.FaultOfPort(end));
+            errors.InvalidIf(field, end, NetworkRules.ValidatePort(end));
         }
     }
 
-    private static void CheckPeers(List<NetworkPolicyPeer> peers, FieldPath field, FieldFaults faults)
+    private static void CheckPeers(List<NetworkPolicyPeer> peers, FieldPath field, FieldFaults errors)
     {
         for (int index = 0; index < peers.Count; index++)
         {
-            CheckPeer(peers[index], field.At(index), faults);
+            CheckPeer(peers[index], field.At(index), errors);
         }
     }
 
-    private static void CheckPeer(NetworkPolicyPeer peer, FieldPath field, FieldFaults faults)
+    private static void CheckPeer(NetworkPolicyPeer peer, FieldPath field, FieldFaults errors)
     {
-        LabelRules.CheckSelector(peer.PodSelector, field.Child("podSelector"), faults);
-        LabelRules.CheckSelector(peer.NamespaceSelector, field.Child("namespaceSelector"), faults);
+        LabelRules.CheckSelector(peer.PodSelector, field.Child("podSelector"), errors);
+        LabelRules.CheckSelector(peer.NamespaceSelector, field.Child("namespaceSelector"), errors);
         bool hasSelector = peer.PodSelector is not null || peer.NamespaceSelector is not null;
         if (peer.IpBlock is { } block)
         {
-            CheckBlock(block, field.Child("ipBlock"), faults);
+            CheckBlock(block, field.Child("ipBlock"), errors);
             if (hasSelector)
             {
-                faults.Forbidden(field, "may not specify both ipBlock and another peer");
+                errors.Forbidden(field, "may not specify both ipBlock and another peer");
             }
         }
         else if (!hasSelector)
         {
-            faults.Required(field, "must specify a peer");
+            errors.Required(field, "must specify a peer");
         }
     }
 
-    private static void CheckBlock(IPBlock block, FieldPath field, FieldFaults faults)
+    private static void CheckBlock(IPBlock block, FieldPath field, FieldFaults errors)
     {
         if (block.Cidr.Length == 0)
         {
             return;
         }
 
-        faults.InvalidIf(field.Child("cidr"), block.Cidr, NetworkRules.FaultOfRange(block.Cidr));
+        errors.InvalidIf(field.Child("cidr"), block.Cidr, NetworkRules.ValidateRange(block.Cidr));
         if (!NetworkRange.TryParse(block.Cidr, out NetworkRange all))
         {
             return;
@@ -127,10 +127,10 @@ internal sealed class NetworkPolicyRules : RulesOf<NetworkPolicy>
         for (int index = 0; index < (block.Except?.Count ?? 0); index++)
         {
             string text = block.Except![index];
-            string? fault = !NetworkRange.TryParse(text, out NetworkRange part) ? NetworkRules.FaultOfRange(text)
+            string? error = !NetworkRange.TryParse(text, out NetworkRange part) ? NetworkRules.ValidateRange(text)
                 : all.Contains(part.First) && all.Length < part.Length ? null
                 : "must be a strict subset of `cidr`";
-            faults.InvalidIf(field.Child("except").At(index), text, fault);
+            errors.InvalidIf(field.Child("except").At(index), text, error);
         }
     }
 }

@@ -9,35 +9,35 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
 {
     private static readonly FieldPath Ranges = FieldPath.Of("spec", "cidrs");
 
-    protected override void Check(ServiceCIDR value, FieldFaults faults)
+    protected override void Check(ServiceCIDR value, FieldFaults errors)
     {
         List<string> ranges = value.Spec.Cidrs ?? [];
         if (ranges.Count == 0)
         {
-            faults.Required(Ranges, "at least one CIDR required");
+            errors.Required(Ranges, "at least one CIDR required");
         }
         else if (ranges.Count > 2)
         {
-            faults.Invalid(Ranges, FieldValue.Of(value.Spec, WriteAsGo), "may only hold up to 2 values");
+            errors.Invalid(Ranges, FieldValue.Of(value.Spec, WriteAsGo), "may only hold up to 2 values");
             return;
         }
 
         for (int index = 0; index < ranges.Count; index++)
         {
-            faults.InvalidIf(Ranges.At(index), ranges[index], NetworkRules.FaultOfCanonicalRange(ranges[index]));
+            errors.InvalidIf(Ranges.At(index), ranges[index], NetworkRules.ValidateCanonicalRange(ranges[index]));
         }
 
         if (ranges.TrueForAll(static range => NetworkRange.TryParse(range, out _))
             && !NetworkRules.AreOfDifferentVersions(ranges))
         {
-            faults.Invalid(
+            errors.Invalid(
                 Ranges,
                 ranges,
                 "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");
         }
     }
 
-    protected override void CheckChange(ServiceCIDR value, ServiceCIDR before, FieldFaults faults)
+    protected override void CheckChange(ServiceCIDR value, ServiceCIDR before, FieldFaults errors)
     {
         List<string> ranges = value.Spec.Cidrs ?? [];
         List<string> rangesBefore = before.Spec.Cidrs ?? [];
@@ -45,18 +45,18 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         {
             if (ranges[index] != rangesBefore[index])
             {
-                faults.Immutable(Ranges.At(index), ranges[index]);
+                errors.Immutable(Ranges.At(index), ranges[index]);
             }
         }
 
         // A second range of the other IP version can be added later.
         if (ranges.Count < rangesBefore.Count)
         {
-            faults.Immutable(Ranges, ranges);
+            errors.Immutable(Ranges, ranges);
         }
         else if (ranges.Count > rangesBefore.Count)
         {
-            CheckWhole(value, faults);
+            CheckWhole(value, errors);
         }
     }
 

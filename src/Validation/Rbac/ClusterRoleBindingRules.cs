@@ -5,15 +5,15 @@ namespace Keelson.Validation.Rbac;
 /// <summary>kubernetes, pkg/apis/rbac/validation: ValidateClusterRoleBinding and its update.</summary>
 internal sealed class ClusterRoleBindingRules : RulesOf<ClusterRoleBinding>
 {
-    protected override void Check(ClusterRoleBinding value, FieldFaults faults)
+    protected override void Check(ClusterRoleBinding value, FieldFaults errors)
     {
-        RoleReferenceRules.Check(value.RoleRef, [nameof(ClusterRole)], faults);
-        RoleReferenceRules.CheckSubjects(value.Subjects, false, faults);
+        RoleReferenceRules.Check(value.RoleRef, [nameof(ClusterRole)], errors);
+        RoleReferenceRules.CheckSubjects(value.Subjects, false, errors);
     }
 
-    protected override void CheckChange(ClusterRoleBinding value, ClusterRoleBinding before, FieldFaults faults)
+    protected override void CheckChange(ClusterRoleBinding value, ClusterRoleBinding before, FieldFaults errors)
     {
-        CheckWholeTwice(value, faults);
-        RoleReferenceRules.CheckSame(value.RoleRef, before.RoleRef, faults);
+        CheckWholeTwice(value, errors);
+        RoleReferenceRules.CheckSame(value.RoleRef, before.RoleRef, errors);
     }
 }

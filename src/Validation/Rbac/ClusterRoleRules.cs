@@ -6,9 +6,9 @@ namespace Keelson.Validation.Rbac;
 /// <summary>kubernetes, pkg/apis/rbac/validation: ValidateClusterRole.</summary>
 internal sealed class ClusterRoleRules : RulesOf<ClusterRole>
 {
-    protected override void Check(ClusterRole value, FieldFaults faults)
+    protected override void Check(ClusterRole value, FieldFaults errors)
     {
-        PolicyRuleRules.Check(value.Rules, false, faults);
+        PolicyRuleRules.Check(value.Rules, false, errors);
         if (value.AggregationRule is not { } aggregation)
         {
             return;
@@ -18,19 +18,19 @@ internal sealed class ClusterRoleRules : RulesOf<ClusterRole>
         List<LabelSelector> selectors = aggregation.ClusterRoleSelectors ?? [];
         if (selectors.Count == 0)
         {
-            faults.Required(field, "at least one clusterRoleSelector required if aggregationRule is non-nil");
+            errors.Required(field, "at least one clusterRoleSelector required if aggregationRule is non-nil");
         }
 
         for (int index = 0; index < selectors.Count; index++)
         {
-            LabelRules.CheckSelector(selectors[index], field.At(index), faults);
+            LabelRules.CheckSelector(selectors[index], field.At(index), errors);
             if (LabelRules.Read(selectors[index]) is null)
             {
-                faults.Invalid(field.At(index), FieldValue.Null, "invalid label selector.");
+                errors.Invalid(field.At(index), FieldValue.Null, "invalid label selector.");
             }
         }
     }
 
-    protected override void CheckChange(ClusterRole value, ClusterRole before, FieldFaults faults) =>
-        CheckWholeTwice(value, faults);
+    protected override void CheckChange(ClusterRole value, ClusterRole before, FieldFaults errors) =>
+        CheckWholeTwice(value, errors);
 }

@@ -15,39 +15,39 @@ internal static class RoleReferenceRules
 
     /// <param name="role">The referenced role.</param>
     /// <param name="kinds">The allowed kinds of roles.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void Check(RoleRef role, ReadOnlySpan<string> kinds, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void Check(RoleRef role, ReadOnlySpan<string> kinds, FieldFaults errors)
     {
         if (role.ApiGroup != Group)
         {
-            faults.NotSupported(Field.Child("apiGroup"), role.ApiGroup, Group);
+            errors.NotSupported(Field.Child("apiGroup"), role.ApiGroup, Group);
         }
 
         if (!kinds.Contains(role.Kind))
         {
-            faults.NotSupported(Field.Child("kind"), role.Kind, kinds);
+            errors.NotSupported(Field.Child("kind"), role.Kind, kinds);
         }
 
         if (role.Name.Length > 0)
         {
-            faults.InvalidIf(Field.Child("name"), role.Name, Names.FaultsOfPathSegment(role.Name));
+            errors.InvalidIf(Field.Child("name"), role.Name, Names.FaultsOfPathSegment(role.Name));
         }
     }
 
     /// <summary>The role is immutable: the permission to bind one role must not be usable for another.</summary>
-    public static void CheckSame(RoleRef role, RoleRef before, FieldFaults faults)
+    public static void CheckSame(RoleRef role, RoleRef before, FieldFaults errors)
     {
         if (!role.DeepEquals(before))
         {
-            faults.Invalid(Field, FieldValue.Of(role, WriteAsGo), "cannot change roleRef");
+            errors.Invalid(Field, FieldValue.Of(role, WriteAsGo), "cannot change roleRef");
         }
     }
 
-    public static void CheckSubjects(List<Subject>? subjects, bool isNamespaced, FieldFaults faults)
+    public static void CheckSubjects(List<Subject>? subjects, bool isNamespaced, FieldFaults errors)
     {
         for (int index = 0; index < (subjects?.Count ?? 0); index++)
         {
-            CheckSubject(subjects![index], isNamespaced, FieldPath.Of("subjects").At(index), faults);
+            CheckSubject(subjects![index], isNamespaced, FieldPath.Of("subjects").At(index), errors);
         }
     }
 
@@ -63,46 +63,46 @@ internal static class RoleReferenceRules
         json.Raw("}"u8);
     }
 
-    private static void CheckSubject(Subject subject, bool isNamespaced, FieldPath field, FieldFaults faults)
+    private static void CheckSubject(Subject subject, bool isNamespaced, FieldPath field, FieldFaults errors)
     {
         if (subject.Name.Length == 0)
         {
-            faults.Required(field.Child("name"));
+            errors.Required(field.Child("name"));
         }
 
         switch (subject.Kind)
         {
             case "ServiceAccount":
-                CheckAccount(subject, isNamespaced, field, faults);
+                CheckAccount(subject, isNamespaced, field, errors);
                 break;
             case "User" or "Group":
                 if (subject.ApiGroup != Group)
                 {
-                    faults.NotSupported(field.Child("apiGroup"), subject.ApiGroup, Group);
+                    errors.NotSupported(field.Child("apiGroup"), subject.ApiGroup, Group);
                 }
 
                 break;
             default:
-                faults.NotSupported(field.Child("kind"), subject.Kind, "ServiceAccount", "User", "Group");
+                errors.NotSupported(field.Child("kind"), subject.Kind, "ServiceAccount", "User", "Group");
                 break;
         }
     }
 
-    private static void CheckAccount(Subject subject, bool isNamespaced, FieldPath field, FieldFaults faults)
+    private static void CheckAccount(Subject subject, bool isNamespaced, FieldPath field, FieldFaults errors)
     {
         if (subject.Name.Length > 0)
         {
-            faults.InvalidIf(field.Child("name"), subject.Name, Names.FaultsOfSubdomain(subject.Name));
+            errors.InvalidIf(field.Child("name"), subject.Name, Names.FaultsOfSubdomain(subject.Name));
         }
 
         if (subject.ApiGroup.Length > 0)
         {
-            faults.NotSupported(field.Child("apiGroup"), subject.ApiGroup, "");
+            errors.NotSupported(field.Child("apiGroup"), subject.ApiGroup, "");
         }
 
         if (!isNamespaced && subject.Namespace.Length == 0)
         {
-            faults.Required(field.Child("namespace"));
+            errors.Required(field.Child("namespace"));
         }
     }
 }

@@ -5,9 +5,9 @@ namespace Keelson.Validation.Rbac;
 /// <summary>kubernetes, pkg/apis/rbac/validation: ValidateRole.</summary>
 internal sealed class RoleRules : RulesOf<Role>
 {
-    protected override void Check(Role value, FieldFaults faults) =>
-        PolicyRuleRules.Check(value.Rules, true, faults);
+    protected override void Check(Role value, FieldFaults errors) =>
+        PolicyRuleRules.Check(value.Rules, true, errors);
 
-    protected override void CheckChange(Role value, Role before, FieldFaults faults) =>
-        CheckWholeTwice(value, faults);
+    protected override void CheckChange(Role value, Role before, FieldFaults errors) =>
+        CheckWholeTwice(value, errors);
 }

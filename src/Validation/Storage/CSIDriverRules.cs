@@ -9,7 +9,7 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(CSIDriver value, FieldFaults faults)
+    protected override void Check(CSIDriver value, FieldFaults errors)
     {
         List<TokenRequest> tokens = value.Spec.TokenRequests ?? [];
         HashSet<string> seen = new(StringComparer.Ordinal);
@@ -18,12 +18,12 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
             FieldPath field = Spec.Child("tokenRequests").At(index);
             if (!seen.Add(tokens[index].Audience))
             {
-                faults.Duplicate(field.Child("audience"), tokens[index].Audience);
+                errors.Duplicate(field.Child("audience"), tokens[index].Audience);
             }
 
             if (tokens[index].ExpirationSeconds < TokenSecondsMin)
             {
-                faults.Invalid(
+                errors.Invalid(
                     field.Child("expirationSeconds"),
                     tokens[index].ExpirationSeconds,
                     "may not specify a duration less than 10 minutes");
@@ -31,18 +31,18 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
         }
     }
 
-    protected override void CheckChange(CSIDriver value, CSIDriver before, FieldFaults faults)
+    protected override void CheckChange(CSIDriver value, CSIDriver before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (value.Spec.AttachRequired != before.Spec.AttachRequired)
         {
             // Upstream's message has another name for the field.
-            faults.Immutable(Spec.Child("attachedRequired"), value.Spec.AttachRequired);
+            errors.Immutable(Spec.Child("attachedRequired"), value.Spec.AttachRequired);
         }
 
         if (!(value.Spec.VolumeLifecycleModes ?? []).SequenceEqual(before.Spec.VolumeLifecycleModes ?? []))
         {
-            faults.Immutable(Spec.Child("volumeLifecycleModes"), value.Spec.VolumeLifecycleModes);
+            errors.Immutable(Spec.Child("volumeLifecycleModes"), value.Spec.VolumeLifecycleModes);
         }
     }
 }

@@ -9,25 +9,25 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
 
     private static readonly FieldPath Drivers = FieldPath.Of("spec", "drivers");
 
-    protected override void Check(CSINode value, FieldFaults faults)
+    protected override void Check(CSINode value, FieldFaults errors)
     {
         List<CSINodeDriver> drivers = value.Spec.Drivers ?? [];
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < drivers.Count; index++)
         {
             FieldPath field = Drivers.At(index);
-            CheckDriver(drivers[index], field, faults);
+            CheckDriver(drivers[index], field, errors);
             if (!names.Add(drivers[index].Name))
             {
-                faults.Duplicate(field.Child("name"), drivers[index].Name);
+                errors.Duplicate(field.Child("name"), drivers[index].Name);
             }
         }
     }
 
     /// <summary>A driver's entry is immutable; it can only be added or removed.</summary>
-    protected override void CheckChange(CSINode value, CSINode before, FieldFaults faults)
+    protected override void CheckChange(CSINode value, CSINode before, FieldFaults errors)
     {
-        CheckWholeTwice(value, faults);
+        CheckWholeTwice(value, errors);
         Dictionary<string, CSINodeDriver> old = new(StringComparer.Ordinal);
         foreach (CSINodeDriver driver in before.Spec.Drivers ?? [])
         {
@@ -38,26 +38,26 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
         {
             if (old.TryGetValue(driver.Name, out CSINodeDriver? same) && !driver.DeepEquals(same))
             {
-                faults.Immutable(Drivers, FieldValue.Of(value.Spec, CSINodeSpec.WriteJson));
+                errors.Immutable(Drivers, FieldValue.Of(value.Spec, CSINodeSpec.WriteJson));
             }
         }
     }
 
-    private static void CheckDriver(CSINodeDriver driver, FieldPath field, FieldFaults faults)
+    private static void CheckDriver(CSINodeDriver driver, FieldPath field, FieldFaults errors)
     {
-        VolumeSourceRules.CheckDriver(driver.Name, field.Child("name"), faults);
+        VolumeSourceRules.CheckDriver(driver.Name, field.Child("name"), errors);
         if (driver.NodeID.Length == 0)
         {
-            faults.Required(field.Child("nodeID"));
+            errors.Required(field.Child("nodeID"));
         }
         else if (driver.NodeID.Length > NodeIDLengthMax)
         {
-            faults.Invalid(field.Child("nodeID"), driver.NodeID, $"must be {NodeIDLengthMax} characters or less");
+            errors.Invalid(field.Child("nodeID"), driver.NodeID, $"must be {NodeIDLengthMax} characters or less");
         }
 
         if (driver.Allocatable?.Count < 0)
         {
-            faults.Invalid(
+            errors.Invalid(
                 field.Child("allocatable").Child("count"),
                 driver.Allocatable.Count,
                 "must be greater than or equal to 0");
@@ -68,15 +68,15 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
         {
             if (!keys.Add(key))
             {
-                faults.Duplicate(field, key);
+                errors.Duplicate(field, key);
             }
 
             if (key.Length == 0)
             {
-                faults.Required(field);
+                errors.Required(field);
             }
 
-            faults.InvalidIf(field, key, Names.FaultsOfQualifiedName(key));
+            errors.InvalidIf(field, key, Names.FaultsOfQualifiedName(key));
         }
     }
 }

@@ -6,28 +6,28 @@ namespace Keelson.Validation.Storage;
 /// <summary>kubernetes, pkg/apis/storage/validation: ValidateCSIStorageCapacity and its update.</summary>
 internal sealed class CSIStorageCapacityRules : RulesOf<CSIStorageCapacity>
 {
-    protected override void Check(CSIStorageCapacity value, FieldFaults faults)
+    protected override void Check(CSIStorageCapacity value, FieldFaults errors)
     {
-        LabelRules.CheckSelector(value.NodeTopology, FieldPath.Of("nodeTopology"), faults);
-        faults.InvalidIf(
+        LabelRules.CheckSelector(value.NodeTopology, FieldPath.Of("nodeTopology"), errors);
+        errors.InvalidIf(
             FieldPath.Of("storageClassName"), value.StorageClassName, Names.FaultsOfSubdomain(value.StorageClassName));
 
-        ResourceRules.CheckNotNegative(value.Capacity ?? default, FieldPath.Of("capacity"), faults);
-        ResourceRules.CheckNotNegative(value.MaximumVolumeSize ?? default, FieldPath.Of("maximumVolumeSize"), faults);
+        ResourceRules.CheckNotNegative(value.Capacity ?? default, FieldPath.Of("capacity"), errors);
+        ResourceRules.CheckNotNegative(value.MaximumVolumeSize ?? default, FieldPath.Of("maximumVolumeSize"), errors);
     }
 
-    protected override void CheckChange(CSIStorageCapacity value, CSIStorageCapacity before, FieldFaults faults)
+    protected override void CheckChange(CSIStorageCapacity value, CSIStorageCapacity before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!LabelSelector.AreEqual(value.NodeTopology, before.NodeTopology))
         {
-            faults.Immutable(
+            errors.Immutable(
                 FieldPath.Of("nodeTopology"), FieldValue.Of(value.NodeTopology, LabelSelector.WriteJson));
         }
 
         if (value.StorageClassName != before.StorageClassName)
         {
-            faults.Immutable(FieldPath.Of("storageClassName"), value.StorageClassName);
+            errors.Immutable(FieldPath.Of("storageClassName"), value.StorageClassName);
         }
     }
 }

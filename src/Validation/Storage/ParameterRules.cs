@@ -10,13 +10,13 @@ internal static class ParameterRules
 
     /// <param name="parameters">Names and values.</param>
     /// <param name="mayBeEmpty">Whether parameters are optional.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void Check(Dictionary<string, string>? parameters, bool mayBeEmpty, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void Check(Dictionary<string, string>? parameters, bool mayBeEmpty, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("parameters");
         if (parameters?.Count > CountMax)
         {
-            faults.TooLong(field, CountMax);
+            errors.TooLong(field, CountMax);
             return;
         }
 
@@ -25,7 +25,7 @@ internal static class ParameterRules
         {
             if (name.Length == 0)
             {
-                faults.Invalid(field, name, "field can not be empty.");
+                errors.Invalid(field, name, "field can not be empty.");
             }
 
             bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value);
@@ -33,12 +33,12 @@ internal static class ParameterRules
 
         if (bytes > BytesMax)
         {
-            faults.TooLong(field, BytesMax);
+            errors.TooLong(field, BytesMax);
         }
 
         if (parameters is not { Count: > 0 } && !mayBeEmpty)
         {
-            faults.Required(field, "must contain at least one key/value pair");
+            errors.Required(field, "must contain at least one key/value pair");
         }
     }
 

@@ -6,59 +6,59 @@ namespace Keelson.Validation.Storage;
 /// <summary>kubernetes, pkg/apis/storage/validation: ValidateStorageClass, ValidateStorageClassUpdate.</summary>
 internal sealed class StorageClassRules : RulesOf<StorageClass>
 {
-    protected override void Check(StorageClass value, FieldFaults faults)
+    protected override void Check(StorageClass value, FieldFaults errors)
     {
         if (value.Provisioner.Length == 0)
         {
-            faults.Required(FieldPath.Of("provisioner"));
+            errors.Required(FieldPath.Of("provisioner"));
         }
         else
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 FieldPath.Of("provisioner"),
                 value.Provisioner,
                 Names.FaultsOfQualifiedName(value.Provisioner.ToLowerInvariant()));
         }
 
-        ParameterRules.Check(value.Parameters, true, faults);
-        CheckTopologies(value.AllowedTopologies ?? [], faults);
+        ParameterRules.Check(value.Parameters, true, errors);
+        CheckTopologies(value.AllowedTopologies ?? [], errors);
     }
 
-    protected override void CheckChange(StorageClass value, StorageClass before, FieldFaults faults)
+    protected override void CheckChange(StorageClass value, StorageClass before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (!ParameterRules.AreSame(value.Parameters, before.Parameters))
         {
-            faults.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
+            errors.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
         }
 
         if (value.Provisioner != before.Provisioner)
         {
-            faults.Forbidden(FieldPath.Of("provisioner"), "updates to provisioner are forbidden.");
+            errors.Forbidden(FieldPath.Of("provisioner"), "updates to provisioner are forbidden.");
         }
 
         if (value.ReclaimPolicy != before.ReclaimPolicy)
         {
-            faults.Forbidden(FieldPath.Of("reclaimPolicy"), "updates to reclaimPolicy are forbidden.");
+            errors.Forbidden(FieldPath.Of("reclaimPolicy"), "updates to reclaimPolicy are forbidden.");
         }
 
         if (value.VolumeBindingMode != before.VolumeBindingMode)
         {
-            faults.Immutable(FieldPath.Of("volumeBindingMode"), value.VolumeBindingMode);
+            errors.Immutable(FieldPath.Of("volumeBindingMode"), value.VolumeBindingMode);
         }
     }
 
-    private static void CheckTopologies(List<TopologySelectorTerm> terms, FieldFaults faults)
+    private static void CheckTopologies(List<TopologySelectorTerm> terms, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int index = 0; index < terms.Count; index++)
         {
             FieldPath field = FieldPath.Of("allowedTopologies").At(index).Child("matchLabelExpressions");
-            CheckTerm(terms[index].MatchLabelExpressions ?? [], field, faults);
+            CheckTerm(terms[index].MatchLabelExpressions ?? [], field, errors);
             // Upstream reports a term without expressions as a duplicate.
             if (!seen.Add(Describe(terms[index])) || terms[index].MatchLabelExpressions is not { Count: > 0 })
             {
-                faults.Duplicate(field, "");
+                errors.Duplicate(field, "");
             }
         }
     }
@@ -67,10 +67,11 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
     private static string Describe(TopologySelectorTerm term) => string.Join(
         '\n',
         (term.MatchLabelExpressions ?? [])
-            .Select(static one => $"{one.Key}\t{string.Join('\t', (one.Values ?? []).Order(StringComparer.Ordinal))}")
+            .Select(static requirement =>
+                $"{requirement.Key}\t{string.Join('\t', (requirement.Values ?? []).Order(StringComparer.Ordinal))}")
             .Order(StringComparer.Ordinal));
 
-    private static void CheckTerm(List<TopologySelectorLabelRequirement> terms, FieldPath field, FieldFaults faults)
+    private static void CheckTerm(List<TopologySelectorLabelRequirement> terms, FieldPath field, FieldFaults errors)
     {
         HashSet<string> keys = new(StringComparer.Ordinal);
         for (int index = 0; index < terms.Count; index++)
@@ -78,26 +79,26 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
             TopologySelectorLabelRequirement term = terms[index];
             if (term.Values is not { Count: > 0 })
             {
-                faults.Required(field.At(index).Child("values"));
+                errors.Required(field.At(index).Child("values"));
             }
 
-            CheckUnique(term.Values ?? [], field.At(index).Child("values"), faults);
-            faults.InvalidIf(field.At(index).Child("key"), term.Key, Names.FaultsOfQualifiedName(term.Key));
+            CheckUnique(term.Values ?? [], field.At(index).Child("values"), errors);
+            errors.InvalidIf(field.At(index).Child("key"), term.Key, Names.FaultsOfQualifiedName(term.Key));
             if (!keys.Add(term.Key))
             {
-                faults.Duplicate(field.At(index).Child("key"), term.Key);
+                errors.Duplicate(field.At(index).Child("key"), term.Key);
             }
         }
     }
 
-    private static void CheckUnique(List<string> values, FieldPath field, FieldFaults faults)
+    private static void CheckUnique(List<string> values, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int index = 0; index < values.Count; index++)
         {
             if (!seen.Add(values[index]))
             {
-                faults.Duplicate(field.At(index), values[index]);
+                errors.Duplicate(field.At(index), values[index]);
             }
         }
     }

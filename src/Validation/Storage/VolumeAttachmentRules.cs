@@ -9,50 +9,50 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
 {
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    protected override void Check(VolumeAttachment value, FieldFaults faults)
+    protected override void Check(VolumeAttachment value, FieldFaults errors)
     {
         const string OneSource = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
         VolumeAttachmentSource source = value.Spec.Source;
         FieldPath field = Spec.Child("source");
         if (value.Spec.Attacher.Length == 0)
         {
-            faults.Required(Spec.Child("attacher"));
+            errors.Required(Spec.Child("attacher"));
         }
 
         if (source is { InlineVolumeSpec: null, PersistentVolumeName: null })
         {
-            faults.Required(field, OneSource);
+            errors.Required(field, OneSource);
         }
         else if (source is { InlineVolumeSpec: not null, PersistentVolumeName: not null })
         {
-            faults.Forbidden(field, OneSource);
+            errors.Forbidden(field, OneSource);
         }
         else if (source.PersistentVolumeName?.Length == 0)
         {
-            faults.Required(field.Child("persistentVolumeName"), "must specify non empty persistentVolumeName");
+            errors.Required(field.Child("persistentVolumeName"), "must specify non empty persistentVolumeName");
         }
 
-        faults.InvalidIf(Spec.Child("nodeName"), value.Spec.NodeName, Names.FaultsOfSubdomain(value.Spec.NodeName));
+        errors.InvalidIf(Spec.Child("nodeName"), value.Spec.NodeName, Names.FaultsOfSubdomain(value.Spec.NodeName));
     }
 
     /// <summary>These rules are newer than many existing objects, so updates are not checked for them.</summary>
-    protected override void CheckNew(VolumeAttachment value, FieldFaults faults)
+    protected override void CheckNew(VolumeAttachment value, FieldFaults errors)
     {
-        CheckWhole(value, faults);
-        VolumeSourceRules.CheckDriver(value.Spec.Attacher, Spec.Child("attacher"), faults);
+        CheckWhole(value, errors);
+        VolumeSourceRules.CheckDriver(value.Spec.Attacher, Spec.Child("attacher"), errors);
         if (value.Spec.Source.PersistentVolumeName is { } name)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 Spec.Child("source").Child("persistentVolumeName"), name, Names.FaultsOfSubdomain(name));
         }
     }
 
-    protected override void CheckChange(VolumeAttachment value, VolumeAttachment before, FieldFaults faults)
+    protected override void CheckChange(VolumeAttachment value, VolumeAttachment before, FieldFaults errors)
     {
-        CheckWholeTwice(value, faults);
+        CheckWholeTwice(value, errors);
         if (!value.Spec.DeepEquals(before.Spec))
         {
-            faults.Immutable(Spec, FieldValue.Of(value.Spec, VolumeAttachmentSpec.WriteJson));
+            errors.Immutable(Spec, FieldValue.Of(value.Spec, VolumeAttachmentSpec.WriteJson));
         }
     }
 }

@@ -5,36 +5,36 @@ namespace Keelson.Validation.Storage;
 /// <summary>kubernetes, pkg/apis/storage/validation: ValidateVolumeAttributesClass and its update.</summary>
 internal sealed class VolumeAttributesClassRules : RulesOf<VolumeAttributesClass>
 {
-    protected override void Check(VolumeAttributesClass value, FieldFaults faults)
+    protected override void Check(VolumeAttributesClass value, FieldFaults errors)
     {
         if (value.DriverName.Length == 0)
         {
-            faults.Required(FieldPath.Of("driverName"));
+            errors.Required(FieldPath.Of("driverName"));
         }
         else
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 FieldPath.Of("driverName"),
                 value.DriverName,
                 Names.FaultsOfQualifiedName(value.DriverName.ToLowerInvariant()));
         }
 
-        ParameterRules.Check(value.Parameters, false, faults);
+        ParameterRules.Check(value.Parameters, false, errors);
     }
 
-    protected override void CheckChange(VolumeAttributesClass value, VolumeAttributesClass before, FieldFaults faults)
+    protected override void CheckChange(VolumeAttributesClass value, VolumeAttributesClass before, FieldFaults errors)
     {
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
         if (value.DriverName != before.DriverName)
         {
-            faults.Forbidden(FieldPath.Of("driverName"), "updates to driverName are forbidden.");
+            errors.Forbidden(FieldPath.Of("driverName"), "updates to driverName are forbidden.");
         }
 
         if (!ParameterRules.AreSame(value.Parameters, before.Parameters))
         {
-            faults.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
+            errors.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
         }
 
-        CheckWhole(value, faults);
+        CheckWhole(value, errors);
     }
 }

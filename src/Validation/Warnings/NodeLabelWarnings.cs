@@ -40,9 +40,9 @@ internal static class NodeLabelWarnings
 
             for (int value = 0; checksValues && value < (expression.Values?.Count ?? 0); value++)
             {
-                foreach (string fault in Names.FaultsOfLabelValue(expression.Values![value]))
+                foreach (string error in Names.FaultsOfLabelValue(expression.Values![value]))
                 {
-                    yield return $"{path.Child("values").At(value)}: {expression.Values[value]} is invalid, {fault}";
+                    yield return $"{path.Child("values").At(value)}: {expression.Values[value]} is invalid, {error}";
                 }
             }
         }

@@ -13,8 +13,8 @@ internal static class PortWarnings
     {
         (ContainerPort Port, FieldPath Field)[] ports =
         [
-            .. PodContainers.Of(spec, field).SelectMany(static one => (one.Container.Ports ?? []).Select(
-                (port, index) => (port, one.Field.Child("ports").At(index)))),
+            .. PodContainers.Of(spec, field).SelectMany(static entry => (entry.Container.Ports ?? []).Select(
+                (port, index) => (port, entry.Field.Child("ports").At(index)))),
         ];
         return [.. OfNumbers(ports), .. OfNames(ports)];
     }

@@ -29,7 +29,7 @@ internal static class ServiceWarnings
         ];
         return
         [
-            .. ignored.Where(static one => one.IsSo).Select(static one => one.Text),
+            .. ignored.Where(static entry => entry.IsSo).Select(static entry => entry.Text),
             .. isHeadless ? [] : AddressWarnings.Of(spec.ClusterIPs, Spec.Child("clusterIPs")),
             .. AddressWarnings.Of(spec.ExternalIPs, Spec.Child("externalIPs")),
             .. AddressWarnings.Of(spec.LoadBalancerIP, Spec.Child("loadBalancerIP")),

@@ -98,5 +98,5 @@ internal static class VolumeWarnings
     }
 
     private static IEnumerable<string> Format(IEnumerable<(FieldPath Field, bool IsThere, string Text)> warnings) =>
-        warnings.Where(static one => one.IsThere).Select(static one => $"{one.Field}: {one.Text}");
+        warnings.Where(static warning => warning.IsThere).Select(static entry => $"{entry.Field}: {entry.Text}");
 }

@@ -129,7 +129,7 @@ public sealed class AllocationTests
         List<string> addresses = AddressesOf(await _services.CreateAsync("web", $"'ipFamilies':['IPv6'],{Dual}"));
         Assert.That(addresses[0], Does.StartWith("fd00:10:96::"));
         JsonNode[] objects =
-            await Task.WhenAll(addresses.Select(one => _services.ReadAsync($"{TestServices.Addresses}/{one}")));
+            await Task.WhenAll(addresses.Select(address => _services.ReadAsync($"{TestServices.Addresses}/{address}")));
         Assert.That(objects.Select(VersionOf).Distinct(), Has.Exactly(2).Items);
     }
 

@@ -65,13 +65,13 @@ internal sealed class TestServices(TestApiServer server, string space = "default
     /// <summary>The parents of the IPAddress objects by address, without that of the service "kubernetes".</summary>
     public async Task<Dictionary<string, string>> ReadParentsAsync() =>
         (await ReadAsync(Addresses))["items"]!.AsArray()
-            .Select(static one => ((string)one!["metadata"]!["name"]!, (string)one["spec"]!["parentRef"]!["name"]!))
-            .Where(static one => one.Item2 != "kubernetes")
+            .Select(static item => ((string)item!["metadata"]!["name"]!, (string)item["spec"]!["parentRef"]!["name"]!))
+            .Where(static entry => entry.Item2 != "kubernetes")
             .ToDictionary();
 
-    private static JsonNode Require((int Code, JsonNode Body) answer)
+    private static JsonNode Require((int Code, JsonNode Body) response)
     {
-        Assert.That(answer.Code, Is.LessThan(300), answer.Body.ToJsonString());
-        return answer.Body;
+        Assert.That(response.Code, Is.LessThan(300), response.Body.ToJsonString());
+        return response.Body;
     }
 }

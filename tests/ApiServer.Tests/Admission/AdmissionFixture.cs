@@ -56,7 +56,7 @@ public abstract class AdmissionFixture
         """;
 
     /// <summary>Answers a review with these fields.</summary>
-    private protected static Task AnswerAsync(JsonNode review, HttpContext call, string fields) =>
+    private protected static Task HandleAsync(JsonNode review, HttpContext call, string fields) =>
         call.Response.WriteAsync($$"""
             {"apiVersion":"{{review["apiVersion"]}}","kind":"AdmissionReview",
              "response":{"uid":"{{review["request"]!["uid"]}}",{{fields}} } }
@@ -69,18 +69,18 @@ public abstract class AdmissionFixture
 
     private protected static async Task UntilAsync(Func<Task<bool>> isSo)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(25));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(25));
         while (!await isSo())
         {
-            await Task.Delay(10, patience.Token);
+            await Task.Delay(10, timeout.Token);
         }
     }
 
     /// <summary>Registers a webhook that always gives the same answer.</summary>
     private protected Task AddAsync(
-        string kind, string name, string rules, string answer = "\"allowed\":true", string more = "{}")
+        string kind, string name, string rules, string response = "\"allowed\":true", string more = "{}")
     {
-        Hook.Serve($"/{name}", (review, call) => AnswerAsync(review, call, answer));
+        Hook.Serve($"/{name}", (review, call) => HandleAsync(review, call, response));
         return RegisterAsync(kind, name, rules, more);
     }
 
@@ -125,7 +125,7 @@ public abstract class AdmissionFixture
         return new Reply(
             (int)response.StatusCode,
             await TestApiServer.ReadAsync(response),
-            [.. response.Headers.Warning.Select(static one => one.Text)]);
+            [.. response.Headers.Warning.Select(static candidate => candidate.Text)]);
     }
 
     private protected async Task<string> ReadMetricsAsync() => await Api.Admin.GetStringAsync("/metrics");

@@ -128,7 +128,7 @@ public sealed class AdmissionPolicyTests : AdmissionFixture
             await UntilAsync(async () => generation ==
                 (int?)(status = (await SendAsync("GET", $"{Policies}/p")).Body["status"])?["observedGeneration"]);
             return string.Join('|', (status!["typeChecking"]!["expressionWarnings"]?.AsArray() ?? [])
-                .Select(static one => $"{one!["fieldRef"]} {((string)one["warning"]!).Split('\n')[0]}"));
+                .Select(static item => $"{item!["fieldRef"]} {((string)item["warning"]!).Split('\n')[0]}"));
         }
 
         await BindAsync(""" "validations":[{"expression":"object.metadata.labels.a == object.type"}] """);

@@ -41,10 +41,10 @@ public sealed class CertificateAdmissionTests
         request["status"] = JsonNode.Parse(
             condition is null ? "{}" : $$"""{"conditions":[{"type":"{{condition}}","status":"True"}]}""");
         using HttpClient ann = _server.CreateUser("ann");
-        (int got, JsonNode answer) =
+        (int got, JsonNode response) =
             await ann.SendAsync(HttpMethod.Put, $"{Requests}/r{_made}/{part}", request.ToJsonString());
-        Assert.That(got, Is.EqualTo(code), answer.ToJsonString());
-        Assert.That(answer.ToJsonString().Contains("user not permitted to"), Is.EqualTo(code == 403));
+        Assert.That(got, Is.EqualTo(code), response.ToJsonString());
+        Assert.That(response.ToJsonString().Contains("user not permitted to"), Is.EqualTo(code == 403));
     }
 
     [TestCase("kubernetes.io/kube-apiserver-client", "CN=ann, O=crew, O=system:masters", 403)]

@@ -49,8 +49,8 @@ public sealed class DeviceAdminAccessTests
             201, space, "resourceclaims", Devices.Replace(",\"adminAccess\":true", "", StringComparison.Ordinal));
         claim["status"] = JsonNode.Parse(Results);
         string path = $"/apis/resource.k8s.io/v1/namespaces/{space}/resourceclaims/c/status";
-        (int found, JsonNode answer) = await _server.SendAsync(HttpMethod.Put, path, claim.ToJsonString());
-        Assert.That(found, Is.EqualTo(code), () => answer.ToJsonString());
+        (int found, JsonNode response) = await _server.SendAsync(HttpMethod.Put, path, claim.ToJsonString());
+        Assert.That(found, Is.EqualTo(code), () => response.ToJsonString());
     }
 
     private async Task<string> CreateNamespaceAsync(bool isOpen)
@@ -66,9 +66,9 @@ public sealed class DeviceAdminAccessTests
     private async Task<JsonNode> CreateAsync(int code, string space, string plural, string spec)
     {
         string body = $$$"""{"metadata":{"name":"c"},"spec":{{{spec}}}}""";
-        (int found, JsonNode answer) =
+        (int found, JsonNode response) =
             await _server.SendAsync(HttpMethod.Post, $"/apis/resource.k8s.io/v1/namespaces/{space}/{plural}", body);
-        Assert.That(found, Is.EqualTo(code), () => answer.ToJsonString());
-        return answer;
+        Assert.That(found, Is.EqualTo(code), () => response.ToJsonString());
+        return response;
     }
 }

@@ -50,7 +50,7 @@ public sealed class PodAdmissionTests
             Assert.That((string?)mount["mountPath"], Is.EqualTo("/var/run/secrets/kubernetes.io/serviceaccount"));
             Assert.That((int?)spec["priority"], Is.Zero);
             Assert.That(
-                spec["tolerations"]!.AsArray().Select(one => $"{one!["key"]} {one["tolerationSeconds"]}"),
+                spec["tolerations"]!.AsArray().Select(item => $"{item!["key"]} {item["tolerationSeconds"]}"),
                 Is.EqualTo(new[] { "node.kubernetes.io/not-ready 300", "node.kubernetes.io/unreachable 300" }));
         });
     }
@@ -96,7 +96,7 @@ public sealed class PodAdmissionTests
             "runtimeClassName":"edge","tolerations":[{"key":"a","operator":"Exists"},{"key":"c","operator":"Exists"}],
             """);
         Assert.That(
-            spec["tolerations"]!.AsArray().Select(static one => $"{one!["key"]} {one["tolerationSeconds"]}"),
+            spec["tolerations"]!.AsArray().Select(static item => $"{item!["key"]} {item["tolerationSeconds"]}"),
             Is.EqualTo(["a ", "c ", "node.kubernetes.io/not-ready 300", "node.kubernetes.io/unreachable "]));
     }
 
@@ -187,8 +187,8 @@ public sealed class PodAdmissionTests
         string pod = PodOf(name, $"\"{field}\":\"{name}\",");
         (int refused, _) = await _server.SendAsync(HttpMethod.Post, Pods, pod);
         await CreateAsync(kind, $$"""{"metadata":{"name":"{{name}}"}{{rest}} }""");
-        (int taken, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, Pods, pod);
-        Assert.That((refused, taken), Is.EqualTo((403, 201)), answer.ToJsonString());
+        (int taken, JsonNode response) = await _server.SendAsync(HttpMethod.Post, Pods, pod);
+        Assert.That((refused, taken), Is.EqualTo((403, 201)), response.ToJsonString());
     }
 
     [Test]
@@ -216,8 +216,8 @@ public sealed class PodAdmissionTests
 
     private async Task<JsonNode> CreateAsync(string path, string body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, path, body);
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(HttpMethod.Post, path, body);
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        return response;
     }
 }

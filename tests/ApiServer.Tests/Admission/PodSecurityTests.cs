@@ -29,7 +29,7 @@ public sealed class PodSecurityTests : AdmissionFixture
         "runAsNonRoot != true (pod or container \"c\" must set securityContext.runAsNonRoot=true)")]
     [TestCase("restricted", "latest", ""","volumes":[{"name":"v","hostPath":{"path":"/"}}]""", $",{Hardened}",
         "restricted volume types (volume \"v\" uses restricted volume type \"hostPath\")")]
-    public async Task Pod_MustMeetTheLevel(string level, string version, string pod, string container, string fault)
+    public async Task Pod_MustMeetTheLevel(string level, string version, string pod, string container, string error)
     {
         await SendAsync("PATCH", Default, $$"""
             {"metadata":{"labels":{"{{Label}}":"{{level}}","{{Label}}-version":"{{version}}"} } }
@@ -39,7 +39,7 @@ public sealed class PodSecurityTests : AdmissionFixture
             """);
         Assert.That(
             reply.Message,
-            fault.Length == 0 ? Is.Empty : Does.EndWith($"violates PodSecurity \"{level}:{version}\": {fault}"));
+            error.Length == 0 ? Is.Empty : Does.EndWith($"violates PodSecurity \"{level}:{version}\": {error}"));
     }
 
     [Test]

@@ -43,10 +43,10 @@ public sealed class QuotaTests
         }
 
         await using TestApiServer second = await TestApiServer.StartAsync(store: _server.Store);
-        (int Code, JsonNode Body)[] answers = await Task.WhenAll(Enumerable.Range(0, 100).Select(index =>
+        (int Code, JsonNode Body)[] responses = await Task.WhenAll(Enumerable.Range(0, 100).Select(index =>
             (index % 2 == 0 ? _server : second).SendAsync(HttpMethod.Post, $"{Core}/pods", Pod($"p{index}", ""))));
         Assert.That(
-            answers.CountBy(static one => one.Code).Select(static one => $"{one.Value} × {one.Key}"),
+            responses.CountBy(static entry => entry.Code).Select(static pair => $"{pair.Value} × {pair.Key}"),
             Is.EquivalentTo(new[] { "40 × 201", "60 × 403" }));
         for (int index = 1; index <= quotas; index++)
         {
@@ -156,7 +156,7 @@ public sealed class QuotaTests
 
     private async Task LimitAsync(string name, string hard)
     {
-        string used = string.Join(',', hard.Split(',').Select(static one => $"{one.Split(':')[0]}:'0'"));
+        string used = string.Join(',', hard.Split(',').Select(static item => $"{item.Split(':')[0]}:'0'"));
         string quota = Named(name, $",'spec':{{'hard':{{{hard}}}}},'status':{{'hard':{{{hard}}},'used':{{{used}}}}}");
         await ExpectAsync(HttpMethod.Post, $"{Core}/resourcequotas", quota);
         await ExpectAsync(HttpMethod.Put, $"{Core}/resourcequotas/{name}/status", quota);
@@ -167,14 +167,14 @@ public sealed class QuotaTests
 
     private async Task<string?> RefusalAsync(HttpMethod method, string path, string body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(method, path, body);
-        return code < 300 ? null : ((string)answer["message"]!).Split("is forbidden: ")[^1];
+        (int code, JsonNode response) = await _server.SendAsync(method, path, body);
+        return code < 300 ? null : ((string)response["message"]!).Split("is forbidden: ")[^1];
     }
 
     private async Task<JsonNode> ExpectAsync(HttpMethod method, string path, string? body = null)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(method, path, body);
-        Assert.That(code, Is.LessThan(300), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(method, path, body);
+        Assert.That(code, Is.LessThan(300), response.ToJsonString());
+        return response;
     }
 }

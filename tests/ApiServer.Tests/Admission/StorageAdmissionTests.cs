@@ -45,9 +45,9 @@ public sealed class StorageAdmissionTests
         claim["status"] = JsonNode.Parse("""{"phase":"Bound","capacity":{"storage":"1Gi"}}""");
         claim = await SendAsync(HttpMethod.Put, $"{Claims}/{storageClass}/status", claim.ToJsonString());
         claim["spec"]!["resources"]!["requests"]!["storage"] = "2Gi";
-        (int code, JsonNode answer) =
+        (int code, JsonNode response) =
             await _server.SendAsync(HttpMethod.Put, $"{Claims}/{storageClass}", claim.ToJsonString());
-        Assert.That(code, Is.EqualTo(expected), answer.ToJsonString());
+        Assert.That(code, Is.EqualTo(expected), response.ToJsonString());
     }
 
     private Task<JsonNode> CreateAsync(string name, string storageClass) => SendAsync(HttpMethod.Post, Claims, $$"""
@@ -57,8 +57,8 @@ public sealed class StorageAdmissionTests
 
     private async Task<JsonNode> SendAsync(HttpMethod method, string path, string body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(method, path, body);
-        Assert.That(code, Is.InRange(200, 201), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(method, path, body);
+        Assert.That(code, Is.InRange(200, 201), response.ToJsonString());
+        return response;
     }
 }

@@ -42,10 +42,10 @@ internal sealed class TestWebhook : IHttpApplication<HttpContext>, IAsyncDisposa
     public static async Task<TestWebhook> StartAsync()
     {
         DateTimeOffset now = DateTimeOffset.UtcNow;
-        using var authority = Authority.Create("hooks", now);
+        using var ca = Authority.Create("hooks", now);
         return await StartAsync(
-            authority.Sign(new("CN=hook"), Authority.ServerAuthentication, Names(), now, TimeSpan.FromDays(1)),
-            authority.Certificate);
+            ca.Sign(new("CN=hook"), Authority.ServerAuthentication, Names(), now, TimeSpan.FromDays(1)),
+            ca.Certificate);
     }
 
     public static async Task<TestWebhook> StartAsync(X509Certificate2 own, X509Certificate2 anchor)
@@ -71,9 +71,9 @@ internal sealed class TestWebhook : IHttpApplication<HttpContext>, IAsyncDisposa
     }
 
     /// <summary>Plays a webhook, and returns its URL.</summary>
-    public string Serve(string path, Func<JsonNode, HttpContext, Task> answer)
+    public string Serve(string path, Func<JsonNode, HttpContext, Task> response)
     {
-        _paths[path] = answer;
+        _paths[path] = response;
         return $"https://{_server.EndPoints[0]}{path}";
     }
 

@@ -169,6 +169,6 @@ public sealed class WebhookCallerTests
             CaBundle = hook.Bundle,
         });
         WebhookReply reply = await caller.PostAsync(address, "{}"u8.ToArray(), timeout, 4096, CancellationToken.None);
-        return reply.Body is null ? reply.Fault : Encoding.UTF8.GetString(reply.Body);
+        return reply.Body is null ? reply.Error : Encoding.UTF8.GetString(reply.Body);
     }
 }

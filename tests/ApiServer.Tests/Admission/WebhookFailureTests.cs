@@ -36,11 +36,11 @@ public sealed class WebhookFailureTests : AdmissionFixture
     [TestCase(Mutating, "\"allowed\":true,\"patch\":[256]", "expected a number from 0 to 255")]
     [TestCase(Validating, "\"allowed\":true,\"patch\":\"W10=\"", "validating webhook may not return response.patch")]
     [TestCase(Validating, "HUGE", "the answer is longer than 8388608 bytes")]
-    public async Task WrongAnswer_IsAFailure_WhichThePolicyDecidesOn(string kind, string answer, string expected)
+    public async Task WrongAnswer_IsAFailure_WhichThePolicyDecidesOn(string kind, string response, string expected)
     {
-        Hook.Serve("/w", (review, call) => answer.StartsWith('"') ? AnswerAsync(review, call, answer)
-            : call.Response.WriteAsync(answer == "HUGE" ? new string(' ', WebhookCaller.AnswerBytesMax + 1)
-                : answer.Replace("UID", (string)review["request"]!["uid"]!, StringComparison.Ordinal)));
+        Hook.Serve("/w", (review, call) => response.StartsWith('"') ? HandleAsync(review, call, response)
+            : call.Response.WriteAsync(response == "HUGE" ? new string(' ', WebhookCaller.ResponseBytesMax + 1)
+                : response.Replace("UID", (string)review["request"]!["uid"]!, StringComparison.Ordinal)));
         await RegisterAsync(kind, "w", Rule("configmaps"));
         Reply reply = await SendAsync("POST", Maps, Unnamed);
         Assert.That(reply.Code, Is.EqualTo(500));
@@ -120,10 +120,10 @@ public sealed class WebhookFailureTests : AdmissionFixture
             await Task.WhenAll(
                 Enumerable.Range(0, CircuitBreaker.TimeoutsMax).Select(_ => SendAsync("POST", Maps, Unnamed)));
         Assert.That(
-            late.Select(static one => one.Message), Has.All.EndsWith("?timeout=1s\": context deadline exceeded"));
+            late.Select(static reply => reply.Message), Has.All.EndsWith("?timeout=1s\": context deadline exceeded"));
         await UntilEventAsync("slow", "WebhookCircuitOpened");
 
-        Hook.Serve("/slow", static (review, call) => AnswerAsync(review, call, "\"allowed\":true"));
+        Hook.Serve("/slow", static (review, call) => HandleAsync(review, call, "\"allowed\":true"));
         await UntilAsync(async () => (await SendAsync("POST", Maps, Unnamed)).Code == 201);
         await UntilEventAsync("slow", "WebhookCircuitClosed");
     }

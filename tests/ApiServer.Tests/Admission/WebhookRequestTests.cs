@@ -32,7 +32,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         Assert.Multiple(() =>
         {
             Assert.That(
-                metadata.Select(static one => one.Key).Except(["managedFields"]),
+                metadata.Select(static pair => pair.Key).Except(["managedFields"]),
                 Is.EqualTo(["generateName", "namespace"]));
             Assert.That($"{early["name"]}|{early["operation"]}|{early["dryRun"]}", Is.EqualTo("|CREATE|true"));
             Assert.That(
@@ -70,8 +70,9 @@ public sealed class WebhookRequestTests : AdmissionFixture
             (reply.Code, reply.Message),
             Is.EqualTo((400, "admission webhook \"v.example.com\" denied the request without explanation")));
         Assert.That(
-            Requests.Select(static one => $"{one["operation"]} {one["resource"]!["resource"]}/{one["subResource"]} "
-                + $"{one["object"]?["kind"]} {one["oldObject"]?["kind"]} {one["options"]?["kind"]}"),
+            Requests.Select(
+                static request => $"{request["operation"]} {request["resource"]!["resource"]}/{request["subResource"]} "
+                + $"{request["object"]?["kind"]} {request["oldObject"]?["kind"]} {request["options"]?["kind"]}"),
             Is.EqualTo([expected]));
     }
 
@@ -106,7 +107,8 @@ public sealed class WebhookRequestTests : AdmissionFixture
         (await Api.Admin.GetAsync($"{Default}/pods/e/log")).Dispose();
         await CreateAsync($"{Default}/pods/e/binding", """{"metadata":{"name":"e"},"target":{"name":"n"}}""");
         await CreateAsync($"{Default}/pods/e/eviction", """{"metadata":{"name":"e"}}""");
-        Assert.That(Requests.Select(static one => (string?)one["subResource"]), Is.EqualTo(["binding", "eviction"]));
+        Assert.That(
+            Requests.Select(static request => (string?)request["subResource"]), Is.EqualTo(["binding", "eviction"]));
     }
 
     [TestCase("configmaps", "{}", true)]
@@ -153,7 +155,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         await SendAsync("PATCH", Space, """{"metadata":{"labels":{"a":"b"}}}""");
         await CreateAsync($"{Space}/configmaps", Unnamed);
         Assert.That(
-            Requests.Select(static one => $"{one["kind"]!["kind"]} {one["namespace"]}"),
+            Requests.Select(static request => $"{request["kind"]!["kind"]} {request["namespace"]}"),
             Is.EqualTo(["Namespace n", "ConfigMap n"]));
     }
 
@@ -173,7 +175,8 @@ public sealed class WebhookRequestTests : AdmissionFixture
             """);
         Assert.That((int)made["spec"]!["maxReplicas"]!, Is.EqualTo(expected));
         Assert.That(
-            Requests.Select(static one => $"{one["object"]!["apiVersion"]} {one["requestKind"]!["version"]}"),
+            Requests.Select(
+                static request => $"{request["object"]!["apiVersion"]} {request["requestKind"]!["version"]}"),
             Is.EqualTo(policy == "Exact" ? [] : (string[])["autoscaling/v1 v2"]));
     }
 
@@ -217,7 +220,8 @@ public sealed class WebhookRequestTests : AdmissionFixture
             """));
         JsonNode made =
             await CreateAsync(Rafts, """{"apiVersion":"sea.example/v2","kind":"Raft","metadata":{"name":"r"}}""");
-        Assert.That(Requests.Select(static one => $"{one["object"]!["apiVersion"]}"), Is.EqualTo(["sea.example/v1"]));
+        Assert.That(
+            Requests.Select(static request => $"{request["object"]!["apiVersion"]}"), Is.EqualTo(["sea.example/v1"]));
         Assert.That($"{made["apiVersion"]} {made["metadata"]!["labels"]!["a"]}", Is.EqualTo("sea.example/v2 b"));
     }
 
@@ -244,7 +248,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         await AddAsync(Validating, "v", Rule("configmaps"), $"\"allowed\":true,\"warnings\":[\"{text}\",\"\"]");
         Assert.That(
             (await SendAsync("POST", Maps, Unnamed)).Warnings
-                .Select(static one => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(one))),
+                .Select(static warning => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(warning))),
             Is.EqualTo([$"\"{text}\""]));
     }
 
@@ -290,7 +294,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         {
             Assert.That(reply.Message, Is.Empty);
             Assert.That(
-                reply.Body["metadata"]!["ownerReferences"]!.AsArray().Select(static one => (string?)one!["uid"]),
+                reply.Body["metadata"]!["ownerReferences"]!.AsArray().Select(static item => (string?)item!["uid"]),
                 Is.EqualTo(["u", "v"]));
             Assert.That(reply.Warnings, Has.One.Contains("duplicate entries"));
         }
@@ -329,7 +333,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
         {
             // The second attempt is in another second than the first.
             await Task.Delay(1000 - DateTimeOffset.UtcNow.Millisecond, call.RequestAborted);
-            await AnswerAsync(review, call, "\"allowed\":true");
+            await HandleAsync(review, call, "\"allowed\":true");
         });
         JsonNode made = await CreateAsync($"{Default}/pods", Pod);
         Assert.That((string?)made["spec"]!["hostname"], Is.EqualTo("h"));
@@ -365,7 +369,7 @@ public sealed class WebhookRequestTests : AdmissionFixture
             {
                 _ = Hook.Calls.Count == 2 && both.TrySetResult();
                 await both.Task.WaitAsync(call.RequestAborted);
-                await AnswerAsync(review, call, $$"""
+                await HandleAsync(review, call, $$"""
                     "allowed":false,"warnings":["{{name}}"],"status":{"code":403,"reason":"Forbidden","message":"no"}
                     """);
             });

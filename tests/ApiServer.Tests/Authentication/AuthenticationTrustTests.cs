@@ -9,10 +9,10 @@ public sealed class AuthenticationTrustTests
     {
         await using TestApiServer first = await TestApiServer.StartAsync();
         await using TestApiServer second = await TestApiServer.StartAsync(store: first.Store);
-        var answer = await second.SendAsync(
+        var response = await second.SendAsync(
             HttpMethod.Get, "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
         Assert.That(
-            (string?)answer.Body["data"]?["client-ca-file"],
+            (string?)response.Body["data"]?["client-ca-file"],
             Is.EqualTo(string.Concat(new[] { first, second }.Select(static server =>
                 server.Certificates.Clients.Certificate.ExportCertificatePem() + "\n"))));
     }

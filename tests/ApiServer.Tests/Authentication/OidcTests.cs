@@ -55,8 +55,8 @@ internal sealed class OidcTests
     [TestCase("""{"sub":""}""", "RS256", "is empty")]
     public async Task Token_ByClaimsAndAlgorithm_IsAcceptedOrRefused(string claims, string algorithm, string expected)
     {
-        string answer = await AskAsync(Create(_issuer.Section()), _issuer.Sign(claims, algorithm));
-        Assert.That(answer, expected == "ann" ? Is.EqualTo("ann system:authenticated") : Does.Contain(expected));
+        string response = await AskAsync(Create(_issuer.Section()), _issuer.Sign(claims, algorithm));
+        Assert.That(response, expected == "ann" ? Is.EqualTo("ann system:authenticated") : Does.Contain(expected));
     }
 
     [Test]
@@ -91,7 +91,7 @@ internal sealed class OidcTests
     [TestCase("sub", "-", """{"_claim_names":{"groups":"far"}}""", "RS256", "distributed claims")]
     public async Task Flags_AreAShortForm(string claim, string prefix, string claims, string algorithm, string expected)
     {
-        await File.WriteAllTextAsync(_file, _issuer.Authority);
+        await File.WriteAllTextAsync(_file, _issuer.CA);
         var flags = new OidcOptions(_issuer.Url, "k8s")
         {
             CaFile = _file,
@@ -132,7 +132,7 @@ internal sealed class OidcTests
     [Test]
     public async Task Keys_ThatAreOld_AreFetchedAgainAndOutlastAnOutage()
     {
-        var keys = new IssuerKeys(new(_issuer.Url, "", _issuer.Authority), _time, NullLogger.Instance);
+        var keys = new IssuerKeys(new(_issuer.Url, "", _issuer.CA), _time, NullLogger.Instance);
         await keys.MaintainAsync();
         _issuer.Curve = ("next", _issuer.Curve.Key);
         _time.Advance(IssuerKeys.FetchIntervalMin);
@@ -155,9 +155,9 @@ internal sealed class OidcTests
             new(_server) { IsDown = true }, new(_server) { Named = _issuer.Url },
             new(_server) { KeysUrl = "http://127.0.0.1:1/keys" },
         ];
-        OidcAuthenticator oidc = Create([.. bad.Select(static one => one.Section()), _issuer.Section()]);
+        OidcAuthenticator oidc = Create([.. bad.Select(static issuer => issuer.Section()), _issuer.Section()]);
         Assert.That(
-            await Task.WhenAll(bad.Select(one => AskAsync(oidc, one.Sign()))),
+            await Task.WhenAll(bad.Select(issuer => AskAsync(oidc, issuer.Sign()))),
             Is.All.EqualTo("oidc: authenticator not initialized"));
         Assert.That(await AskAsync(oidc, _issuer.Sign()), Does.StartWith("ann"));
         bad[0].IsDown = false;
@@ -223,10 +223,11 @@ internal sealed class OidcTests
 
     private static async Task<string> AskAsync(OidcAuthenticator oidc, string token)
     {
-        TokenAnswer? answer =
+        TokenResult? result =
             await oidc.FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-        return answer?.User is not { } user ? answer?.Fault ?? "unknown" : string.Join(
-            ' ', [user.Name, .. user.Groups, user.Uid, .. user.Extra.Select(one => $"{one.Key}={one.Value.Single()}")])
+        return result?.User is not { } user ? result?.Error ?? "unknown" : string.Join(
+            ' ',
+            [user.Name, .. user.Groups, user.Uid, .. user.Extra.Select(pair => $"{pair.Key}={pair.Value.Single()}")])
             .Trim();
     }
 

@@ -66,7 +66,7 @@ internal sealed class OutsideIdentityTests
     [SetUp]
     public void Reset()
     {
-        _hook.Answer = static _ => "{}";
+        _hook.Response = static _ => "{}";
         _hook.Reviews.Clear();
     }
 
@@ -83,7 +83,7 @@ internal sealed class OutsideIdentityTests
     [Test]
     public async Task Tokens_OfTheIssuerAndTheWebhook_NameTheirUsers()
     {
-        _hook.Answer = static spec => spec["token"] is null ? "{}" : """
+        _hook.Response = static spec => spec["token"] is null ? "{}" : """
             {"authenticated":true,"user":{"username":"bob","uid":"7","groups":["a"],"extra":{"k":["v"]}}}
             """;
         Assert.That(
@@ -157,7 +157,7 @@ internal sealed class OutsideIdentityTests
     [TestCase("404", 200)]
     public async Task Request_ThatRbacAllows_IsRefusedOnlyByADenial(string status, int code)
     {
-        _hook.Answer = _ => status;
+        _hook.Response = _ => status;
         Assert.That((await _ann.SendAsync(HttpMethod.Get, "/version")).Code, Is.EqualTo(code));
         Assert.That((await _ann.SendAsync(HttpMethod.Get, Maps)).Code, Is.EqualTo(status == "404" ? 500 : 403));
         Assert.That((await _server.SendAsync(HttpMethod.Get, Maps)).Code, Is.EqualTo(200));
@@ -170,7 +170,8 @@ internal sealed class OutsideIdentityTests
         const string Query = "?labelSelector=a%3Db,!c,d>1&fieldSelector=metadata.name!%3Dx";
         await _ann.SendAsync(HttpMethod.Get, Maps + Query);
         await _ann.SendAsync(HttpMethod.Get, $"{Maps}/m{Query}");
-        Assert.That(_hook.Reviews.Select(static one => one["spec"]!["resourceAttributes"]!.ToJsonString()), Is.EqualTo(
+        Assert.That(_hook.Reviews.Select(
+            static review => review["spec"]!["resourceAttributes"]!.ToJsonString()), Is.EqualTo(
         [
             """{"namespace":"default","verb":"list","version":"v1","resource":"configmaps","fieldSelector":"""
             + """{"requirements":[{"key":"metadata.name","operator":"NotIn","values":["x"]}]},"labelSelector":"""
@@ -191,9 +192,9 @@ internal sealed class OutsideIdentityTests
     public async Task FurtherRight_IsGivenByTheWebhook(string verb, string method, string path, string? body)
     {
         string[] headers = verb == "impersonate" ? ["Impersonate-User: bob"] : [];
-        _hook.Answer = spec => VerbOf(spec) == verb ? "{}" : Allowed;
+        _hook.Response = spec => VerbOf(spec) == verb ? "{}" : Allowed;
         Assert.That((await _ann.SendAsync(new(method), path, body, headers)).Code, Is.EqualTo(403));
-        _hook.Answer = static _ => Allowed;
+        _hook.Response = static _ => Allowed;
         Assert.That((await _ann.SendAsync(new(method), path, body, headers)).Code, Is.AnyOf(200, 201));
     }
 
@@ -208,9 +209,9 @@ internal sealed class OutsideIdentityTests
              "request":"{{Convert.ToBase64String(System.Text.Encoding.ASCII.GetBytes(pem))}}"} }
             """);
         made["status"] = JsonNode.Parse("""{"conditions":[{"type":"Approved","status":"True"}]}""");
-        _hook.Answer = static spec => VerbOf(spec) == "approve" ? "{}" : Allowed;
+        _hook.Response = static spec => VerbOf(spec) == "approve" ? "{}" : Allowed;
         Assert.That((await _ann.SendAsync(HttpMethod.Put, $"{Path}/c/approval", $"{made}")).Code, Is.EqualTo(403));
-        _hook.Answer = static _ => Allowed;
+        _hook.Response = static _ => Allowed;
         Assert.That((await _ann.SendAsync(HttpMethod.Put, $"{Path}/c/approval", $"{made}")).Code, Is.EqualTo(200));
     }
 
@@ -218,7 +219,7 @@ internal sealed class OutsideIdentityTests
     public async Task Reviews_SayWhatTheWebhookSays()
     {
         const string Reviews = "/apis/authorization.k8s.io/v1";
-        _hook.Answer = static spec => VerbOf(spec) == "fly" ? """{"denied":true,"reason":"no wings"}""" : "{}";
+        _hook.Response = static spec => VerbOf(spec) == "fly" ? """{"denied":true,"reason":"no wings"}""" : "{}";
         (_, JsonNode access) = await _ann.SendAsync(
             HttpMethod.Post,
             $"{Reviews}/selfsubjectaccessreviews",
@@ -245,9 +246,9 @@ internal sealed class OutsideIdentityTests
             """);
         async Task<int> CreateAsync() => (await _ann.SendAsync(
             HttpMethod.Post, "/api/v1/namespaces/default/secrets", """{"metadata":{"name":"s"}}""")).Code;
-        _hook.Answer = static spec => VerbOf(spec) == "bless" ? "{}" : Allowed;
+        _hook.Response = static spec => VerbOf(spec) == "bless" ? "{}" : Allowed;
         Assert.That(await CreateAsync(), Is.EqualTo(422));
-        _hook.Answer = static _ => Allowed;
+        _hook.Response = static _ => Allowed;
         Assert.That(await CreateAsync(), Is.EqualTo(201));
     }
 

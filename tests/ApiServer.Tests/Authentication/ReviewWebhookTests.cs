@@ -14,7 +14,7 @@ internal sealed class ReviewWebhookTests
 {
     private const string Head = "apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthorizationConfiguration\n";
 
-    private static readonly AccessRequest Question = new(new UserInfo("ann", ["a"]), "get") { Path = "/x" };
+    private static readonly AccessRequest Request = new(new UserInfo("ann", ["a"]), "get") { Path = "/x" };
 
     private readonly string _file = Path.GetTempFileName();
     private TestReviewer _hook = null!;
@@ -44,18 +44,18 @@ internal sealed class ReviewWebhookTests
     [TestCase("""{"authenticated":"true"}""", null, "the answer of the webhook is no TokenReview", 2)]
     [TestCase("403", null, "the server responded with the status code 403 but did not return more information", 2)]
     public async Task Token_ThatIsShownTwice_IsReviewedAgainOnlyAfterAnError(
-        string status, string? user, string fault, int calls)
+        string status, string? user, string error, int calls)
     {
-        _hook.Answer = _ => status;
+        _hook.Response = _ => status;
         var minute = TimeSpan.FromMinutes(1);
         var webhook = new TokenWebhook(
             new() { TokenWebhook = new("", "v1", minute, minute), ReadKubeconfig = _hook.Connect },
             _time,
             NullLogger.Instance);
         await webhook.FindAsync("treasure", [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-        TokenAnswer? answer =
+        TokenResult? result =
             await webhook.FindAsync("treasure", [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-        Assert.That((answer!.User?.Name, answer.Fault, _hook.Reviews.Count), Is.EqualTo((user, fault, calls)));
+        Assert.That((result!.User?.Name, result.Error, _hook.Reviews.Count), Is.EqualTo((user, error, calls)));
         Assert.That((await webhook.FindAsync("treasure", ["other"], CancellationToken.None))!.User, Is.Null);
     }
 
@@ -69,11 +69,11 @@ internal sealed class ReviewWebhookTests
     [TestCase("{}", "'bob'", "'ann'", 10, 0)]
     public async Task Decision_IsRememberedForItsTime(string status, string old, string changed, int seconds, int calls)
     {
-        _hook.Answer = _ => status;
+        _hook.Response = _ => status;
         WebhookAuthorizer webhook = Create(old, changed).Steps[0].Hook!;
-        await webhook.DecideAsync(Question, CancellationToken.None);
+        await webhook.DecideAsync(Request, CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        await webhook.DecideAsync(Question, CancellationToken.None);
+        await webhook.DecideAsync(Request, CancellationToken.None);
         Assert.That(_hook.Reviews, Has.Count.EqualTo(calls));
     }
 
@@ -83,8 +83,8 @@ internal sealed class ReviewWebhookTests
     [TestCase("""{"allowed":true}""", "request.user", "request.resourceAttributes.verb", true, "no such key")]
     public async Task Failure_AllowsNothing(string? status, string old, string changed, bool isDenied, string error)
     {
-        _hook.Answer = _ => status;
-        AccessDecision decision = await Create(old, changed).Steps[0].Hook!.DecideAsync(Question, default);
+        _hook.Response = _ => status;
+        AccessDecision decision = await Create(old, changed).Steps[0].Hook!.DecideAsync(Request, default);
         Assert.That((decision.IsAllowed, decision.IsDenied), Is.EqualTo((false, isDenied)));
         Assert.That(decision.Error, Does.Contain(error));
     }
@@ -92,11 +92,11 @@ internal sealed class ReviewWebhookTests
     [Test]
     public async Task Review_ThatMeetsAFailure_IsSentAgainInItsVersion()
     {
-        _hook.Answer = _ => _hook.Reviews.Count == 1 ? "500" : """{"allowed":true}""";
-        Assert.That((await Create("3s", "30s").Steps[0].Hook!.DecideAsync(Question, default)).IsAllowed, Is.True);
+        _hook.Response = _ => _hook.Reviews.Count == 1 ? "500" : """{"allowed":true}""";
+        Assert.That((await Create("3s", "30s").Steps[0].Hook!.DecideAsync(Request, default)).IsAllowed, Is.True);
         Assert.That((string?)_hook.Reviews.Last()["apiVersion"], Is.EqualTo("authorization.k8s.io/v1beta1"));
         Assert.That(
-            _hook.Reviews.Last()["spec"]!.AsObject().Select(static one => one.Key),
+            _hook.Reviews.Last()["spec"]!.AsObject().Select(static pair => pair.Key),
             Is.EquivalentTo(["nonResourceAttributes", "user", "group"]));
     }
 
@@ -105,17 +105,17 @@ internal sealed class ReviewWebhookTests
     {
         int asked = 0;
         var yes = new TaskCompletionSource<bool>();
-        var cache = new AnswerCache<bool>(_time, static answer => (answer, TimeSpan.FromHours(1)));
-        Task<bool> AskAsync(string question, CancellationToken cancellation = default) => cache.GetAsync(
-            Encoding.UTF8.GetBytes(question),
-            _ => ++asked > 0 && question == "good" ? yes.Task : Task.FromResult(false),
+        var cache = new ReviewCache<bool>(_time, static response => (response, TimeSpan.FromHours(1)));
+        Task<bool> AskAsync(string request, CancellationToken cancellation = default) => cache.GetAsync(
+            Encoding.UTF8.GetBytes(request),
+            _ => ++asked > 0 && request == "good" ? yes.Task : Task.FromResult(false),
             cancellation).AsTask();
 
         Task<bool> impatient = AskAsync("good", new CancellationToken(canceled: true));
         Task<bool> patient = AskAsync("good");
         yes.SetResult(true);
         Assert.That((await patient, impatient.IsCanceled, asked), Is.EqualTo((true, true, 1)));
-        for (int index = 0; index <= AnswerCache<bool>.AnswersMax; index++)
+        for (int index = 0; index <= ReviewCache<bool>.ResponsesMax; index++)
         {
             await AskAsync($"{index}");
         }

@@ -33,8 +33,8 @@ public sealed class ServiceAccountTokenTests
     public async Task Token_IdentifiesItsAccount()
     {
         string token = await CreateTokenAsync("pilot");
-        (int code, JsonNode answer) = await AskAsync(token);
-        JsonNode user = answer["status"]!["userInfo"]!;
+        (int code, JsonNode response) = await AskAsync(token);
+        JsonNode user = response["status"]!["userInfo"]!;
         Assert.Multiple(() =>
         {
             Assert.That(code, Is.EqualTo(201));
@@ -65,10 +65,10 @@ public sealed class ServiceAccountTokenTests
         const string Bound = """{"spec":{"boundObjectRef":{"kind":"Pod","apiVersion":"v1","name":"sloop"}}}""";
         string used = await CreateTokenAsync("crew", Bound);
         string unused = await CreateTokenAsync("crew", Bound);
-        (_, JsonNode answer) = await AskAsync(used);
+        (_, JsonNode response) = await AskAsync(used);
         await _server.SendAsync(HttpMethod.Delete, "/api/v1/namespaces/default/pods/sloop?gracePeriodSeconds=0");
         (int code, _) = await AskAsync(unused);
-        JsonNode extra = answer["status"]!["userInfo"]!["extra"]!;
+        JsonNode extra = response["status"]!["userInfo"]!["extra"]!;
         Assert.That((string?)extra["authentication.kubernetes.io/pod-name"]![0], Is.EqualTo("sloop"));
         Assert.That(code, Is.EqualTo(401));
     }
@@ -98,10 +98,10 @@ public sealed class ServiceAccountTokenTests
         foreach ((int seconds, bool isValid) in new[] { (50, true), (61, false) })
         {
             time.Advance(end.AddSeconds(seconds) - time.GetUtcNow());
-            TokenAnswer? answer =
+            TokenResult? result =
                 await authenticator.FindAsync(
                     request.Status.Token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-            Assert.That(answer!.User is not null, Is.EqualTo(isValid), $"after {seconds} s");
+            Assert.That(result!.User is not null, Is.EqualTo(isValid), $"after {seconds} s");
         }
     }
 
@@ -109,16 +109,16 @@ public sealed class ServiceAccountTokenTests
     [TestCase(-59, "")]
     [TestCase(659, "")]
     [TestCase(661, "service account token has expired")]
-    public async Task Token_ByAnotherClock_HasAMinuteOfLeeway(int seconds, string fault)
+    public async Task Token_ByAnotherClock_HasAMinuteOfLeeway(int seconds, string error)
     {
         var time = new TestTime();
         using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
         TokenClaims claims = await ClaimsAsync($"clock{seconds}");
         string token = signer.Sign(claims, [ServiceAccountOptions.DefaultIssuer], TimeSpan.FromMinutes(10));
         time.Advance(TimeSpan.FromSeconds(seconds));
-        TokenAnswer? answer = await new ServiceAccountAuthenticator(new(_server.Store, time), signer, time)
+        TokenResult? result = await new ServiceAccountAuthenticator(new(_server.Store, time), signer, time)
             .FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-        Assert.That((answer!.User is null, answer.Fault), Is.EqualTo((fault.Length > 0, fault)));
+        Assert.That((result!.User is null, result.Error), Is.EqualTo((error.Length > 0, error)));
     }
 
     [TestCase("secrets", "service account token has been invalidated",
@@ -157,9 +157,9 @@ public sealed class ServiceAccountTokenTests
     {
         (_, JsonNode node) =
             await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """{"metadata":{"name":"pier"}}""");
-        (_, JsonNode answer) = await AskAsync(
+        (_, JsonNode response) = await AskAsync(
             await CreateTokenAsync("agent", """{"spec":{"boundObjectRef":{"kind":"Node","name":"pier"}}}"""));
-        JsonNode extra = answer["status"]!["userInfo"]!["extra"]!;
+        JsonNode extra = response["status"]!["userInfo"]!["extra"]!;
         Assert.That((string?)extra["authentication.kubernetes.io/node-name"]?[0], Is.EqualTo("pier"));
         Assert.That(
             (string?)extra["authentication.kubernetes.io/node-uid"]?[0], Is.EqualTo((string?)node["metadata"]!["uid"]));
@@ -198,9 +198,9 @@ public sealed class ServiceAccountTokenTests
             signer.Sign(await ClaimsAsync("patient"), [ServiceAccountOptions.DefaultIssuer], TimeSpan.FromMinutes(1));
         var storage = new ObjectStorage(BusyStore.Over(_server.Store), TimeProvider.System);
         var authenticator = new ServiceAccountAuthenticator(storage, signer, TimeProvider.System);
-        TokenAnswer? first =
+        TokenResult? first =
             await authenticator.FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
-        TokenAnswer? second =
+        TokenResult? second =
             await authenticator.FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
         Assert.That(first!.User, Is.Null);
         Assert.That(second!.User?.Name, Is.EqualTo("system:serviceaccount:default:patient"));
@@ -245,9 +245,9 @@ public sealed class ServiceAccountTokenTests
     private async Task<string> CreateTokenAsync(string account, string body = "{}")
     {
         await _server.SendAsync(HttpMethod.Post, Accounts, $$"""{"metadata":{"name":"{{account}}"} }""");
-        (int code, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, $"{Accounts}/{account}/token", body);
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        return (string)answer["status"]!["token"]!;
+        (int code, JsonNode response) = await _server.SendAsync(HttpMethod.Post, $"{Accounts}/{account}/token", body);
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        return (string)response["status"]!["token"]!;
     }
 
     private async Task<TokenClaims> ClaimsAsync(string account)

@@ -20,10 +20,10 @@ internal sealed class TestIssuer
         _server = server;
         string path = $"/{Guid.NewGuid():N}";
         Named = Url = server.Serve(path, static (_, _) => Task.CompletedTask);
-        KeysUrl = server.Serve(_keys = $"{path}/keys", (_, http) => AnswerAsync(http, new() { ["keys"] = Describe() }));
+        KeysUrl = server.Serve(_keys = $"{path}/keys", (_, http) => HandleAsync(http, new() { ["keys"] = Describe() }));
         server.Serve(
             $"{path}/.well-known/openid-configuration",
-            (_, http) => AnswerAsync(http, new() { ["issuer"] = Named, ["jwks_uri"] = KeysUrl }));
+            (_, http) => HandleAsync(http, new() { ["issuer"] = Named, ["jwks_uri"] = KeysUrl }));
     }
 
     public string Url { get; }
@@ -40,12 +40,12 @@ internal sealed class TestIssuer
 
     public int Fetches => _server.Calls.Count(call => call.Path == _keys);
 
-    public string Authority => Encoding.ASCII.GetString(_server.Bundle);
+    public string CA => Encoding.ASCII.GetString(_server.Bundle);
 
     /// <summary>An item of the list "jwt", for the audience "k8s".</summary>
     public string Section(string rest = "claimMappings: {username: {claim: sub, prefix: ''}}", string more = "") =>
         $"{{issuer: {{url: '{Url}', audiences: [k8s], certificateAuthority: "
-        + $"{JsonValue.Create(Authority).ToJsonString()}{more}}}, {rest}}}";
+        + $"{JsonValue.Create(CA).ToJsonString()}{more}}}, {rest}}}";
 
     /// <param name="claims">Added to those of a good token of "ann"; null removes one.</param>
     /// <param name="algorithm">RS256, PS256, ES256, HS256 with the public key, or none.</param>
@@ -88,7 +88,7 @@ internal sealed class TestIssuer
             """)!.AsArray();
     }
 
-    private Task AnswerAsync(HttpContext http, JsonObject document)
+    private Task HandleAsync(HttpContext http, JsonObject document)
     {
         http.Response.StatusCode = IsDown ? 503 : http.Request.Headers.UserAgent.Count == 0 ? 403 : 200;
         return http.Response.WriteAsync(document.ToJsonString());

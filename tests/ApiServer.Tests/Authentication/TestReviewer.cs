@@ -12,7 +12,7 @@ internal sealed class TestReviewer : HttpMessageHandler
     /// <summary>
     /// The status for a spec. A number is an HTTP error that repeats the review, and null is no answer at all.
     /// </summary>
-    public Func<JsonNode, string?> Answer { get; set; } = static _ => "{}";
+    public Func<JsonNode, string?> Response { get; set; } = static _ => "{}";
 
     public (Uri Url, HttpMessageHandler Handler) Connect(string kubeconfig) =>
         (new Uri("https://hook.invalid/review?key=treasure"), this);
@@ -23,7 +23,7 @@ internal sealed class TestReviewer : HttpMessageHandler
         string text = await request.Content!.ReadAsStringAsync(cancellationToken);
         JsonNode review = JsonNode.Parse(text)!;
         Reviews.Enqueue(review);
-        string status = Answer(review["spec"]!)
+        string status = Response(review["spec"]!)
             ?? await new TaskCompletionSource<string>().Task.WaitAsync(cancellationToken);
         return int.TryParse(status, out int code)
             ? new HttpResponseMessage((HttpStatusCode)code) { Content = new StringContent(text) }

@@ -22,8 +22,8 @@ public sealed class TokenFileTests
     [TestCase("secret,,7")]
     public void WrongLine_IsNamed_ButNotItsToken(string line)
     {
-        FormatException fault = Assert.Throws<FormatException>(() => _ = new TokenFile(["first,ann,7", line]));
-        Assert.That(fault.Message, Does.StartWith("line 2 of the token file").And.Not.Contain("secret"));
+        FormatException error = Assert.Throws<FormatException>(() => _ = new TokenFile(["first,ann,7", line]));
+        Assert.That(error.Message, Does.StartWith("line 2 of the token file").And.Not.Contain("secret"));
     }
 
     [Test]

@@ -71,22 +71,22 @@ public sealed class AccessTests
     [TestCase("the authority for servers")]
     [TestCase("not for clients")]
     [TestCase("ended")]
-    public async Task Certificate_ThatProvesNothing_IsRefused(string fault)
+    public async Task Certificate_ThatProvesNothing_IsRefused(string error)
     {
         using var other = Authority.Create("keelson-client-ca", DateTimeOffset.Now);
-        Authority signer = fault switch
+        Authority signer = error switch
         {
             "another authority" => other,
             "the authority for servers" => _server.Certificates.Servers,
             _ => _server.Certificates.Clients,
         };
-        string purpose = fault == "not for clients" ? Authority.ServerAuthentication : Authority.ClientAuthentication;
+        string purpose = error == "not for clients" ? Authority.ServerAuthentication : Authority.ClientAuthentication;
         X509Certificate2 certificate = signer.Sign(
             new X500DistinguishedName("CN=thief, O=system:masters"),
             purpose,
             null,
             DateTimeOffset.Now,
-            TimeSpan.FromMinutes(fault == "ended" ? -1 : 1));
+            TimeSpan.FromMinutes(error == "ended" ? -1 : 1));
         using HttpClient client = _server.CreateClient(certificate);
         using HttpResponseMessage response = await client.GetAsync(ConfigMaps);
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Unauthorized));
@@ -118,8 +118,8 @@ public sealed class AccessTests
         await stream.AuthenticateAsClientAsync(address.Host);
         await stream.WriteAsync(Encoding.ASCII.GetBytes(
             $"POST {ConfigMaps} HTTP/1.1\r\nHost: {address.Host}\r\nContent-Length: 3000000\r\n\r\n"));
-        var answer = new byte["HTTP/1.1 403".Length];
-        await stream.ReadExactlyAsync(answer).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.That(Encoding.ASCII.GetString(answer), Is.EqualTo("HTTP/1.1 403"));
+        var response = new byte["HTTP/1.1 403".Length];
+        await stream.ReadExactlyAsync(response).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.That(Encoding.ASCII.GetString(response), Is.EqualTo("HTTP/1.1 403"));
     }
 }

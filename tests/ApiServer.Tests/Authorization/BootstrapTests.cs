@@ -67,7 +67,8 @@ public sealed class BootstrapTests
                 """{NonResourceURLs:["/healthz"], Verbs:["get"]}""",
             }));
             Assert.That(binding.RoleRef.Name, Is.EqualTo(role.Metadata.Name));
-            Assert.That(binding.Subjects!.Select(one => (one.Kind, one.Namespace, one.Name)), Is.EqualTo(new[]
+            Assert.That(binding.Subjects!.Select(
+                subject => (subject.Kind, subject.Namespace, subject.Name)), Is.EqualTo(new[]
             {
                 ("ServiceAccount", "kube-system", "mender"),
             }));
@@ -93,7 +94,7 @@ public sealed class BootstrapTests
         KubernetesObject found = BootstrapText.Parse(["clusterrole r", "to user:a user:b"])[1];
         KubernetesObject expected = BootstrapText.Parse(["clusterrole r", "to user:b group:c"])[1];
         var merged = (ClusterRoleBinding)BootstrapMerge.Apply(found, expected);
-        Assert.That(merged.Subjects!.Select(one => one.Name), Is.EqualTo(new[] { "a", "b", "c" }));
+        Assert.That(merged.Subjects!.Select(subject => subject.Name), Is.EqualTo(new[] { "a", "b", "c" }));
     }
 
     [Test]

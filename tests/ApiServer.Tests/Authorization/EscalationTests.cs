@@ -48,8 +48,8 @@ public sealed class EscalationTests
     [Test]
     public async Task Role_WithWhatItsWriterHolds_IsTaken()
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, Roles, Role("fair", ReadMaps));
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, Roles, Role("fair", ReadMaps));
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
     }
 
     [TestCase(ReadSecrets, """{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}""")]
@@ -59,9 +59,9 @@ public sealed class EscalationTests
         """{APIGroups:[""], Resources:["configmaps"], Verbs:["*"]}""")]
     public async Task Role_WithMore_IsRefused(string rule, string missing)
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, Roles, Role("greedy", rule));
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, Roles, Role("greedy", rule));
         Assert.That(code, Is.EqualTo(403));
-        Assert.That((string?)answer["message"], Is.EqualTo(
+        Assert.That((string?)response["message"], Is.EqualTo(
             "roles.rbac.authorization.k8s.io \"greedy\" is forbidden: user \"ann\" "
             + $"(groups=[\"developers\" \"system:authenticated\"]) {NotHeld}{missing}"));
     }
@@ -70,10 +70,10 @@ public sealed class EscalationTests
     public async Task Role_ThatGetsMoreLater_IsRefused()
     {
         await _ann.SendAsync(HttpMethod.Post, Roles, Role("patient", ReadMaps));
-        (int code, JsonNode answer) =
+        (int code, JsonNode response) =
             await _ann.SendAsync(HttpMethod.Put, $"{Roles}/patient", Role("patient", $"{ReadMaps},{ReadSecrets}"));
-        Assert.That(code, Is.EqualTo(403), answer.ToJsonString());
-        Assert.That((string?)answer["message"], Does.Contain(NotHeld));
+        Assert.That(code, Is.EqualTo(403), response.ToJsonString());
+        Assert.That((string?)response["message"], Does.Contain(NotHeld));
     }
 
     // The garbage collector must be able to clean up roles that grant more than it has.
@@ -82,8 +82,8 @@ public sealed class EscalationTests
     {
         (_, JsonNode role) = await _ann.SendAsync(HttpMethod.Get, $"{Roles}/secrets");
         role["metadata"]!["finalizers"] = new JsonArray("example.com/keeper");
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Put, $"{Roles}/secrets", role.ToJsonString());
-        Assert.That(code, Is.EqualTo(200), answer.ToJsonString());
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Put, $"{Roles}/secrets", role.ToJsonString());
+        Assert.That(code, Is.EqualTo(200), response.ToJsonString());
     }
 
     [TestCase("Role", "maps", 201)]
@@ -95,18 +95,18 @@ public sealed class EscalationTests
     public async Task Binding_GivesAtMostWhatItsWriterHolds(string kind, string role, int code)
     {
         string body = Binding("RoleBinding", $"{kind.ToLowerInvariant()}-{role}", kind, role);
-        (int found, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, Bindings, body);
-        Assert.That(found, Is.EqualTo(code), answer.ToJsonString());
+        (int found, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, Bindings, body);
+        Assert.That(found, Is.EqualTo(code), response.ToJsonString());
     }
 
     [Test]
     public async Task ClusterRoleBinding_ToOneself_IsRefused()
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(
+        (int code, JsonNode response) = await _ann.SendAsync(
             HttpMethod.Post,
             $"{Rbac}/clusterrolebindings",
             Binding("ClusterRoleBinding", "mine", "ClusterRole", "cluster-admin"));
-        Assert.That(code, Is.EqualTo(403), answer.ToJsonString());
+        Assert.That(code, Is.EqualTo(403), response.ToJsonString());
         Assert.That((await _ann.SendAsync(HttpMethod.Get, "/api/v1/namespaces/b/configmaps")).Code, Is.EqualTo(403));
     }
 
@@ -117,9 +117,9 @@ public sealed class EscalationTests
         const string Body = """
             {"metadata":{"name":"magnet"},"aggregationRule":{"clusterRoleSelectors":[{"matchLabels":{"a":"b"}}]}}
             """;
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, $"{Rbac}/clusterroles", Body);
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, $"{Rbac}/clusterroles", Body);
         Assert.That(code, Is.EqualTo(403));
-        Assert.That((string?)answer["message"], Is.EqualTo(
+        Assert.That((string?)response["message"], Is.EqualTo(
             "clusterroles.rbac.authorization.k8s.io \"magnet\" is forbidden: must have cluster-admin privileges to use "
             + "an aggregationRule"));
     }
@@ -130,14 +130,14 @@ public sealed class EscalationTests
     {
         const string Aggregation = """ "aggregationRule":{"clusterRoleSelectors":[{"matchLabels":{"a":"b"}}]} """;
         const string Place = $"{Rbac}/clusterroles";
-        (int invalid, JsonNode answer) = await _server.SendAsync(
+        (int invalid, JsonNode response) = await _server.SendAsync(
             HttpMethod.Post, Place, $$"""{"metadata":{"name":"odd"},"rules":[{}],{{Aggregation}}}""");
         (int valid, _) = await _server.SendAsync(
             HttpMethod.Post, Place, $$"""{"metadata":{"name":"even"},"rules":[{{ReadMaps}}],{{Aggregation}}}""");
         (int changed, _) = await _server.SendAsync(
             HttpMethod.Put, $"{Place}/even", $$"""{"metadata":{"name":"even"},"rules":[{}],{{Aggregation}}}""");
         Assert.That((invalid, valid, changed), Is.EqualTo((422, 201, 422)));
-        Assert.That((string?)answer["message"], Does.Contain("rules[0].verbs: Required value"));
+        Assert.That((string?)response["message"], Does.Contain("rules[0].verbs: Required value"));
     }
 
     [Test]

@@ -41,9 +41,9 @@ public sealed class ImpersonationTests
         "system:serviceaccounts system:serviceaccounts:a system:authenticated")]
     public async Task User_WhoMayActAsAnother_IsTheOther(string headers, string name, string groups)
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, WhoAmI, "{}", headers.Split('|'));
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        JsonNode user = answer["status"]!["userInfo"]!;
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, WhoAmI, "{}", headers.Split('|'));
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        JsonNode user = response["status"]!["userInfo"]!;
         Assert.That((string?)user["username"], Is.EqualTo(name));
         Assert.That(user["groups"]!.AsArray().Select(group => (string?)group), Is.EqualTo(groups.Split(' ')));
     }
@@ -51,11 +51,11 @@ public sealed class ImpersonationTests
     [Test]
     public async Task User_WhoMayActAsAnother_BringsUidAndExtra()
     {
-        (_, JsonNode answer) = await _ann.SendAsync(
+        (_, JsonNode response) = await _ann.SendAsync(
             HttpMethod.Post, WhoAmI, "{}", "Impersonate-User: bob", "Impersonate-Uid: 7",
                 "Impersonate-Extra-Scopes: read");
         Assert.That(
-            answer["status"]!["userInfo"]!.ToJsonString(), Does.Contain("\"uid\":\"7\"").And.Contain(
+            response["status"]!["userInfo"]!.ToJsonString(), Does.Contain("\"uid\":\"7\"").And.Contain(
                 "\"scopes\":[\"read\"]"));
     }
 
@@ -71,9 +71,9 @@ public sealed class ImpersonationTests
         "serviceaccounts \"s\"", "serviceaccounts", "", "in the namespace \"b\"")]
     public async Task User_WhoMayNot_IsRefused(string headers, string what, string resource, string group, string where)
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, WhoAmI, "{}", headers.Split('|'));
+        (int code, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, WhoAmI, "{}", headers.Split('|'));
         Assert.That(code, Is.EqualTo(403));
-        Assert.That((string?)answer["message"], Is.EqualTo(
+        Assert.That((string?)response["message"], Is.EqualTo(
             $"{what} is forbidden: User \"ann\" cannot impersonate resource \"{resource}\" in "
             + $"API group \"{group}\" {where}"));
     }
@@ -91,10 +91,10 @@ public sealed class ImpersonationTests
     [Test]
     public async Task Administrator_AsSomebodyElse_HasHisRights()
     {
-        (int code, JsonNode answer) = await _server.Admin.SendAsync(
+        (int code, JsonNode response) = await _server.Admin.SendAsync(
             HttpMethod.Get, "/api/v1/namespaces/a/configmaps", null, "Impersonate-User: joe");
         Assert.That(code, Is.EqualTo(403));
-        Assert.That((string?)answer["message"], Does.Contain("User \"joe\" cannot list resource \"configmaps\""));
+        Assert.That((string?)response["message"], Does.Contain("User \"joe\" cannot list resource \"configmaps\""));
     }
 
     [Test]

@@ -159,8 +159,8 @@ public sealed class NodeAccessTests
     [TestCase("POST", $"{Space}/serviceaccounts/crew/token", "{}", "node requested token not bound to a pod")]
     public async Task Node_WritesNothingOfOthers(string method, string path, string body, string refusal)
     {
-        (int code, JsonNode answer) = await SendAsync(method, path, body);
-        Assert.That($"{code} {answer["message"]}", Does.StartWith("403 ").And.EndsWith($"is forbidden: {refusal}"));
+        (int code, JsonNode response) = await SendAsync(method, path, body);
+        Assert.That($"{code} {response["message"]}", Does.StartWith("403 ").And.EndsWith($"is forbidden: {refusal}"));
     }
 
     [Test]
@@ -178,8 +178,8 @@ public sealed class NodeAccessTests
         ];
         foreach ((string method, string path, string body) in requests)
         {
-            (int code, JsonNode answer) = await SendAsync(method, path, body);
-            Assert.That(code, Is.EqualTo(method == "POST" ? 201 : 200), answer.ToJsonString());
+            (int code, JsonNode response) = await SendAsync(method, path, body);
+            Assert.That(code, Is.EqualTo(method == "POST" ? 201 : 200), response.ToJsonString());
         }
     }
 
@@ -222,15 +222,15 @@ public sealed class NodeAccessTests
         "a mirror pod may not use ServiceAccountToken volume projections")]
     public async Task MirrorPod_GivesNoRights(string more, string refusal)
     {
-        (int code, JsonNode answer) = await SendAsync("POST", $"{Space}/pods", Mirror(more, _nodeUid));
-        Assert.That($"{code} {answer["message"]}", Does.StartWith("403 ").And.EndsWith(refusal));
+        (int code, JsonNode response) = await SendAsync("POST", $"{Space}/pods", Mirror(more, _nodeUid));
+        Assert.That($"{code} {response["message"]}", Does.StartWith("403 ").And.EndsWith(refusal));
     }
 
     [Test]
     public async Task MirrorPod_BelongsToTheNode_NotToItsPredecessor()
     {
-        (int code, JsonNode answer) = await SendAsync("POST", $"{Space}/pods", Mirror("", "old"));
-        Assert.That((code, (string)answer["message"]!), Is.EqualTo((403,
+        (int code, JsonNode response) = await SendAsync("POST", $"{Space}/pods", Mirror("", "old"));
+        Assert.That((code, (string)response["message"]!), Is.EqualTo((403,
             $"pods \"lamp-pier\" is forbidden: node pier UID mismatch: expected old got {_nodeUid}")));
     }
 
@@ -269,8 +269,8 @@ public sealed class NodeAccessTests
 
     private async Task<JsonNode> CreateAsync(string path, string body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, path, body);
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(HttpMethod.Post, path, body);
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        return response;
     }
 }

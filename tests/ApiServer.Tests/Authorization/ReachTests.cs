@@ -66,7 +66,8 @@ public sealed class ReachTests
             HashSet<(string Name, long)> changes = await ReadStoreAsync();
             changes.SymmetricExceptWith(before);
             bool isOfOne = path.Contains("/one", StringComparison.Ordinal);
-            Assert.That(changes.Select(static one => one.Name), Has.All.Match(isOfOne ? "^a/one$" : reach), request);
+            Assert.That(
+                changes.Select(static change => change.Name), Has.All.Match(isOfOne ? "^a/one$" : reach), request);
             changed += changes.Count;
             await CompleteAsync();
             before = await ReadStoreAsync();
@@ -133,7 +134,7 @@ public sealed class ReachTests
         {
             JsonNode node = JsonNode.Parse(line)!;
             IEnumerable<JsonNode?> found = node["items"]?.AsArray() ?? (IEnumerable<JsonNode?>)[node["object"] ?? node];
-            objects.AddRange(found.Where(static one => (string?)one!["kind"] != "Status").Select(PlaceOf));
+            objects.AddRange(found.Where(static item => (string?)item!["kind"] != "Status").Select(PlaceOf));
         }
 
         return ((int)response.StatusCode, objects);
@@ -152,8 +153,9 @@ public sealed class ReachTests
         using RangeReply all = (await _server.Store.RangeAsync(query, CancellationToken.None)).Value!;
         return
         [
-            .. all.Values.Select(static one => (
-                string.Join('/', Encoding.UTF8.GetString(one.Key.Span).Split('/')[^2..]), one.ModRevision.Value)),
+            .. all.Values.Select(static candidate => (
+                string.Join('/', Encoding.UTF8.GetString(candidate.Key.Span).Split('/')[^2..]),
+                candidate.ModRevision.Value)),
         ];
     }
 
@@ -171,8 +173,8 @@ public sealed class ReachTests
             ];
             foreach (string path in paths)
             {
-                (int code, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, $"/{path}", body);
-                Assert.That(code, Is.EqualTo(201).Or.EqualTo(409), () => answer.ToJsonString());
+                (int code, JsonNode response) = await _server.SendAsync(HttpMethod.Post, $"/{path}", body);
+                Assert.That(code, Is.EqualTo(201).Or.EqualTo(409), () => response.ToJsonString());
             }
         }
     }

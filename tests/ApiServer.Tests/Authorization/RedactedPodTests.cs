@@ -83,8 +83,8 @@ public sealed class RedactedPodTests
     /// <summary>With an inherited default, a long protobuf list would stay in memory, for example.</summary>
     [Test]
     public void Redaction_ForwardsEveryMemberOfTheFormat() => Assert.That(
-        typeof(RedactedRepresentation).GetMethods()
-            .Where(static one => one.IsVirtual && one.DeclaringType == typeof(Representation)),
+        typeof(RedactingSerializer).GetMethods()
+            .Where(static info => info.IsVirtual && info.DeclaringType == typeof(Serializer)),
         Is.Empty);
 
     private async Task CreateAsync(string name, string node) => Assert.That(

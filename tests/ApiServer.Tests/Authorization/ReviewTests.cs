@@ -42,22 +42,22 @@ public sealed class ReviewTests
     [TestCase(""" "nonResourceAttributes":{"verb":"get","path":"/metrics"}""", false)]
     public async Task SelfSubjectAccessReview_SaysWhetherOneMay(string spec, bool isAllowed)
     {
-        (int code, JsonNode answer) = await _ann.SendAsync(
+        (int code, JsonNode response) = await _ann.SendAsync(
             HttpMethod.Post, $"{Authorization}/selfsubjectaccessreviews", $"{{\"spec\":{{{spec}}}}}");
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        Assert.That((bool?)answer["status"]!["allowed"], Is.EqualTo(isAllowed));
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        Assert.That((bool?)response["status"]!["allowed"], Is.EqualTo(isAllowed));
     }
 
     [TestCase("", "[spec.resourceAttributes: Invalid value: null: exactly one of nonResourceAttributes or "
         + $"resourceAttributes must be specified, {Nobody}]")]
     [TestCase(GetMaps, Nobody)]
-    public async Task SubjectAccessReview_ThatAsksNothing_IsInvalid(string spec, string fault)
+    public async Task SubjectAccessReview_ThatAsksNothing_IsInvalid(string spec, string error)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(
+        (int code, JsonNode response) = await _server.SendAsync(
             HttpMethod.Post, $"{Authorization}/subjectaccessreviews", $"{{\"spec\":{{{spec}}}}}");
         Assert.That(code, Is.EqualTo(422));
-        Assert.That((string?)answer["message"], Is.EqualTo(
-            $".authorization.k8s.io \"\" is invalid: {fault}"));
+        Assert.That((string?)response["message"], Is.EqualTo(
+            $".authorization.k8s.io \"\" is invalid: {error}"));
     }
 
     [TestCase(""" "user":"ann" """, true)]
@@ -95,9 +95,9 @@ public sealed class ReviewTests
     [Test]
     public async Task SelfSubjectRulesReview_ListsWhatOneMay()
     {
-        (_, JsonNode answer) = await _ann.SendAsync(
+        (_, JsonNode response) = await _ann.SendAsync(
             HttpMethod.Post, $"{Authorization}/selfsubjectrulesreviews", """{"spec":{"namespace":"a"}}""");
-        JsonNode status = answer["status"]!;
+        JsonNode status = response["status"]!;
         Assert.That(status["resourceRules"]!.ToJsonString(), Does.Contain(
             """{"verbs":["get"],"apiGroups":[""],"resources":["configmaps"]}"""));
         Assert.That(status["nonResourceRules"]!.ToJsonString(), Does.Contain("/livez"));
@@ -107,8 +107,8 @@ public sealed class ReviewTests
     [Test]
     public async Task SelfSubjectReview_SaysWhoOneIs_AndByWhichCertificate()
     {
-        (_, JsonNode answer) = await _ann.SendAsync(HttpMethod.Post, $"{Authentication}/selfsubjectreviews", "{}");
-        JsonNode user = answer["status"]!["userInfo"]!;
+        (_, JsonNode response) = await _ann.SendAsync(HttpMethod.Post, $"{Authentication}/selfsubjectreviews", "{}");
+        JsonNode user = response["status"]!["userInfo"]!;
         Assert.That((string?)user["username"], Is.EqualTo("ann"));
         Assert.That(
             (string?)user["extra"]!["authentication.kubernetes.io/credential-id"]![0],
@@ -119,9 +119,9 @@ public sealed class ReviewTests
     [TestCase("guess", false)]
     public async Task TokenReview_SaysWhoseATokenIs(string token, bool isKnown)
     {
-        (_, JsonNode answer) = await _server.SendAsync(
+        (_, JsonNode response) = await _server.SendAsync(
             HttpMethod.Post, $"{Authentication}/tokenreviews", $$$"""{"spec":{"token":"{{{token}}}"}}""");
-        JsonNode status = answer["status"]!;
+        JsonNode status = response["status"]!;
         Assert.That((bool?)status["authenticated"] ?? false, Is.EqualTo(isKnown));
         Assert.That((string?)status["user"]?["username"], isKnown ? Is.EqualTo("bob") : Is.Null);
         Assert.That((string?)status["error"], isKnown ? Is.Null : Is.EqualTo("invalid bearer token"));
@@ -131,10 +131,10 @@ public sealed class ReviewTests
     [TestCase("secret-of-bo", 401)]
     public async Task Token_OfTheFile_IsItsUser(string token, int code)
     {
-        (int found, JsonNode answer) = await _server.Anonymous.SendAsync(
+        (int found, JsonNode response) = await _server.Anonymous.SendAsync(
             HttpMethod.Get, "/api/v1/namespaces/a/configmaps/none", null, $"Authorization: Bearer {token}");
         // The user may read, so a missing object is reported as missing.
-        Assert.That(found, Is.EqualTo(code == 200 ? 404 : code), answer.ToJsonString());
+        Assert.That(found, Is.EqualTo(code == 200 ? 404 : code), response.ToJsonString());
     }
 
     // kubectl sends these reviews in protobuf.

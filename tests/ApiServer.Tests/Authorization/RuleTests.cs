@@ -57,13 +57,13 @@ public sealed class RuleTests
     [TestCase("* *: *", "GET /metrics", false)]
     public void Rule_AndRequest_Match(string rule, string request, bool isAllowed)
     {
-        AccessPolicy policy = PolicyOf($"clusterrole r\n {rule}\n to user:ann");
+        RbacPolicy policy = PolicyOf($"clusterrole r\n {rule}\n to user:ann");
         string[] parts = request.Split([' ', '?']);
         string query = parts.ElementAtOrDefault(2) ?? "";
         string selector = query.StartsWith("fieldSelector=", StringComparison.Ordinal) ? query[14..] : "";
         RequestInfo info = RequestPath.Read(parts[0], parts[1], query == "watch", selector);
-        var question = AccessRequest.Of(Ann, info);
-        Assert.That(policy.Decide(question).IsAllowed, Is.EqualTo(isAllowed));
+        var attributes = AccessRequest.Of(Ann, info);
+        Assert.That(policy.Decide(attributes).IsAllowed, Is.EqualTo(isAllowed));
     }
 
     [TestCase("clusterrole r\n get core: pods\n to user:ann", "a", true)]
@@ -83,14 +83,14 @@ public sealed class RuleTests
     [TestCase("builder", false)]
     public void ServiceAccount_IsTheUserThatItActsAs(string name, bool isAllowed)
     {
-        AccessPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to serviceaccount:a/builder");
+        RbacPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to serviceaccount:a/builder");
         Assert.That(policy.Decide(GetPod(new UserInfo(name, []), "a")).IsAllowed, Is.EqualTo(isAllowed));
     }
 
     [Test]
     public void Decision_SaysWhy()
     {
-        AccessPolicy policy = PolicyOf("role a/r\n get core: pods\n to serviceaccount:b/s group:developers");
+        RbacPolicy policy = PolicyOf("role a/r\n get core: pods\n to serviceaccount:b/s group:developers");
         Assert.That(policy.Decide(GetPod(Ann, "a")).Explain(Ann), Is.EqualTo(
             "RBAC: allowed by RoleBinding \"r/a\" of Role \"r\" to Group \"developers\""));
     }
@@ -98,7 +98,7 @@ public sealed class RuleTests
     [Test]
     public void Decision_WithoutTheRoleOfABinding_SaysThatItIsMissing()
     {
-        AccessPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to user:ann")
+        RbacPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to user:ann")
             .Without(ClusterRole.Definition, "", "r");
         Assert.That(policy.Decide(GetPod(Ann, "a")), Is.EqualTo(new AccessDecision(
             false, "RBAC: clusterrole.rbac.authorization.k8s.io \"r\" not found")));
@@ -107,8 +107,8 @@ public sealed class RuleTests
     [Test]
     public void Binding_ThatIsReplaced_GivesOnlyWhatItSaysNow()
     {
-        AccessPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to user:ann");
-        AccessPolicy next = BootstrapText.Parse("clusterrole r\n get core: pods\n to user:bob".Split('\n'))
+        RbacPolicy policy = PolicyOf("clusterrole r\n get core: pods\n to user:ann");
+        RbacPolicy next = BootstrapText.Parse("clusterrole r\n get core: pods\n to user:bob".Split('\n'))
             .Aggregate(policy, static (all, value) => all.With(value));
         Assert.Multiple(() =>
         {
@@ -122,7 +122,7 @@ public sealed class RuleTests
     [Test]
     public void CollectingRoles_InACircle_HaveAllRules()
     {
-        AccessPolicy policy = PolicyOf("""
+        RbacPolicy policy = PolicyOf("""
             clusterrole x
              joins y
              collects
@@ -204,6 +204,6 @@ public sealed class RuleTests
     private static List<PolicyRule> RulesOf(string rule) =>
         ((ClusterRole)BootstrapText.Parse(["clusterrole r", rule])[0]).Rules!;
 
-    private static AccessPolicy PolicyOf(string text) =>
-        BootstrapText.Parse(text.Split('\n')).Aggregate(AccessPolicy.Empty, static (all, value) => all.With(value));
+    private static RbacPolicy PolicyOf(string text) =>
+        BootstrapText.Parse(text.Split('\n')).Aggregate(RbacPolicy.Empty, static (all, value) => all.With(value));
 }

@@ -56,9 +56,9 @@ internal static class TestUsers
             string path = $"/apis/{value.Kind.ApiVersion}/{(space.Length == 0 ? "" : $"namespaces/{space}/")}";
             var content = new Base.Codec.PooledBuffer();
             ObjectJson.Write(new Objects.Json.JsonWriter(content), value);
-            (int code, JsonNode answer) = await server.SendAsync(
+            (int code, JsonNode response) = await server.SendAsync(
                 HttpMethod.Post, path + value.Kind.Plural, Encoding.UTF8.GetString(content.Written));
-            Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
+            Assert.That(code, Is.EqualTo(201), response.ToJsonString());
         }
     }
 }

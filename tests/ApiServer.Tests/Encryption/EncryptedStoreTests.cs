@@ -47,10 +47,10 @@ internal sealed class EncryptedStoreTests
         }
 
         // The second server has the events only in the store's history.
-        foreach (TestApiServer one in (TestApiServer[])[server, await _keys.StartAsync(everything)])
+        foreach (TestApiServer candidate in (TestApiServer[])[server, await _keys.StartAsync(everything)])
         {
             Assert.That(
-                await one.ReadEventsAsync($"{Secrets}?resourceVersion={version}&labelSelector=!x", 3),
+                await candidate.ReadEventsAsync($"{Secrets}?resourceVersion={version}&labelSelector=!x", 3),
                 Is.EqualTo(["DELETED a", "ADDED b", "DELETED b"]));
         }
 
@@ -94,24 +94,24 @@ internal sealed class EncryptedStoreTests
     public async Task Value_ThatCannotBeDecrypted_FailsWhatNeedsItWithUpstreamsError()
     {
         const string Error = "Internal error occurred: ";
-        const string Fault = "no matching key was found for the provided AES transformer";
+        const string Failure = "no matching key was found for the provided AES transformer";
         TestApiServer server = await _keys.StartAsync(Entry("secrets", Provider("aesgcm", "one")));
         // More than a list reads at first.
         JsonNode[] others =
             await Task.WhenAll(Enumerable.Range(0, 40).Select(index => CreateAsync(server, $"a{index}")));
-        long version = others.Max(static one => long.Parse(VersionOf(one), CultureInfo.InvariantCulture));
+        long version = others.Max(static other => long.Parse(VersionOf(other), CultureInfo.InvariantCulture));
         await _keys.PutAsync("/registry/secrets/default/z", "k8s:enc:aesgcm:v1:lost:text");
 
-        Assert.That(await FailAsync(server, HttpMethod.Get, $"{Secrets}/z"), Is.EqualTo(Error + Fault));
-        Assert.That(await FailAsync(server, HttpMethod.Delete, $"{Secrets}/z"), Is.EqualTo(Error + Fault));
+        Assert.That(await FailAsync(server, HttpMethod.Get, $"{Secrets}/z"), Is.EqualTo(Error + Failure));
+        Assert.That(await FailAsync(server, HttpMethod.Delete, $"{Secrets}/z"), Is.EqualTo(Error + Failure));
         Assert.That(
             await Task.WhenAll(
                 FailAsync(server, HttpMethod.Get, Secrets),
                 FailAsync(server, HttpMethod.Get, $"{Secrets}?labelSelector=x")),
-            Has.All.EqualTo($"{Error}unable to transform key \"/registry/secrets/default/z\": {Fault}"));
+            Has.All.EqualTo($"{Error}unable to transform key \"/registry/secrets/default/z\": {Failure}"));
         Assert.That(
             await server.ReadEventsAsync($"{Secrets}?resourceVersion={version}", 1),
-            Is.EqualTo([$"ERROR {Error}{Fault}"]));
+            Is.EqualTo([$"ERROR {Error}{Failure}"]));
         await server.ExpectAsync(409, HttpMethod.Post, Secrets, """{"metadata":{"name":"z"}}""");
         await server.GetAsync($"{Secrets}/a0");
         Assert.That(_keys.Log.Split('\n'), Has.Exactly(1).Contains("/registry/secrets/default/z"));
@@ -166,15 +166,17 @@ internal sealed class EncryptedStoreTests
         var watch = new WatchCommand(KeyBounds.Prefix("/registry/"u8.ToArray())) { Start = new Revision(1) };
         await foreach (WatchReply batch in _keys.Store.WatchAsync(watch, CancellationToken.None))
         {
-            all.AddRange(batch.Events.Where(static one => !one.IsDelete).Select(static one =>
-                (Encoding.UTF8.GetString(one.Current.Key.Span), !one.Current.Value.Span.StartsWith("k8s:enc:"u8))));
-            if (all.RemoveAll(static one => one.Key == "/registry/~") > 0)
+            all.AddRange(batch.Events.Where(static candidate => !candidate.IsDelete).Select(static candidate =>
+                (Encoding.UTF8.GetString(candidate.Current.Key.Span), !candidate.Current.Value.Span.StartsWith(
+                    "k8s:enc:"u8))));
+            if (all.RemoveAll(static entry => entry.Key == "/registry/~") > 0)
             {
                 break;
             }
         }
 
-        Assert.That(all.Select(static one => one.Key), Has.Some.Contain("pendingquotas").And.Some.Contain("pendingip"));
-        return [.. all.Where(static one => one.IsClear).Select(static one => one.Key)];
+        Assert.That(
+            all.Select(static entry => entry.Key), Has.Some.Contain("pendingquotas").And.Some.Contain("pendingip"));
+        return [.. all.Where(static entry => entry.IsClear).Select(static entry => entry.Key)];
     }
 }

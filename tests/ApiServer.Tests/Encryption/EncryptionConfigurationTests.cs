@@ -31,9 +31,9 @@ internal sealed class EncryptionConfigurationTests
     [TestCase("{kms: {apiVersion: v2, name: a, endpoint: 'unix:///a', timeout: 0s}}", "should be a positive")]
     [TestCase("{kms: {apiVersion: v2, name: a, endpoint: 'unix:///a', cachesize: 1}}", "not supported in v2")]
     [TestCase("{kms: &a {apiVersion: v2, name: a, endpoint: 'unix:///a'}}, {kms: *a}", "[1].kms.name: duplicate")]
-    public void Providers_ThatAreInvalid_AreRefusedWithoutTheirKey(string providers, string fault) => Assert.That(
-        FaultOf(Configuration(Entry("secrets", providers.Replace("KEY", Key, StringComparison.Ordinal)))),
-        Does.Contain(fault).And.Not.Contain(Key[..8]));
+    public void Providers_ThatAreInvalid_AreRefusedWithoutTheirKey(string providers, string error) => Assert.That(
+        Validate(Configuration(Entry("secrets", providers.Replace("KEY", Key, StringComparison.Ordinal)))),
+        Does.Contain(error).And.Not.Contain(Key[..8]));
 
     [TestCase("", "", "resources[0].resources: at least one is required")]
     [TestCase("Secrets", "", "capital letters")]
@@ -47,14 +47,14 @@ internal sealed class EncryptionConfigurationTests
     [TestCase("'*.apps', '*.*'", "", "overlapping")]
     [TestCase("'*.'", "secrets", "resources[1].resources[0]: it is masked by earlier rule \"*.\"")]
     [TestCase("'*.*'", "'*.apps'", "masked by earlier rule \"*.*\"")]
-    public void Resources_ThatAreInvalid_AreRefused(string first, string second, string fault) => Assert.That(
-        FaultOf(Configuration(Entry(first, InClear), Entry(second.Length > 0 ? second : "a.b.c", InClear))),
-        Does.Contain(fault));
+    public void Resources_ThatAreInvalid_AreRefused(string first, string second, string error) => Assert.That(
+        Validate(Configuration(Entry(first, InClear), Entry(second.Length > 0 ? second : "a.b.c", InClear))),
+        Does.Contain(error));
 
     [TestCase("", "expected apiVersion")]
     [TestCase("""{"apiVersion":"v1","kind":"EncryptionConfig"}""", "resources: at least one is required")]
-    public void File_WithoutEntries_IsRefused(string text, string fault) =>
-        Assert.That(FaultOf(text), Does.Contain(fault));
+    public void File_WithoutEntries_IsRefused(string text, string error) =>
+        Assert.That(Validate(text), Does.Contain(error));
 
     [TestCase("secrets/default/a", "named")]
     [TestCase("minions/a", "named")]
@@ -99,6 +99,6 @@ internal sealed class EncryptionConfigurationTests
         Assert.That(keys.Log.Split('\n'), Has.Exactly(1).Contains("providers: at least one is required"));
     }
 
-    private static string FaultOf(string text) =>
+    private static string Validate(string text) =>
         Assert.Throws<FormatException>(() => EncryptionConfiguration.Parse(Encoding.UTF8.GetBytes(text)))!.ToString();
 }

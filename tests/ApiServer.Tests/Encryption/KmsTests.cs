@@ -45,7 +45,7 @@ internal sealed class KmsTests
         Assert.That(
             (await IsWellAfterAsync(encryption, 20), (await DecryptAsync(encryption, old)).IsStale),
             Is.EqualTo((true, true)));
-        Assert.That(await DecryptAsync(encryption, Encrypt(encryption)) is { Fault: null, IsStale: false }, Is.True);
+        Assert.That(await DecryptAsync(encryption, Encrypt(encryption)) is { Error: null, IsStale: false }, Is.True);
         Assert.That(_plugin.Decryptions, Is.Zero);
     }
 
@@ -56,13 +56,13 @@ internal sealed class KmsTests
         Transformed stored = Encrypt(encryption);
         await _plugin.DisposeAsync();
         Assert.That(
-            (await IsWellAfterAsync(encryption, 179), Encrypt(encryption).Fault is null), Is.EqualTo((false, true)));
+            (await IsWellAfterAsync(encryption, 179), Encrypt(encryption).Error is null), Is.EqualTo((false, true)));
         _time.Advance(TimeSpan.FromSeconds(2));
-        Assert.That(Encrypt(encryption).Fault, Does.Contain("code = Unavailable desc = nobody answers at unix://"));
-        Assert.That((await DecryptAsync(encryption, stored)).Fault, Is.Null);
+        Assert.That(Encrypt(encryption).Error, Does.Contain("code = Unavailable desc = nobody answers at unix://"));
+        Assert.That((await DecryptAsync(encryption, stored)).Error, Is.Null);
         await _plugin.StartAsync();
         Assert.That(
-            (await IsWellAfterAsync(encryption, 3), Encrypt(encryption).Fault is null), Is.EqualTo((true, true)));
+            (await IsWellAfterAsync(encryption, 3), Encrypt(encryption).Error is null), Is.EqualTo((true, true)));
     }
 
     [Test]
@@ -74,13 +74,13 @@ internal sealed class KmsTests
         _plugin.DecryptGate = pause.Task;
         Transformed[] all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
         Assert.That(
-            all.Select(static one => one.Fault),
+            all.Select(static transformed => transformed.Error),
             Has.All.EqualTo(
                 "failed to decrypt DEK, error: rpc error: code = DeadlineExceeded desc = context deadline exceeded"));
         pause.SetResult();
         _time.Advance(TimeSpan.FromSeconds(1));
         all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
-        Assert.That(all.Select(static one => one.Fault), Has.All.Null);
+        Assert.That(all.Select(static transformed => transformed.Error), Has.All.Null);
         Assert.That(_plugin.Decryptions, Is.AtMost(2));
     }
 
@@ -88,13 +88,13 @@ internal sealed class KmsTests
     [TestCase("first", "sealed", "a.example.com", "got unexpected healthz status: sealed")]
     [TestCase("first", "ok", "hint", "no fully qualified domain name")]
     public async Task Reload_WithAPluginThatBreaksTheRules_WaitsUntilItWorks(
-        string keyId, string health, string annotation, string fault)
+        string keyId, string health, string annotation, string error)
     {
         ResourceEncryption encryption = _keys.Open(_time, Entry("secrets", InClear));
         (_plugin.KeyId, _plugin.Health, _plugin.Annotation) = (keyId, health, annotation);
         _keys.Write(Entry("secrets", _plugin.Provider));
         await encryption.ReloadAsync();
-        Assert.That(_keys.Log, Does.Contain(fault));
+        Assert.That(_keys.Log, Does.Contain(error));
         Assert.That(IdentityCipher.IsEncrypted(Encrypt(encryption).Value.Span), Is.False);
         (_plugin.KeyId, _plugin.Health, _plugin.Annotation) = ("first", "ok", "a.example.com");
         _time.Advance(TimeSpan.FromSeconds(3));

@@ -41,10 +41,10 @@ internal sealed class ProviderTests(string type)
     public async Task Value_OfKubeApiserver_IsRead()
     {
         using var lines = new StreamReader(typeof(ProviderTests).Assembly.GetManifestResourceStream("recorded.txt")!);
-        string line = (await lines.ReadToEndAsync()).Split('\n').Single(one => one.Split(' ')[0] == type);
+        string line = (await lines.ReadToEndAsync()).Split('\n').Single(item => item.Split(' ')[0] == type);
         Transformed plain = await DecryptAsync(Key, Convert.FromBase64String(line.Split(' ')[1]));
-        Assert.That((plain.Fault, plain.IsStale), Is.EqualTo(((string?)null, false)));
-        var secret = (Secret)new StoredForm(Secret.Definition).Decode(plain.Value.Span, default);
+        Assert.That((plain.Error, plain.IsStale), Is.EqualTo(((string?)null, false)));
+        var secret = (Secret)new StorageCodec(Secret.Definition).Decode(plain.Value.Span, default);
         Assert.That(Encoding.UTF8.GetString(secret.Data!["word"]), Is.EqualTo("canary"));
     }
 
@@ -57,7 +57,7 @@ internal sealed class ProviderTests(string type)
             byte[] stored = _encryption.Encrypt(Key, plain).Value.ToArray();
             Assert.That(_encryption.Encrypt(Key, plain).Value.Span.SequenceEqual(stored), Is.False);
             Transformed read = await DecryptAsync(Key, stored);
-            Assert.That((read.Fault, read.Value.Span.SequenceEqual(plain)), Is.EqualTo(((string?)null, true)));
+            Assert.That((read.Error, read.Value.Span.SequenceEqual(plain)), Is.EqualTo(((string?)null, true)));
         }
     }
 
@@ -67,15 +67,15 @@ internal sealed class ProviderTests(string type)
         byte[] stored = _encryption.Encrypt(Key, "{}"u8.ToArray()).Value.ToArray();
         for (int length = 0; length < stored.Length; length++)
         {
-            Assert.That((await DecryptAsync(Key, stored[..length])).Fault, Is.Not.Null, $"{length} bytes");
+            Assert.That((await DecryptAsync(Key, stored[..length])).Error, Is.Not.Null, $"{length} bytes");
         }
 
         // In the nonce, or whatever else the cipher begins with.
         byte[] changed = [.. stored];
         changed[type == "kms" ? 30 : $"k8s:enc:{type}:v1:one:".Length] ^= 1;
-        Assert.That((await DecryptAsync(Key, changed)).Fault is null, Is.EqualTo(type == "aescbc"));
+        Assert.That((await DecryptAsync(Key, changed)).Error is null, Is.EqualTo(type == "aescbc"));
         Transformed moved = await DecryptAsync("/registry/secrets/default/other"u8.ToArray(), stored);
-        Assert.That(moved.Fault is null, Is.EqualTo(type is "aescbc" or "secretbox"));
+        Assert.That(moved.Error is null, Is.EqualTo(type is "aescbc" or "secretbox"));
     }
 
     private ValueTask<Transformed> DecryptAsync(byte[] key, byte[] stored) =>

@@ -63,7 +63,7 @@ public sealed class ConversionTests
 
         JsonNode forced = await ApplyAsync(200, "v1", "fieldManager=first&force=true", """{"old":"3"}""");
         Assert.That(
-            forced["metadata"]!["managedFields"]!.AsArray().Select(static one => $"{one!["manager"]}"),
+            forced["metadata"]!["managedFields"]!.AsArray().Select(static item => $"{item!["manager"]}"),
             Is.EqualTo(new[] { "first" }));
         JsonNode read = await _server.GetAsync($"{Widgets("applied", "v2")}/a");
         Assert.That((string?)read["spec"]!["new"], Is.EqualTo("3"));
@@ -75,12 +75,12 @@ public sealed class ConversionTests
     [TestCase("name", "returned invalid object at index 0: must have the same name: a != other")]
     [TestCase("version", "invalid groupVersion (expected version.test/v1, received v9)")]
     [TestCase("label", "metadata.labels: Invalid value: \"no key\"")]
-    public async Task Answer_ThatIsWrong_FailsTheWrite(string fault, string expected)
+    public async Task Answer_ThatIsWrong_FailsTheWrite(string error, string expected)
     {
-        await InstallAsync(fault, response =>
+        await InstallAsync(error, response =>
         {
             JsonNode first = response["convertedObjects"]![0]!;
-            _ = fault switch
+            _ = error switch
             {
                 "uid" => response["uid"] = "other",
                 "failure" => response["result"] = JsonNode.Parse("""{"status":"Failure","message":"no way"}"""),
@@ -91,11 +91,11 @@ public sealed class ConversionTests
             };
         });
         JsonNode status =
-            await _server.ExpectAsync(500, HttpMethod.Post, Widgets(fault, "v2"), Widget(fault, "a", "{}", "v2"));
+            await _server.ExpectAsync(500, HttpMethod.Post, Widgets(error, "v2"), Widget(error, "a", "{}", "v2"));
         Assert.That(
             (string?)status["message"],
-            Does.StartWith($"conversion webhook for {fault}.test/v2, Kind=Widget").And.Contain(expected));
-        Assert.That(NamesIn(await _server.GetAsync(Widgets(fault))), Is.Empty);
+            Does.StartWith($"conversion webhook for {error}.test/v2, Kind=Widget").And.Contain(expected));
+        Assert.That(NamesIn(await _server.GetAsync(Widgets(error))), Is.Empty);
     }
 
     [Test]
@@ -149,9 +149,9 @@ public sealed class ConversionTests
         using var body = new StringContent(Widget("applied", "a", spec, version), null, "application/apply-patch+yaml");
         using HttpResponseMessage response =
             await _server.Admin.PatchAsync($"{Widgets("applied", version)}/a?{query}", body);
-        JsonNode answer = await TestApiServer.ReadAsync(response);
-        Assert.That((int)response.StatusCode, Is.EqualTo(code), answer.ToJsonString());
-        return answer;
+        JsonNode reply = await TestApiServer.ReadAsync(response);
+        Assert.That((int)response.StatusCode, Is.EqualTo(code), reply.ToJsonString());
+        return reply;
     }
 
     private async Task InstallAsync(string group, Action<JsonNode> spoil)
@@ -165,7 +165,7 @@ public sealed class ConversionTests
                 ["uid"] = request["uid"]!.DeepClone(),
                 ["result"] = new JsonObject { ["status"] = "Success" },
                 ["convertedObjects"] = new JsonArray(
-                    [.. request["objects"]!.AsArray().Select(one => Convert(one, target))]),
+                    [.. request["objects"]!.AsArray().Select(item => Convert(item, target))]),
             };
             spoil(response);
             review["response"] = response;

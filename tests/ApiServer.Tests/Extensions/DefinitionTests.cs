@@ -206,7 +206,7 @@ public sealed class DefinitionTests
         catalog.Changed += stop.Cancel;
         await catalog.BeginAsync(new Revision(1), CancellationToken.None);
         await catalog.RunAsync(stop.Token);
-        Assert.That(catalog.All.Any(static one => one.IsDeleted), Is.True);
+        Assert.That(catalog.All.Any(static definition => definition.IsDeleted), Is.True);
         return new DefinitionCleaner(catalog, services);
     }
 }

@@ -41,7 +41,7 @@ internal static class TestDefinitions
 
     public static string? ReasonOf(JsonNode definition, string condition) =>
         (string?)definition["status"]?["conditions"]?.AsArray()
-            .FirstOrDefault(one => (string?)one!["type"] == condition)?["reason"];
+            .FirstOrDefault(item => (string?)item!["type"] == condition)?["reason"];
 
     public static async Task<JsonNode> ExpectAsync(
         this TestApiServer server, int code, HttpMethod method, string path, string? body = null)

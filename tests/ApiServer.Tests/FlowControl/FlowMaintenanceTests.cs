@@ -14,7 +14,7 @@ public sealed class FlowMaintenanceTests
     [TestCase("catch-all", "false", 2, true, Description = "mandatory")]
     public void Restore_AChangedSchema(string name, string annotation, int generation, bool isRestored)
     {
-        FlowSchema original = DefaultFlows.Schemas.First(one => one.Metadata.Name == name);
+        FlowSchema original = DefaultFlows.Schemas.First(schema => schema.Metadata.Name == name);
         FlowSchema found = original.Clone();
         found.Spec.MatchingPrecedence = 77;
         found.Metadata.Generation = generation;

@@ -10,7 +10,7 @@ public sealed class FlowTurnsTests
     {
         var turns = new FlowTurns(2);
         Task<FlowTurn>[] all = [.. Enumerable.Range(0, 4).Select(_ => turns.TakeAsync().AsTask())];
-        Assert.That(all.Count(static one => one.IsCompleted), Is.EqualTo(2));
+        Assert.That(all.Count(static item => item.IsCompleted), Is.EqualTo(2));
         (await all[1]).Dispose();
         Assert.That((all[2].IsCompleted, all[3].IsCompleted), Is.EqualTo((true, false)));
     }

@@ -140,5 +140,6 @@ public sealed class SeatTableTests
         [.. Enumerable.Range(0, count).Select(_ => table.Claim(table.Levels[level], "schema", user))];
 
     private static string Count(IEnumerable<SeatClaim> claims) =>
-        string.Join(", ", claims.CountBy(static claim => claim.State).Select(static one => $"{one.Value} {one.Key}"));
+        string.Join(
+            ", ", claims.CountBy(static claim => claim.State).Select(static pair => $"{pair.Value} {pair.Key}"));
 }

@@ -71,8 +71,8 @@ public sealed class ListPageTests
     /// <summary>Evaluates the selectors of this test.</summary>
     private static JsonArray Select(JsonArray all, string selector) =>
         [
-            .. all.Select(static one => one!.DeepClone()).Where(one => Matches(
-                selector, (string)one["metadata"]!["name"]!, (string?)one["metadata"]!["labels"]?["group"])),
+            .. all.Select(static item => item!.DeepClone()).Where(item => Matches(
+                selector, (string)item["metadata"]!["name"]!, (string?)item["metadata"]!["labels"]?["group"])),
         ];
 
     private static bool Matches(string selector, string name, string? group) => selector switch
@@ -86,7 +86,7 @@ public sealed class ListPageTests
     };
 
     private static IEnumerable<string> NamesIn(JsonNode list) =>
-        list["items"]!.AsArray().Select(static one => (string)one!["metadata"]!["name"]!);
+        list["items"]!.AsArray().Select(static item => (string)item!["metadata"]!["name"]!);
 
     private async Task<JsonNode> ListAsync(string query)
     {
@@ -98,8 +98,8 @@ public sealed class ListPageTests
     private async Task WriteAsync(HttpMethod method, int index, int group)
     {
         string path = method == HttpMethod.Post ? ConfigMaps : $"{ConfigMaps}/c{index}";
-        (int code, JsonNode answer) = await _server.SendAsync(
+        (int code, JsonNode response) = await _server.SendAsync(
             method, path, $$$"""{"metadata":{"name":"c{{{index}}}","labels":{"group":"{{{group}}}"}} }""");
-        Assert.That(code, Is.EqualTo(200).Or.EqualTo(201), () => answer.ToJsonString());
+        Assert.That(code, Is.EqualTo(200).Or.EqualTo(201), () => response.ToJsonString());
     }
 }

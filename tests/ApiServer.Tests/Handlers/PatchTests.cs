@@ -112,12 +112,12 @@ public sealed class PatchTests
     [TestCase("force=false", "force: Forbidden: may not be specified for non-apply patch")]
     [TestCase("fieldValidation=Some",
         "fieldValidation: Unsupported value: \"Some\": supported values: \"\", \"Ignore\", \"Strict\", \"Warn\"")]
-    public async Task Patch_WithOptionsThatCannotBeFollowed_SaysWhy(string query, string fault)
+    public async Task Patch_WithOptionsThatCannotBeFollowed_SaysWhy(string query, string error)
     {
         (string path, _) = await CreateAsync();
         Reply reply = await PatchAsync($"{path}?{query}", Merge, "{}");
         Assert.That((reply.Code, (string?)reply.Body["message"]), Is.EqualTo((422,
-            $"PatchOptions.meta.k8s.io \"\" is invalid: {fault}")));
+            $"PatchOptions.meta.k8s.io \"\" is invalid: {error}")));
     }
 
     [Test]

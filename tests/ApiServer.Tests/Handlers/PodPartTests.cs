@@ -130,7 +130,7 @@ public sealed class PodPartTests
     [TestCase("""{"requests":{"cpu":"1","storage":"1"}}""", "only cpu and memory resources are mutable")]
     [TestCase("""{"requests":{"cpu":"1","memory":"1"},"limits":{"cpu":"1","memory":"1"}}""",
         "Pod QOS Class may not change as a result of resizing")]
-    public async Task Resize_ChangesProcessorAndMemoryOnly(string resources, string? fault)
+    public async Task Resize_ChangesProcessorAndMemoryOnly(string resources, string? error)
     {
         JsonNode pod = await ExpectAsync(
             201,
@@ -143,10 +143,10 @@ public sealed class PodPartTests
         pod["spec"]!["containers"]![0]!["resources"] = JsonNode.Parse(resources);
         pod["spec"]!["containers"]![0]!["image"] = "other";
         JsonNode after = await ExpectAsync(
-            fault is null ? 200 : 422, HttpMethod.Put, $"{Pods}/{pod["metadata"]!["name"]}/resize", pod.ToJsonString());
-        if (fault is not null)
+            error is null ? 200 : 422, HttpMethod.Put, $"{Pods}/{pod["metadata"]!["name"]}/resize", pod.ToJsonString());
+        if (error is not null)
         {
-            Assert.That((string?)after["message"], Does.Contain(fault));
+            Assert.That((string?)after["message"], Does.Contain(error));
             return;
         }
 
@@ -188,8 +188,8 @@ public sealed class PodPartTests
     {
         await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """{"metadata":{"name":"silent"}}""");
         await CreateAsync("unheard", """ "nodeName":"silent", """);
-        JsonNode answer = await ExpectAsync(501, HttpMethod.Get, $"{Pods}/unheard/{path}", null);
-        Assert.That((string?)answer["message"], Does.StartWith("the node silent gives no logs"));
+        JsonNode response = await ExpectAsync(501, HttpMethod.Get, $"{Pods}/unheard/{path}", null);
+        Assert.That((string?)response["message"], Does.StartWith("the node silent gives no logs"));
     }
 
     private static string PodText(string name, string fields = "", string app = "none") =>
@@ -231,8 +231,8 @@ public sealed class PodPartTests
 
     private async Task<JsonNode> ExpectAsync(int code, HttpMethod method, string path, string? body = null)
     {
-        (int found, JsonNode answer) = await _server.SendAsync(method, path, body);
-        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {answer.ToJsonString()}");
-        return answer;
+        (int found, JsonNode response) = await _server.SendAsync(method, path, body);
+        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {response.ToJsonString()}");
+        return response;
     }
 }

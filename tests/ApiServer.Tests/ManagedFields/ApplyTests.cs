@@ -57,9 +57,9 @@ public sealed class ApplyTests
             last = await PatchAsync($"{Maps}/many?fieldManager=u{index}", Merge, $$$"""{"data":{"k{{{index}}}":""}}""");
         }
 
-        Assert.That(Owners(last), Has.Count.EqualTo(11));
+        Assert.That(Managers(last), Has.Count.EqualTo(11));
         Assert.That(
-            Owners(last)["ancient-changes"],
+            Managers(last)["ancient-changes"],
             Is.EqualTo("""{"f:data":{"f:k10":{},"f:k11":{},"f:k12":{},"f:k13":{}}}"""));
     }
 
@@ -120,7 +120,7 @@ public sealed class ApplyTests
         Assert.That((string?)refused["message"], Does.StartWith("Apply failed with 10000 conf").And.EndWith("more"));
         JsonNode forced =
             await PatchAsync($"{Maps}/crowd?fieldManager=m&force=true", Apply, Map("crowd", "\"a\":\"2\""));
-        Assert.That(Owners(forced).Keys, Is.EqualTo(new[] { "m" }));
+        Assert.That(Managers(forced).Keys, Is.EqualTo(new[] { "m" }));
     }
 
     [Test]
@@ -141,7 +141,7 @@ public sealed class ApplyTests
             + $$"""[{"name":"c","image":"i","env":[{{variables}}]}]} } }""";
         const string Twice = """{"name":"A","value":"1"},{"name":"B"},{"name":"A","value":"2"}""";
         (_, JsonNode created) = await _server.SendAsync(HttpMethod.Post, Templates, Template(Twice));
-        Assert.That(Owners(created)["unknown"], Does.Contain("""\u0022A\u0022}":{},"""));
+        Assert.That(Managers(created)["unknown"], Does.Contain("""\u0022A\u0022}":{},"""));
         JsonNode refused = await PatchAsync($"{Templates}/twice?fieldManager=m", Apply, Template(Twice));
         Assert.That((string?)refused["message"], Does.EndWith("env: duplicate entries for key [name=\"A\"]"));
         JsonNode applied = await PatchAsync(
@@ -170,7 +170,7 @@ public sealed class ApplyTests
             $"{TestDefinitions.Widgets("owned")}/w/scale?fieldManager=hpa", Merge, """{"spec":{"replicas":5}}""");
         JsonNode left = await ApplyAsync("one", "v2", """{"tags":["c"]}""");
         Assert.That(left["spec"]!.ToJsonString(), Is.EqualTo("""{"size":5,"tags":["b","c"]}"""));
-        Assert.That(Owners(left)["hpa"], Is.EqualTo("""{"f:spec":{"f:size":{}}}"""));
+        Assert.That(Managers(left)["hpa"], Is.EqualTo("""{"f:spec":{"f:size":{}}}"""));
     }
 
     [Test]
@@ -196,7 +196,7 @@ public sealed class ApplyTests
     private static string Replacing(IEnumerable<string> entries) =>
         $$"""{"metadata":{"managedFields":[{{string.Join(',', entries)}}]} }""";
 
-    private static Dictionary<string, string> Owners(JsonNode value) => value["metadata"]!["managedFields"]!.AsArray()
+    private static Dictionary<string, string> Managers(JsonNode value) => value["metadata"]!["managedFields"]!.AsArray()
         .ToDictionary(static entry => (string)entry!["manager"]!, static entry => entry!["fieldsV1"]!.ToJsonString());
 
     private async Task<JsonNode> PatchAsync(string path, string type, string body, string? user = null)

@@ -44,9 +44,9 @@ internal sealed class AuditPolicyTests
     [TestCase("{level: None, resources: [{resourceNames: [a]}]}", "at least one resource")]
     [TestCase("null", "rules[0]: level is missing")]
     [TestCase("[", "yaml: line")]
-    public void Mistake_IsNamed(string rule, string fault) => Assert.That(
+    public void Mistake_IsNamed(string rule, string error) => Assert.That(
         () => AuditPolicy.Parse(Encoding.UTF8.GetBytes(Head + rule)),
-        Throws.TypeOf<FormatException>().With.Message.Contains(fault));
+        Throws.TypeOf<FormatException>().With.Message.Contains(error));
 
     [TestCase("{level: None, comment: noisy}", "rules[0].comment")]
     [TestCase("{level: None, omitStages: [Panic]}", null)]

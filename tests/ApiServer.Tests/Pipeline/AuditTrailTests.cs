@@ -115,7 +115,7 @@ internal sealed class AuditTrailTests
             Is.EqualTo("would violate PodSecurity \"baseline:latest\": host namespaces (hostPID=true)"));
     }
 
-    private static string?[] Texts(JsonNode[] events, string field) => [.. events.Select(one => (string?)one[field])];
+    private static string?[] Texts(JsonNode[] events, string field) => [.. events.Select(item => (string?)item[field])];
 
     private static string?[] Texts(JsonNode one, params string[] paths) =>
     [
@@ -139,7 +139,7 @@ internal sealed class AuditTrailTests
     /// <summary>The last event of a request is written after its response.</summary>
     private async Task<JsonNode[]> WaitAsync(string id, string stage)
     {
-        JsonNode[] Find() => [.. _events.Where(one => (string?)one["auditID"] == id)];
+        JsonNode[] Find() => [.. _events.Where(item => (string?)item["auditID"] == id)];
 
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!Texts(Find(), "stage").Contains(stage))

@@ -25,8 +25,9 @@ internal sealed class AuditWebhookTests
         await webhook.RunAsync(new CancellationToken(canceled: true));
         Assert.That(lost, Is.EqualTo(expectedLost));
         Assert.That(
-            collector.Batches.SelectMany(static one => one), Is.EqualTo(Enumerable.Range(0, Math.Min(count, 10_000))));
-        Assert.That(collector.Batches.Max(static one => one.Length), Is.EqualTo(400));
+            collector.Batches.SelectMany(static batch => batch),
+            Is.EqualTo(Enumerable.Range(0, Math.Min(count, 10_000))));
+        Assert.That(collector.Batches.Max(static batch => batch.Length), Is.EqualTo(400));
     }
 
     [Test]
@@ -51,8 +52,8 @@ internal sealed class AuditWebhookTests
             Lost = (count, _) => lost(count),
         };
 
-    /// <param name="answer">The status code, by the number of the call.</param>
-    private sealed class Collector(Func<int, int> answer) : HttpMessageHandler
+    /// <param name="reply">The status code, by the number of the call.</param>
+    private sealed class Collector(Func<int, int> reply) : HttpMessageHandler
     {
         public List<int[]> Batches { get; } = [];
 
@@ -62,8 +63,8 @@ internal sealed class AuditWebhookTests
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
             JsonNode list = JsonNode.Parse(await request.Content!.ReadAsStringAsync(CancellationToken.None))!;
-            Batches.Add([.. list["items"]!.AsArray().Select(static one => (int)one!)]);
-            var response = new HttpResponseMessage((HttpStatusCode)answer(Batches.Count));
+            Batches.Add([.. list["items"]!.AsArray().Select(static item => (int)item!)]);
+            var response = new HttpResponseMessage((HttpStatusCode)reply(Batches.Count));
             _ = response.IsSuccessStatusCode && Taken.TrySetResult();
             return response;
         }

@@ -36,7 +36,7 @@ public sealed class CompressionTests
         http.Request.Method = "GET";
         http.Request.Headers.AcceptEncoding = "gzip";
         http.Response.Body = body;
-        await new DocumentAnswer(content).SendAsync(http, CancellationToken.None);
+        await new DocumentResponse(content).SendAsync(http, CancellationToken.None);
         await http.Response.BodyWriter.FlushAsync();
         Assert.That(http.Response.Headers.ContentEncoding.ToString(), Is.EqualTo("gzip"));
         Assert.That(body.Length, Is.LessThan(Large / 10));

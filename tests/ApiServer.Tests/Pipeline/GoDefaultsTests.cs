@@ -80,7 +80,8 @@ public sealed class GoDefaultsTests
     [Test]
     public async Task Headers_MayBeMany_AndNeedNotBeUtf8()
     {
-        string groups = string.Concat(Enumerable.Range(0, 500).Select(static one => $"Impersonate-Group: g{one}\r\n"));
+        string groups =
+            string.Concat(Enumerable.Range(0, 500).Select(static item => $"Impersonate-Group: g{item}\r\n"));
         await using Stream connection = await _server.ConnectAsync();
         await connection.WriteAsync(Encoding.Latin1.GetBytes(
             $"GET /api HTTP/1.1\r\nHost: a\r\nUser-Agent: caf\u00e9\r\nImpersonate-User: ann\r\n{groups}\r\n"));

@@ -52,8 +52,8 @@ public sealed class ServerMetricsTests
             static options => options with { RequestTimeout = TimeSpan.FromSeconds(2) });
         using var content = new EndlessContent { BytesMax = 10, Stalls = true };
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        using HttpResponseMessage answer = await _server.Admin.PostAsync(new Uri(Maps, UriKind.Relative), content);
-        Assert.That((int)answer.StatusCode, Is.EqualTo(504));
+        using HttpResponseMessage response = await _server.Admin.PostAsync(new Uri(Maps, UriKind.Relative), content);
+        Assert.That((int)response.StatusCode, Is.EqualTo(504));
         await ExpectAsync("apiserver_request_total{code=\"504\"," + LabelsOf("resource", "POST"), 1);
     }
 
@@ -99,8 +99,8 @@ public sealed class ServerMetricsTests
     public async Task Scrape_IsForThoseWhoMonitor(string group, int expected)
     {
         using HttpClient user = _server.CreateUser("ann", group);
-        using HttpResponseMessage answer = await user.GetAsync(new Uri("/metrics", UriKind.Relative));
-        Assert.That((int)answer.StatusCode, Is.EqualTo(expected));
+        using HttpResponseMessage response = await user.GetAsync(new Uri("/metrics", UriKind.Relative));
+        Assert.That((int)response.StatusCode, Is.EqualTo(expected));
     }
 
     private static string LabelsOf(string scope, string verb) =>

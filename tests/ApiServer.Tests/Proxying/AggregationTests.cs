@@ -26,7 +26,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
          "shortNames":["bo"]},{"name":"boats/status","kind":"Boat","verbs":["get"]},{"name":"pods/rate","kind":"R"}]}
         """;
 
-    private readonly Authority _authority = Authority.Create("harbour", DateTimeOffset.UtcNow);
+    private readonly Authority _ca = Authority.Create("harbour", DateTimeOffset.UtcNow);
     private TestApiServer _api = null!;
     private HttpServer _server = null!;
 
@@ -36,7 +36,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         _api = await TestApiServer.StartAsync(options => options with { ProxyConnect = ConnectAsync });
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName("yard.default.svc");
-        X509Certificate2 own = _authority.Sign(
+        X509Certificate2 own = _ca.Sign(
             new("CN=yard"), Authority.ServerAuthentication, names.Build(), DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
         JsonNode trust = (await _api.SendAsync(HttpMethod.Get, Trust)).Body["data"]!;
         var proxies = Authority.Of(X509Certificate2.CreateFromPem((string)trust["requestheader-client-ca-file"]!));
@@ -62,7 +62,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
     {
         await _api.DisposeAsync();
         await _server.DisposeAsync();
-        _authority.Dispose();
+        _ca.Dispose();
     }
 
     [Test]
@@ -102,8 +102,9 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         JsonNode version = (await DiscoverAsync("boats.example"))!["versions"]![0]!;
         Assert.That((string)version["freshness"]!, Is.EqualTo("Current"));
         Assert.That(
-            version["resources"]!.AsArray().Select(static one =>
-                $"{one!["resource"]} {one["shortNames"]?[0]} {one["scope"]} {one["subresources"]![0]!["subresource"]}"),
+            version["resources"]!.AsArray().Select(static item =>
+                $"{item!["resource"]} {item["shortNames"]?[0]} {item["scope"]} "
+                + $"{item["subresources"]![0]!["subresource"]}"),
             Is.EqualTo(["boats bo Namespaced status", "pods  Cluster rate"]));
     }
 
@@ -200,10 +201,10 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
 
     private static async Task UntilAsync(Func<Task<bool>> isSo)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(25));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(25));
         while (!await isSo())
         {
-            await Task.Delay(10, patience.Token);
+            await Task.Delay(10, timeout.Token);
         }
     }
 
@@ -244,7 +245,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
 
     private async Task RegisterAsync(string group, string service, string? trust = null)
     {
-        byte[] bundle = Encoding.ASCII.GetBytes(_authority.Certificate.ExportCertificatePem());
+        byte[] bundle = Encoding.ASCII.GetBytes(_ca.Certificate.ExportCertificatePem());
         trust ??= $"\"caBundle\":\"{Convert.ToBase64String(bundle)}\"";
         (int code, _) = await _api.SendAsync(HttpMethod.Post, Services, $$"""
             {"metadata":{"name":"v1.{{group}}"},"spec":{"group":"{{group}}","version":"v1","groupPriorityMinimum":9,
@@ -259,6 +260,6 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         request.Headers.Add("Accept", "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
         using HttpResponseMessage response = await _api.Admin.SendAsync(request);
         return (await TestApiServer.ReadAsync(response))["items"]!.AsArray()
-            .SingleOrDefault(one => (string)one!["metadata"]!["name"]! == group);
+            .SingleOrDefault(item => (string)item!["metadata"]!["name"]! == group);
     }
 }

@@ -30,15 +30,15 @@ public sealed class NodeClientTests
         var http = new DefaultHttpContext { Request = { Method = "GET" }, Response = { Body = body } };
         http.Request.Headers.Connection = "Upgrade";
         RequestInfo info = RequestPath.Read("GET", $"/api/v1/namespaces/default/pods/sloop/{part}", isWatch: false);
-        var call = new ApiCall(http, info, UserInfo.Anonymous, new JsonRepresentation())
+        var call = new ApiCall(http, info, UserInfo.Anonymous, new ObjectJsonSerializer())
         {
             Cancellation = CancellationToken.None,
             Unsent = new AdmissionGate(1, 1),
             Authorize = static (_, _, _) => default,
         };
         using var nodes = new NodeClient(new SslClientAuthenticationOptions(), TimeSpan.FromMilliseconds(100));
-        Answer? answer = await nodes.ForwardAsync(node, pod, call);
-        await answer!.SendAsync(http, CancellationToken.None);
+        Response? response = await nodes.ForwardAsync(node, pod, call);
+        await response!.SendAsync(http, CancellationToken.None);
         await http.Response.BodyWriter.FlushAsync();
         Assert.That(http.Response.StatusCode, Is.EqualTo(500));
         Assert.That(Encoding.UTF8.GetString(body.ToArray()), Does.Contain(expected));
@@ -49,9 +49,10 @@ public sealed class NodeClientTests
     [TestCase(true, "another.certificate", "another certificate than its object names")]
     public async Task SelfSignedNode_IsBelieved_OnlyOnRequest(bool asked, string named, string expected)
     {
-        await using TestApiServer api = await TestApiServer.StartAsync(one => one with { TrustsUnknownNodes = asked });
+        await using TestApiServer api =
+            await TestApiServer.StartAsync(options => options with { TrustsUnknownNodes = asked });
         using var own = NodeCertificates.Create("pier", IPAddress.Loopback, "", TimeProvider.System);
-        await using var agent = new TestNodeAgent(api, own) { Answer = http => http.Response.WriteAsync("well") };
+        await using var agent = new TestNodeAgent(api, own) { Response = http => http.Response.WriteAsync("well") };
         await agent.StartAsync("pier", named);
         using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
         Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain(expected));
@@ -63,7 +64,7 @@ public sealed class NodeClientTests
     public async Task Annotation_ThatIsNoHash_ReachesNoAgent(string named)
     {
         await using TestApiServer api = await TestApiServer.StartAsync();
-        await using var agent = new TestNodeAgent(api) { Answer = http => http.Response.WriteAsync("well") };
+        await using var agent = new TestNodeAgent(api) { Response = http => http.Response.WriteAsync("well") };
         await agent.StartAsync("pier", named);
         using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
         Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("another certificate than its object names"));

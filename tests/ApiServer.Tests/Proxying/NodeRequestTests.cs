@@ -48,7 +48,7 @@ public sealed class NodeRequestTests
     public async Task Proxy_PassesTheRequestWithoutCredentials_AndTheResponse(
         string method, string body, string expected)
     {
-        _node.Answer = static async http =>
+        _node.Response = static async http =>
         {
             HttpRequest got = http.Request;
             using var reader = new StreamReader(got.Body);
@@ -77,9 +77,9 @@ public sealed class NodeRequestTests
     [TestCase($"{Pod}/log?stream=Stderr", 422, "stream: Forbidden: may not be specified")]
     public async Task WrongRequest_IsRefused(string path, int code, string message)
     {
-        var answer = await _server.SendAsync(HttpMethod.Get, path);
-        Assert.That(answer.Code, Is.EqualTo(code));
-        Assert.That((string?)answer.Body["message"], Does.Contain(message));
+        var response = await _server.SendAsync(HttpMethod.Get, path);
+        Assert.That(response.Code, Is.EqualTo(code));
+        Assert.That((string?)response.Body["message"], Does.Contain(message));
     }
 
     [TestCase("10.0.0.1", true)]
@@ -94,7 +94,7 @@ public sealed class NodeRequestTests
     [TestCase("base64.binary.k8s.io", "ZGF5IDE=")]
     public async Task Log_OverAWebSocket_BeginsWithAnEmptyMessage(string protocol, string expected)
     {
-        _node.Answer = static http => http.Response.WriteAsync("day 1");
+        _node.Response = static http => http.Response.WriteAsync("day 1");
         using WebSocket socket = await OpenAsync("log", protocol);
         Assert.That(await ReadAsync(socket), Is.EqualTo(["", expected]));
     }
@@ -107,7 +107,7 @@ public sealed class NodeRequestTests
     [Test]
     public async Task PortForward_InATunnel_IsSpdyForTheNode()
     {
-        _node.Answer = static async http =>
+        _node.Response = static async http =>
         {
             http.Response.Headers.Upgrade = http.Request.Headers.Upgrade;
             http.Response.Headers["X-Stream-Protocol-Version"] = http.Request.Headers["X-Stream-Protocol-Version"];
@@ -125,7 +125,7 @@ public sealed class NodeRequestTests
     public async Task Exec_EscapesSemicolons_AsAKubeletNeedsIt()
     {
         string query = "";
-        _node.Answer = http => http.Response.WriteAsync(query = $"{http.Request.QueryString}");
+        _node.Response = http => http.Response.WriteAsync(query = $"{http.Request.QueryString}");
         using WebSocket socket = await OpenAsync("exec?command=a%3Bb&stdout=true", "v5.channel.k8s.io");
         await ReadAsync(socket);
         Assert.That(query, Does.EndWith("command=a%3Bb"));
@@ -134,7 +134,7 @@ public sealed class NodeRequestTests
     [Test]
     public async Task Exec_WhoseNodeBreaksOff_IsNoSuccess()
     {
-        _node.Answer = static async http =>
+        _node.Response = static async http =>
         {
             http.Response.Headers.Upgrade = http.Request.Headers.Upgrade;
             await using Stream stream = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();

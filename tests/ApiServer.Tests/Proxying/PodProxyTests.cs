@@ -65,7 +65,7 @@ public sealed class PodProxyTests
     [TestCase("services/plain", "192.0.2.1:7070")]
     public async Task Name_LeadsToAddressAndPort(string name, string expected)
     {
-        _pods.Answer = http => http.Response.WriteAsync($"{_pods.TargetOf(http)}{http.Connection.ClientCertificate}");
+        _pods.Response = http => http.Response.WriteAsync($"{_pods.TargetOf(http)}{http.Connection.ClientCertificate}");
         Assert.That(await _server.Admin.GetStringAsync(At($"{Space}/{name}/proxy/")), Is.EqualTo(expected));
     }
 
@@ -86,15 +86,15 @@ public sealed class PodProxyTests
     [TestCase("services/manual", 503, "no endpoints available for service \"manual\"")]
     public async Task WrongName_IsRefused(string name, int code, string message)
     {
-        var answer = await _server.SendAsync(HttpMethod.Get, $"{Space}/{name}/proxy/");
-        Assert.That((answer.Code, (string?)answer.Body["message"]), Is.EqualTo((code, message)));
+        var response = await _server.SendAsync(HttpMethod.Get, $"{Space}/{name}/proxy/");
+        Assert.That((response.Code, (string?)response.Body["message"]), Is.EqualTo((code, message)));
     }
 
     [Test]
     public async Task Request_PassesWithoutWhoSentIt(
         [Values("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS")] string method, [Values(1, 2)] int version)
     {
-        _pods.Answer = static async http =>
+        _pods.Response = static async http =>
         {
             using var reader = new StreamReader(http.Request.Body);
             http.Response.Headers.AccessControlAllowOrigin = "*";
@@ -122,7 +122,7 @@ public sealed class PodProxyTests
     [TestCase("POST", "")]
     public async Task RootWithoutASlash_IsRedirectedForReaders(string method, string expected)
     {
-        _pods.Answer = static http => http.Response.WriteAsync(http.Request.Path);
+        _pods.Response = static http => http.Response.WriteAsync(http.Request.Path);
         using var request = new HttpRequestMessage(new HttpMethod(method), $"{Web}?a=b");
         using HttpResponseMessage response = await _server.Admin.SendAsync(request);
         Assert.That(response.RequestMessage!.RequestUri!.PathAndQuery.EndsWith("/?a=b", StringComparison.Ordinal)
@@ -133,7 +133,7 @@ public sealed class PodProxyTests
     [Test]
     public async Task Page_HasItsLinksRewritten([Values] bool isCompressed)
     {
-        _pods.Answer = async http =>
+        _pods.Response = async http =>
         {
             using var page = new MemoryStream();
             await using (Stream writer = isCompressed ? new GZipStream(page, CompressionMode.Compress) : page)
@@ -154,7 +154,7 @@ public sealed class PodProxyTests
     public async Task Response_ComesPieceByPiece_AndABreakIsNoEnd([Values("text/plain", "text/html")] string type)
     {
         var hasCome = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _pods.Answer = async http =>
+        _pods.Response = async http =>
         {
             http.Response.ContentType = type;
             await http.Response.WriteAsync("first\n");
@@ -170,14 +170,14 @@ public sealed class PodProxyTests
     [Test]
     public async Task WebSocket_Passes_WithoutTheToken()
     {
-        _pods.Answer = static async http =>
+        _pods.Response = static async http =>
         {
             using WebSocket socket = await WebSocketHandshake.AcceptAsync(http, "chat");
             byte[] word = new byte[4];
             await socket.ReceiveAsync(word, http.RequestAborted);
             string seen = $" {http.Request.Headers.SecWebSocketProtocol} {http.Request.Headers.Origin}";
-            byte[] answer = [.. word, .. Encoding.ASCII.GetBytes(seen + http.Request.QueryString)];
-            await socket.SendAsync(answer, WebSocketMessageType.Text, true, http.RequestAborted);
+            byte[] response = [.. word, .. Encoding.ASCII.GetBytes(seen + http.Request.QueryString)];
+            await socket.SendAsync(response, WebSocketMessageType.Text, true, http.RequestAborted);
         };
         using var client = new ClientWebSocket();
         client.Options.AddSubProtocol($"base64url.bearer.authorization.k8s.io.{Base64Url.EncodeToString("secret"u8)}");
@@ -198,8 +198,8 @@ public sealed class PodProxyTests
 
     private async Task CreateAsync(string resource, string json)
     {
-        var answer = await _server.SendAsync(HttpMethod.Post, $"{Space}/{resource}", json);
-        Assert.That(answer.Code, Is.EqualTo(201), answer.Body.ToJsonString());
+        var response = await _server.SendAsync(HttpMethod.Post, $"{Space}/{resource}", json);
+        Assert.That(response.Code, Is.EqualTo(201), response.Body.ToJsonString());
     }
 
     private Task CreateEndpointsAsync(string name, string address) => CreateAsync(
@@ -214,8 +214,8 @@ public sealed class PodProxyTests
         await CreateAsync("pods", pod);
         var created = await _server.SendAsync(HttpMethod.Get, $"{Space}/pods/{name}");
         created.Body["status"]!["podIP"] = address;
-        var answer = await _server.SendAsync(
+        var response = await _server.SendAsync(
             HttpMethod.Put, $"{Space}/pods/{name}/status", created.Body.ToJsonString());
-        Assert.That(answer.Code, Is.EqualTo(200), answer.Body.ToJsonString());
+        Assert.That(response.Code, Is.EqualTo(200), response.Body.ToJsonString());
     }
 }

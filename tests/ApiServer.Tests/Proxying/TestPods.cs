@@ -15,7 +15,7 @@ internal sealed class TestPods : IHttpApplication<HttpContext>, IAsyncDisposable
     private readonly ConcurrentDictionary<int, string> _dialled = [];
     private HttpServer _server = null!;
 
-    public RequestDelegate Answer { get; set; } = static _ => Task.CompletedTask;
+    public RequestDelegate Response { get; set; } = static _ => Task.CompletedTask;
 
     public Task StartAsync(TestApiServer api)
     {
@@ -48,7 +48,7 @@ internal sealed class TestPods : IHttpApplication<HttpContext>, IAsyncDisposable
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => Answer(context);
+    public Task ProcessRequestAsync(HttpContext context) => Response(context);
 
     public void DisposeContext(HttpContext context, Exception? exception)
     {

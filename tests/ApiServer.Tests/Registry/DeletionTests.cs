@@ -98,17 +98,17 @@ public sealed class DeletionTests
         string name = $"owner-{Guid.NewGuid()}";
         value["metadata"]!["name"] = name;
         await ExpectAsync(201, HttpMethod.Post, $"{Core}/{plural}", value.ToJsonString());
-        JsonNode answer = await ExpectAsync(200, HttpMethod.Delete, $"{Core}/{plural}/{name}", options);
+        JsonNode response = await ExpectAsync(200, HttpMethod.Delete, $"{Core}/{plural}/{name}", options);
         if (finalizer is null)
         {
-            Assert.That((string?)answer["details"]!["kind"], Is.EqualTo(plural));
+            Assert.That((string?)response["details"]!["kind"], Is.EqualTo(plural));
             await ExpectAsync(404, HttpMethod.Get, $"{Core}/{plural}/{name}");
             return;
         }
 
-        Assert.That(answer["metadata"]!["finalizers"]!.ToJsonString(), Is.EqualTo($"[\"{finalizer}\"]"));
-        answer["metadata"]!["finalizers"] = new JsonArray();
-        await ExpectAsync(200, HttpMethod.Put, $"{Core}/{plural}/{name}", answer.ToJsonString());
+        Assert.That(response["metadata"]!["finalizers"]!.ToJsonString(), Is.EqualTo($"[\"{finalizer}\"]"));
+        response["metadata"]!["finalizers"] = new JsonArray();
+        await ExpectAsync(200, HttpMethod.Put, $"{Core}/{plural}/{name}", response.ToJsonString());
         await ExpectAsync(404, HttpMethod.Get, $"{Core}/{plural}/{name}");
     }
 
@@ -145,8 +145,8 @@ public sealed class DeletionTests
     public async Task Delete_AsDryRun_KeepsTheObject(string query, string? options)
     {
         await _server.SendAsync(HttpMethod.Post, ConfigMaps, """{"metadata":{"name":"kept"}}""");
-        JsonNode answer = await ExpectAsync(200, HttpMethod.Delete, $"{ConfigMaps}/kept{query}", options);
-        Assert.That((string?)answer["status"], Is.EqualTo("Success"));
+        JsonNode response = await ExpectAsync(200, HttpMethod.Delete, $"{ConfigMaps}/kept{query}", options);
+        Assert.That((string?)response["status"], Is.EqualTo("Success"));
         await ExpectAsync(200, HttpMethod.Get, $"{ConfigMaps}/kept");
     }
 
@@ -202,7 +202,7 @@ public sealed class DeletionTests
         await ExpectAsync(201, HttpMethod.Post, Accounts, """{"metadata":{"name":"aa"}}""");
         JsonNode rest = await ExpectAsync(
             200, HttpMethod.Delete, $"{Accounts}?limit=2&continue={(string?)first["continue"]}");
-        Assert.That(rest["items"]!.AsArray().Select(one => (string?)one!["metadata"]!["name"]), Is.EqualTo(["c"]));
+        Assert.That(rest["items"]!.AsArray().Select(item => (string?)item!["metadata"]!["name"]), Is.EqualTo(["c"]));
         Assert.That(rest["metadata"]!["continue"], Is.Null);
         Assert.That(await NamesAsync(Accounts), Is.EqualTo(new[] { "aa" }));
     }
@@ -229,8 +229,8 @@ public sealed class DeletionTests
 
     private async Task<JsonNode> ExpectAsync(int code, HttpMethod method, string path, string? body = null)
     {
-        (int found, JsonNode answer) = await _server.SendAsync(method, path, body);
-        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {answer.ToJsonString()}");
-        return answer;
+        (int found, JsonNode response) = await _server.SendAsync(method, path, body);
+        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {response.ToJsonString()}");
+        return response;
     }
 }

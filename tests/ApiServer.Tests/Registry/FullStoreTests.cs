@@ -59,7 +59,8 @@ internal sealed class FullStoreTests
     {
         const string Leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
         var space = new FixedSpace();
-        await using TestApiServer server = await TestApiServer.StartAsync(one => one with { StoreSpace = space });
+        await using TestApiServer server =
+            await TestApiServer.StartAsync(options => options with { StoreSpace = space });
         await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("a", 1, "\"example.com/hold\""));
         await server.ExpectAsync(201, HttpMethod.Post, Leases, """{"metadata":{"name":"l"}}""");
         space.Level = level;
@@ -79,7 +80,8 @@ internal sealed class FullStoreTests
     public async Task Server_WhoseMemberIsStalled_SendsClientsElsewhere()
     {
         var space = new FixedSpace();
-        await using TestApiServer server = await TestApiServer.StartAsync(one => one with { StoreSpace = space });
+        await using TestApiServer server =
+            await TestApiServer.StartAsync(options => options with { StoreSpace = space });
         space.IsStalled = true;
         Assert.That($"{await server.ExpectAsync(503, HttpMethod.Get, Maps)}", Does.Contain("disk is full"));
         await server.ExpectAsync(503, HttpMethod.Get, "/readyz");

@@ -26,8 +26,8 @@ public sealed class KeyPairTests
     ];
 
     [TestCaseSource(nameof(Pairs))]
-    public void FaultOf_Pair_IsTold(string certificate, string key, string? fault) => Assert.That(
-        KeyPairs.FaultOf(Encoding.UTF8.GetBytes(certificate), Encoding.UTF8.GetBytes(key)), Is.EqualTo(fault));
+    public void FaultOf_Pair_IsTold(string certificate, string key, string? error) => Assert.That(
+        KeyPairs.Validate(Encoding.UTF8.GetBytes(certificate), Encoding.UTF8.GetBytes(key)), Is.EqualTo(error));
 
     private static (string Certificate, string Key) Create()
     {

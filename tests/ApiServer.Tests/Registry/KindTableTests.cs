@@ -83,8 +83,8 @@ public sealed class KindTableTests
 
     private async Task<JsonNode> ExpectAsync(int code, HttpMethod method, string path, JsonNode? body = null)
     {
-        (int found, JsonNode answer) = await _server.SendAsync(method, path, body?.ToJsonString());
-        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {answer.ToJsonString()}");
-        return answer;
+        (int found, JsonNode response) = await _server.SendAsync(method, path, body?.ToJsonString());
+        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {response.ToJsonString()}");
+        return response;
     }
 }

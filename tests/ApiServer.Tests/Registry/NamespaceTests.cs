@@ -26,9 +26,9 @@ public sealed class NamespaceTests
     {
         JsonNode space = await ExpectAsync(200, HttpMethod.Get, $"{Namespaces}/{name}");
         Assert.That((string?)space["status"]!["phase"], Is.EqualTo("Active"));
-        JsonNode answer = await ExpectAsync(isImmortal ? 403 : 200, HttpMethod.Delete, $"{Namespaces}/{name}");
+        JsonNode response = await ExpectAsync(isImmortal ? 403 : 200, HttpMethod.Delete, $"{Namespaces}/{name}");
         Assert.That(
-            (string?)answer["message"],
+            (string?)response["message"],
             Is.EqualTo(isImmortal
                 ? $"namespaces \"{name}\" is forbidden: this namespace may not be deleted"
                 : null));
@@ -87,8 +87,8 @@ public sealed class NamespaceTests
 
     private async Task<JsonNode> ExpectAsync(int code, HttpMethod method, string path, string? body = null)
     {
-        (int found, JsonNode answer) = await _server.SendAsync(method, path, body);
-        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {answer.ToJsonString()}");
-        return answer;
+        (int found, JsonNode response) = await _server.SendAsync(method, path, body);
+        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {response.ToJsonString()}");
+        return response;
     }
 }

@@ -269,8 +269,8 @@ public sealed class StrategyTests
 
     private async Task<JsonNode> SendAsync(HttpMethod method, string path, JsonNode body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(method, path, body.ToJsonString());
-        Assert.That(code, Is.EqualTo(method == HttpMethod.Post ? 201 : 200), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(method, path, body.ToJsonString());
+        Assert.That(code, Is.EqualTo(method == HttpMethod.Post ? 201 : 200), response.ToJsonString());
+        return response;
     }
 }

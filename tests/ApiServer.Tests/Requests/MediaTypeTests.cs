@@ -25,9 +25,9 @@ public sealed class MediaTypeTests
     public async Task Create_InYaml_IsAnsweredInYaml()
     {
         const string Body = "kind: ConfigMap\napiVersion: v1\nmetadata:\n  name: yaml\ndata:\n  a: \"1\"\n";
-        (HttpStatusCode code, string type, byte[] answer) =
+        (HttpStatusCode code, string type, byte[] response) =
             await SendAsync(HttpMethod.Post, ConfigMaps, "application/yaml", Encoding.UTF8.GetBytes(Body));
-        string text = Encoding.UTF8.GetString(answer);
+        string text = Encoding.UTF8.GetString(response);
         Assert.That(code, Is.EqualTo(HttpStatusCode.Created), text);
         Assert.That(type, Is.EqualTo("application/yaml"));
         Assert.That(text, Does.StartWith("apiVersion: v1\ndata:\n  a: \"1\"\nkind: ConfigMap\nmetadata:\n"));
@@ -36,14 +36,14 @@ public sealed class MediaTypeTests
     [Test]
     public async Task Create_InYamlThatRepeatsAField_SaysWhich()
     {
-        (HttpStatusCode code, _, byte[] answer) = await SendAsync(
+        (HttpStatusCode code, _, byte[] response) = await SendAsync(
             HttpMethod.Post,
             $"{ConfigMaps}?fieldValidation=Strict",
             "application/yaml",
             "metadata:\n  name: twice\ndata:\n  a: one\n  a: two\n"u8.ToArray());
         Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
         Assert.That(
-            Encoding.UTF8.GetString(answer),
+            Encoding.UTF8.GetString(response),
             Does.Contain("strict decoding error: yaml:").And.Contain("line 5: key \"a\" already set in map"));
     }
 
@@ -51,14 +51,14 @@ public sealed class MediaTypeTests
     [TestCase("""{"apiVersion":"v1","kind":"ConfigMap","data":{"a":"one","a":"two"}}""", 1)]
     public async Task Apply_ThatRepeatsAField_NamesItsLine(string body, int line)
     {
-        (HttpStatusCode code, _, byte[] answer) = await SendAsync(
+        (HttpStatusCode code, _, byte[] response) = await SendAsync(
             HttpMethod.Patch,
             $"{ConfigMaps}/twice?fieldValidation=Strict&fieldManager=test",
             "application/apply-patch+yaml",
             Encoding.UTF8.GetBytes(body),
             accept: "application/json");
         Assert.That(code, Is.EqualTo(HttpStatusCode.BadRequest));
-        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain($"line {line}: key \\\"a\\\" already set in map"));
+        Assert.That(Encoding.UTF8.GetString(response), Does.Contain($"line {line}: key \\\"a\\\" already set in map"));
     }
 
     [Test]
@@ -67,15 +67,15 @@ public sealed class MediaTypeTests
         var body = new ProtoBuffer();
         ObjectProtobuf.Write(body, new ConfigMap { Metadata = new ObjectMeta { Name = "proto" } });
         byte[] document = body.Written.ToArray();
-        (HttpStatusCode code, string type, byte[] answer) =
+        (HttpStatusCode code, string type, byte[] response) =
             await SendAsync(HttpMethod.Post, ConfigMaps, Protobuf, document);
         Assert.That(code, Is.EqualTo(HttpStatusCode.Created));
         Assert.That(type, Is.EqualTo(Protobuf));
-        var created = (ConfigMap)ObjectProtobuf.Read(ConfigMap.Definition, ObjectProtobuf.Open(answer, out _));
+        var created = (ConfigMap)ObjectProtobuf.Read(ConfigMap.Definition, ObjectProtobuf.Open(response, out _));
         Assert.That(created.Metadata.Uid, Is.Not.Empty);
 
-        (code, _, answer) = await SendAsync(HttpMethod.Post, ConfigMaps, Protobuf, document);
-        var status = (Status)ObjectProtobuf.Read(Status.Definition, ObjectProtobuf.Open(answer, out TypeMeta meta));
+        (code, _, response) = await SendAsync(HttpMethod.Post, ConfigMaps, Protobuf, document);
+        var status = (Status)ObjectProtobuf.Read(Status.Definition, ObjectProtobuf.Open(response, out TypeMeta meta));
         Assert.That(meta.Kind, Is.EqualTo("Status"));
         Assert.That(status.Reason, Is.EqualTo("AlreadyExists"));
         Assert.That(code, Is.EqualTo(HttpStatusCode.Conflict));
@@ -84,10 +84,10 @@ public sealed class MediaTypeTests
     [Test]
     public async Task Create_InAnUnknownForm_SaysWhichThereAre()
     {
-        (HttpStatusCode code, _, byte[] answer) =
+        (HttpStatusCode code, _, byte[] response) =
             await SendAsync(HttpMethod.Post, ConfigMaps, "text/plain", "name"u8.ToArray(), accept: "application/json");
         Assert.That(code, Is.EqualTo(HttpStatusCode.UnsupportedMediaType));
-        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain(
+        Assert.That(Encoding.UTF8.GetString(response), Does.Contain(
             "the body of the request was in an unknown format - accepted media types include: "
             + $"application/json, application/yaml, {Protobuf}"));
     }
@@ -110,7 +110,7 @@ public sealed class MediaTypeTests
     /// <param name="type">Media type of the body.</param>
     /// <param name="body">The body.</param>
     /// <param name="accept">Accepted media type; by default that of the body.</param>
-    private async Task<(HttpStatusCode Code, string Type, byte[] Answer)> SendAsync(
+    private async Task<(HttpStatusCode Code, string Type, byte[] Response)> SendAsync(
         HttpMethod method, string path, string type, byte[] body, string? accept = null)
     {
         using var request = new HttpRequestMessage(method, path);

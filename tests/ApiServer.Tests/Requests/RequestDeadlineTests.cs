@@ -21,8 +21,8 @@ public sealed class RequestDeadlineTests
     [TestCase("?timeout=-5s", 60, Description = "no wish")]
     public void Read_GivesTheShorterTime(string query, double seconds)
     {
-        StatusError? fault = RequestDeadline.Read(Ask(query), TimeSpan.FromMinutes(1), out TimeSpan timeout);
-        Assert.That((fault, timeout.TotalSeconds), Is.EqualTo(((StatusError?)null, seconds)));
+        StatusError? error = RequestDeadline.Read(Ask(query), TimeSpan.FromMinutes(1), out TimeSpan timeout);
+        Assert.That((error, timeout.TotalSeconds), Is.EqualTo(((StatusError?)null, seconds)));
     }
 
     [TestCase("soon", "invalid duration \"soon\"")]
@@ -33,8 +33,8 @@ public sealed class RequestDeadlineTests
     [TestCase(".s", "invalid duration \".s\"")]
     public void Read_OfNoDuration_SaysSoAsGoDoes(string value, string why)
     {
-        StatusError? fault = RequestDeadline.Read(Ask($"?timeout={value}"), TimeSpan.FromMinutes(1), out _);
-        Assert.That((fault?.Code, fault?.Message), Is.EqualTo(
+        StatusError? error = RequestDeadline.Read(Ask($"?timeout={value}"), TimeSpan.FromMinutes(1), out _);
+        Assert.That((error?.Code, error?.Message), Is.EqualTo(
             (400, $"invalid timeout specified in the request URL - time: {why}")));
     }
 

@@ -20,7 +20,7 @@ internal sealed class UnreadBodyTests
             Request = { Protocol = HttpProtocol.Http2, ContentLength = declaredBytes, Body = body.Reader.AsStream() },
         };
 
-        await DocumentAnswer.OfText("no", StatusCodes.Status404NotFound).SendAsync(http, CancellationToken.None);
+        await DocumentResponse.OfText("no", StatusCodes.Status404NotFound).SendAsync(http, CancellationToken.None);
 
         Assert.That(http.Response.StatusCode, Is.EqualTo(StatusCodes.Status404NotFound));
         Assert.That(body.Reader.TryRead(out ReadResult left) ? left.Buffer.Length : 0, Is.EqualTo(unreadBytes));

@@ -101,8 +101,8 @@ public sealed class CompletionTests
 
     private async Task<JsonNode> CreateAsync(string path, string body)
     {
-        (int code, JsonNode answer) = await _server.SendAsync(HttpMethod.Post, path, body);
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await _server.SendAsync(HttpMethod.Post, path, body);
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
+        return response;
     }
 }

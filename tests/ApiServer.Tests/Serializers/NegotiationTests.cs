@@ -11,25 +11,25 @@ public sealed class NegotiationTests
     private const string Protobuf = "application/vnd.kubernetes.protobuf";
     private const string Table = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-    [TestCase("", nameof(JsonRepresentation))]
-    [TestCase("*/*", nameof(JsonRepresentation))]
-    [TestCase(Yaml, nameof(YamlRepresentation))]
-    [TestCase($"{Protobuf},{Json}", nameof(ProtobufRepresentation))]
-    [TestCase($"{Protobuf};q=0.5,{Json}", nameof(JsonRepresentation))]
-    [TestCase($"*/*,{Protobuf}", nameof(ProtobufRepresentation))]
-    [TestCase($"{Json};q=0,{Yaml};q=0.1", nameof(YamlRepresentation))]
-    [TestCase($"text/html,{Json}", nameof(JsonRepresentation))]
-    [TestCase($"{Table},{Json}", nameof(TableRepresentation))]
-    [TestCase($"{Json};as=Table;v=v1beta1;g=meta.k8s.io", nameof(TableRepresentation))]
-    [TestCase($"{Json};as=Table;v=v2;g=meta.k8s.io,{Json}", nameof(JsonRepresentation))]
-    [TestCase($"{Protobuf};as=Table;v=v1;g=meta.k8s.io,{Json}", nameof(JsonRepresentation))]
-    [TestCase($"{Json};as=PartialObjectMetadata;v=v1;g=meta.k8s.io", nameof(MetadataRepresentation))]
-    [TestCase($"{Protobuf};as=PartialObjectMetadataList;v=v1;g=meta.k8s.io", nameof(ProtobufRepresentation))]
+    [TestCase("", nameof(ObjectJsonSerializer))]
+    [TestCase("*/*", nameof(ObjectJsonSerializer))]
+    [TestCase(Yaml, nameof(ObjectYamlSerializer))]
+    [TestCase($"{Protobuf},{Json}", nameof(ObjectProtobufSerializer))]
+    [TestCase($"{Protobuf};q=0.5,{Json}", nameof(ObjectJsonSerializer))]
+    [TestCase($"*/*,{Protobuf}", nameof(ObjectProtobufSerializer))]
+    [TestCase($"{Json};q=0,{Yaml};q=0.1", nameof(ObjectYamlSerializer))]
+    [TestCase($"text/html,{Json}", nameof(ObjectJsonSerializer))]
+    [TestCase($"{Table},{Json}", nameof(TableSerializer))]
+    [TestCase($"{Json};as=Table;v=v1beta1;g=meta.k8s.io", nameof(TableSerializer))]
+    [TestCase($"{Json};as=Table;v=v2;g=meta.k8s.io,{Json}", nameof(ObjectJsonSerializer))]
+    [TestCase($"{Protobuf};as=Table;v=v1;g=meta.k8s.io,{Json}", nameof(ObjectJsonSerializer))]
+    [TestCase($"{Json};as=PartialObjectMetadata;v=v1;g=meta.k8s.io", nameof(MetadataSerializer))]
+    [TestCase($"{Protobuf};as=PartialObjectMetadataList;v=v1;g=meta.k8s.io", nameof(ObjectProtobufSerializer))]
     [TestCase($"{Json};as=Chart;v=v1;g=meta.k8s.io", null)]
     [TestCase($"{Json};stream=tail", null)]
     public void Choose_Accepted_IsTheBestThatThereIs(string accept, string? expected)
     {
-        ApiResult<Representation> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
+        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
         Assert.That(chosen.Value?.GetType().Name, Is.EqualTo(expected));
         Assert.That(chosen.Error?.Message, expected is null
             ? Is.EqualTo($"only the following media types are accepted: {Json}, {Yaml}, {Protobuf}")
@@ -37,11 +37,11 @@ public sealed class NegotiationTests
     }
 
     [TestCase(Yaml, null)]
-    [TestCase($"{Yaml},{Json}", nameof(JsonRepresentation))]
-    [TestCase($"{Protobuf};stream=watch", nameof(ProtobufRepresentation))]
+    [TestCase($"{Yaml},{Json}", nameof(ObjectJsonSerializer))]
+    [TestCase($"{Protobuf};stream=watch", nameof(ObjectProtobufSerializer))]
     public void Choose_ForAStream_KnowsNoYaml(string accept, string? expected)
     {
-        ApiResult<Representation> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: true, "");
+        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: true, "");
         Assert.That(chosen.Value?.GetType().Name, Is.EqualTo(expected));
         Assert.That(chosen.Error?.Message, expected is null
             ? Is.EqualTo($"only the following media types are accepted: {Json};stream=watch, {Protobuf};stream=watch")
@@ -52,7 +52,7 @@ public sealed class NegotiationTests
     [TestCase("application/*")]
     public void Choose_OfUnknownTypes_SaysWhichThereAre(string accept)
     {
-        ApiResult<Representation> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
+        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
         Assert.That(chosen.Error?.Message, Is.EqualTo(
             $"406: Not Acceptable\n\nAvailable representations: {Json}, {Yaml}, {Protobuf}"));
     }
@@ -63,24 +63,24 @@ public sealed class NegotiationTests
     [TestCase("PartialObjectMetadataList", false, false)]
     public void Choose_Metadata_HasTheFormOfTheAnswer(string form, bool isList, bool isThere)
     {
-        ApiResult<Representation> chosen = new Negotiation(new TestTime()).Choose(
-            $"{Json};as={form};v=v1;g=meta.k8s.io,{Json}", new AnswerShape(IsStream: false) { IsList = isList }, "");
+        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(
+            $"{Json};as={form};v=v1;g=meta.k8s.io,{Json}", new ResponseShape(IsStream: false) { IsList = isList }, "");
         Assert.That(chosen.Error?.Code, Is.EqualTo(isThere ? null : 406));
     }
 
     [Test]
     public void Choose_TableOfWhatHasNone_IsTheNextForm()
     {
-        var shape = new AnswerShape(IsStream: false) { HasNoTable = true };
+        var shape = new ResponseShape(IsStream: false) { HasNoTable = true };
         var negotiation = new Negotiation(new TestTime());
-        Assert.That(negotiation.Choose($"{Table},{Json}", shape, "").Value, Is.TypeOf<JsonRepresentation>());
+        Assert.That(negotiation.Choose($"{Table},{Json}", shape, "").Value, Is.TypeOf<ObjectJsonSerializer>());
         Assert.That(negotiation.Choose(Table, shape, "").Error?.Code, Is.EqualTo(406));
     }
 
     [Test]
     public void Choose_TableWithUnknownObject_SaysWhatThereIs()
     {
-        ApiResult<Representation> chosen = new Negotiation(new TestTime()).Choose(Table, isStream: false, "Half");
+        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(Table, isStream: false, "Half");
         Assert.That(chosen.Error?.Code, Is.EqualTo(400));
         Assert.That(chosen.Error?.Message, Is.EqualTo(
             "Unable to convert to Table as requested: includeObject: Invalid value: \"Half\": "

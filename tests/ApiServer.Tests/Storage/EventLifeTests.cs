@@ -33,9 +33,9 @@ public sealed class EventLifeTests
             "reportingInstance":"one","action":"Test","reason":"Tested","type":"Normal",
             "regarding":{"kind":"Pod","namespace":"default","name":"p"}}
             """;
-        (int code, var answer) =
+        (int code, var response) =
             await server.SendAsync(HttpMethod.Post, "/apis/events.k8s.io/v1/namespaces/default/events", Body);
-        Assert.That(code, Is.EqualTo(201), answer.ToJsonString());
+        Assert.That(code, Is.EqualTo(201), response.ToJsonString());
         Assert.That((await ReadLeaseAsync(server, "events")).Value, Is.Not.Zero);
     }
 
@@ -71,8 +71,8 @@ public sealed class EventLifeTests
             {"metadata":{"name":"{{name}}"},"involvedObject":{"kind":"Pod","namespace":"default","name":"p"},
             "reason":"Tested","message":"m","type":"Normal"}
             """;
-        (int code, var answer) = await server.SendAsync(HttpMethod.Post, Events, body);
-        Assert.That(code, Is.EqualTo(expected), answer.ToJsonString());
+        (int code, var response) = await server.SendAsync(HttpMethod.Post, Events, body);
+        Assert.That(code, Is.EqualTo(expected), response.ToJsonString());
     }
 
     private static async Task<LeaseId> ReadLeaseAsync(TestApiServer server, string plural)

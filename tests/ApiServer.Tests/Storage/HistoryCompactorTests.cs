@@ -107,22 +107,22 @@ public sealed class HistoryCompactorTests
     {
         var storage = new ObjectStorage(_server.Store, TimeProvider.System);
         ServedKinds kinds = KindTable.Create(_time);
-        await using var hub = new EventHub(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
+        await using var cacher = new Cacher(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
         {
             WindowBytesMax = 0,
         };
-        hub.Start();
-        await hub.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
-        HistoryCompactor compactor = Create(() => hub.WrittenBytes);
+        cacher.Start();
+        await cacher.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
+        HistoryCompactor compactor = Create(() => cacher.WrittenBytes);
         Revision old = await PutAsync();
-        await WriteMuchAsync(hub, compactor);
+        await WriteMuchAsync(cacher, compactor);
         Assert.That(await IsKeptAsync(old), Is.True);
 
         Revision young = await PutAsync();
         await using IAsyncEnumerator<WatchReply> watch =
             storage.WatchAsync(Key, young, null, CancellationToken.None).GetAsyncEnumerator();
         Assert.That(await watch.MoveNextAsync(), Is.True);
-        Revision last = await WriteMuchAsync(hub, compactor);
+        Revision last = await WriteMuchAsync(cacher, compactor);
         Assert.That((await IsKeptAsync(old), await IsKeptAsync(young)), Is.EqualTo((false, true)));
         for (Revision seen = young; seen < last;)
         {
@@ -184,7 +184,7 @@ public sealed class HistoryCompactorTests
     };
 
     /// <summary>Writes enough to cause a compaction at the next check.</summary>
-    private async Task<Revision> WriteMuchAsync(EventHub hub, HistoryCompactor compactor)
+    private async Task<Revision> WriteMuchAsync(Cacher cacher, HistoryCompactor compactor)
     {
         Revision last = default;
         for (int written = 0; written < BytesMax / 2; written += 10_000)
@@ -192,7 +192,7 @@ public sealed class HistoryCompactorTests
             last = await PutAsync(new byte[10_000]);
         }
 
-        await hub.WaitAsync(last, TestTimeout, CancellationToken.None);
+        await cacher.WaitAsync(last, TestTimeout, CancellationToken.None);
         _time.Advance(HistoryCompactor.RetentionMin);
         await compactor.CheckAsync(CancellationToken.None);
         return last;

@@ -69,18 +69,19 @@ public sealed class SelectableFieldTests
     [TestCase("events.k8s.io/v1 Event", "reportingComponent=new")]
     public void Selector_OfAnotherField_IsRefused(string kind, string selector) =>
         Assert.That(
-            () => Selection.Parse(TestObjects.Kind(kind).Description, "", selector),
+            () => SelectionPredicate.Parse(TestObjects.Kind(kind).Description, "", selector),
             Throws.TypeOf<FormatException>().With.Message.StartsWith("field label not supported"));
 
     [Test]
     public void Selector_OfAKindThatHasNoFields_SaysWhichThereAre() => Assert.That(
-        () => Selection.Parse(TestObjects.Kind("apps/v1 ReplicaSet").Description, "", "status.replicas=3"),
+        () => SelectionPredicate.Parse(TestObjects.Kind("apps/v1 ReplicaSet").Description, "", "status.replicas=3"),
         Throws.TypeOf<FormatException>().With.Message.EqualTo(
             "\"status.replicas\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""));
 
     private static bool Matches(StoredObject value, string selector)
     {
         KindDescription kind = value.Kind.Description;
-        return Selection.Parse(kind, "", selector).Matches(new HeaderReader(kind).Read("/registry/x/n/web", value));
+        return SelectionPredicate.Parse(kind, "", selector)
+            .Matches(new AttributesReader(kind).Read("/registry/x/n/web", value));
     }
 }

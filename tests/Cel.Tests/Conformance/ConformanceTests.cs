@@ -47,14 +47,14 @@ public sealed partial class ConformanceTests
         ];
         string[] known = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Conformance", "differences.txt"));
         TestContext.Out.WriteLine(
-            $"{file}: {outcomes.Count(static one => one.Outcome is "")} pass, "
-            + $"{outcomes.Count(static one => one.Outcome is not (null or ""))} differ, "
-            + $"{outcomes.Count(static one => one.Outcome is null)} do not apply");
-        Assert.That(outcomes.Any(static one => one.Outcome is ""));
+            $"{file}: {outcomes.Count(static outcome => outcome.Outcome is "")} pass, "
+            + $"{outcomes.Count(static outcome => outcome.Outcome is not (null or ""))} differ, "
+            + $"{outcomes.Count(static outcome => outcome.Outcome is null)} do not apply");
+        Assert.That(outcomes.Any(static outcome => outcome.Outcome is ""));
         string[] surprises =
         [
-            .. outcomes.Where(one => one.Outcome is { } outcome && outcome.Length > 0 != known.Contains(one.Name))
-                .Select(static one => $"{one.Name}: {(one.Outcome is "" ? "passes now" : one.Outcome)}"),
+            .. outcomes.Where(entry => entry.Outcome is { } outcome && outcome.Length > 0 != known.Contains(entry.Name))
+                .Select(static entry => $"{entry.Name}: {(entry.Outcome is "" ? "passes now" : entry.Outcome)}"),
         ];
         Assert.That(surprises, Is.Empty, string.Join('\n', surprises));
     }

@@ -16,8 +16,8 @@ public sealed class DeviceSelectorTests
         "too complex, exceeds cost limit")]
     public void Selector_WhenWritten_IsCompiled(string expression, string? expected)
     {
-        var faults = new FieldFaults();
-        DeviceSelectors.Check(expression, FieldPath.Of("expression"), faults);
-        Assert.That(faults.All.SingleOrDefault()?.Message, expected is null ? Is.Null : Does.Contain(expected));
+        var errors = new FieldFaults();
+        DeviceSelectors.Check(expression, FieldPath.Of("expression"), errors);
+        Assert.That(errors.All.SingleOrDefault()?.Message, expected is null ? Is.Null : Does.Contain(expected));
     }
 }

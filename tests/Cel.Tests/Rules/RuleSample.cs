@@ -25,18 +25,18 @@ internal static class RuleSample
 
     public static string[] Refusals(string field)
     {
-        var faults = new FieldFaults();
-        ExpressionRules.Check(Compile(field), FieldPath.Of("s"), isSound: true, faults);
-        return Show(faults);
+        var errors = new FieldFaults();
+        ExpressionRules.Check(Compile(field), FieldPath.Of("s"), isSound: true, errors);
+        return Show(errors);
     }
 
     /// <returns>Errors, and then warnings.</returns>
     public static string[] Failures(string field, string value, string? before = null)
     {
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         IReadOnlyList<string> warnings =
-            ExpressionCheck.Check(Object(value), before is null ? null : Object(before), Compile(field), faults);
-        return [.. Show(faults), .. warnings.Select(static warning => $"warning {warning}")];
+            ExpressionCheck.Check(Object(value), before is null ? null : Object(before), Compile(field), errors);
+        return [.. Show(errors), .. warnings.Select(static warning => $"warning {warning}")];
     }
 
     private static KindDescription KindOf<T>()
@@ -47,6 +47,6 @@ internal static class RuleSample
     private static string Expand(string json) =>
         json.Replace('`', '"').Replace("RULES", "\"x-kubernetes-validations\"", StringComparison.Ordinal);
 
-    private static string[] Show(FieldFaults faults) =>
-        [.. faults.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
+    private static string[] Show(FieldFaults errors) =>
+        [.. errors.All.Select(static error => $"{error.Field}: {error.Message}")];
 }

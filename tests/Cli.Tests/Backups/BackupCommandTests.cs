@@ -38,7 +38,8 @@ internal sealed class BackupCommandTests
             await client.WatchAsync<Secret>("default", new() { ResourceVersion = seen }).FirstAsync()))!;
         Assert.That(gone.IsExpired, gone.Message);
         Assert.That(
-            (await client.GetAsync<Endpoints>("default", "kubernetes")).Subsets![0].Addresses!.Select(one => one.Ip),
+            (await client.GetAsync<Endpoints>("default", "kubernetes")).Subsets![0].Addresses!.Select(
+                address => address.Ip),
             Is.EqualTo([machines.AddressOf(1)]));
 
         await machines.Start(2, ["join", .. machines.FlagsOf(2)]).WaitForLineAsync("cluster ID mismatch");
@@ -76,7 +77,7 @@ internal sealed class BackupCommandTests
     private static async Task StartRestoredAsync(LoopbackMachines machines, int machine, string file, string address)
     {
         string[] line = (await SucceedAsync(machines, machine, "restore", file)).Split('\n')
-            .Single(static one => one.StartsWith("  keelson up", StringComparison.Ordinal)).Trim().Split(' ');
+            .Single(static item => item.StartsWith("  keelson up", StringComparison.Ordinal)).Trim().Split(' ');
         Assert.That(line, Does.Contain("--bind-address=0.0.0.0"));
         string[] kept = [.. line[1..].Where(static word => FlagLine.NameOf(word)
             is not ("--data-dir" or "--bind-address" or "--container-runtime-endpoint"))];
@@ -99,5 +100,5 @@ internal sealed class BackupCommandTests
             new Secret { Metadata = new() { Namespace = "default", Name = name } })).Metadata.ResourceVersion;
 
     private static async Task<string[]> ReadAsync(ApiClient client) =>
-        [.. (await client.ListAsync<Secret>("default")).Items.Select(static one => one.Metadata.Name)];
+        [.. (await client.ListAsync<Secret>("default")).Items.Select(static secret => secret.Metadata.Name)];
 }

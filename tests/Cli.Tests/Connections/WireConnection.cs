@@ -109,9 +109,9 @@ internal sealed class WireConnection : IDisposable
 
     private async Task TakeAsync(Frame frame)
     {
-        if (frame.Acknowledgement is { } answer)
+        if (frame.Acknowledgement is { } response)
         {
-            await SendAsync(answer);
+            await SendAsync(response);
         }
         else if (frame.Type == FrameType.Data)
         {

@@ -12,9 +12,9 @@ internal sealed class JoinedNodeTests
     [Test]
     public async Task Node_Joins_RunsAPod_AndLeavesWhenItsBudgetAllows()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         using var machines = new LoopbackMachines();

@@ -19,7 +19,7 @@ internal sealed class LoopbackMachines : IDisposable
     private readonly List<(int Machine, KeelsonProcess Process)> _started = [];
 
     /// <summary>The last process of a machine.</summary>
-    public KeelsonProcess this[int machine] => _started.FindLast(one => one.Machine == machine).Process;
+    public KeelsonProcess this[int machine] => _started.FindLast(entry => entry.Machine == machine).Process;
 
     /// <summary>The last byte of the address of machines that have moved.</summary>
     public Dictionary<int, int> Moved { get; } = [];
@@ -44,7 +44,7 @@ internal sealed class LoopbackMachines : IDisposable
     {
         (int code, string text) = await RunAsync(master, ["token", "create", .. flags]);
         Assert.That(code, Is.Zero, text);
-        string line = text.Split('\n').Single(static one => one.StartsWith("keelson join", StringComparison.Ordinal));
+        string line = text.Split('\n').Single(static item => item.StartsWith("keelson join", StringComparison.Ordinal));
         return line.Split(' ')[1..];
     }
 
@@ -75,7 +75,7 @@ internal sealed class LoopbackMachines : IDisposable
     /// <summary>Asks until the answer is yes; servers may fail meanwhile.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> ask)
     {
-        string fault = "";
+        string error = "";
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < WaitTimeout; await Task.Delay(50))
         {
             try
@@ -87,12 +87,12 @@ internal sealed class LoopbackMachines : IDisposable
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
-                fault = exception.Message;
+                error = exception.Message;
             }
         }
 
-        Assert.Fail($"{what} did not happen. {fault}\n"
-            + string.Concat(_started.Select(static one => $"m{one.Machine}:\n{one.Process.Text}")));
+        Assert.Fail($"{what} did not happen. {error}\n"
+            + string.Concat(_started.Select(static entry => $"m{entry.Machine}:\n{entry.Process.Text}")));
     }
 
     /// <summary>Creates the pod default/cook through a master, and waits until it runs in a real container.</summary>
@@ -110,7 +110,7 @@ internal sealed class LoopbackMachines : IDisposable
 
     public void Dispose()
     {
-        _started.ForEach(static one => one.Process.Dispose());
+        _started.ForEach(static entry => entry.Process.Dispose());
         Directory.Delete(_root, recursive: true);
     }
 }

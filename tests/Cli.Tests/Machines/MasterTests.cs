@@ -126,9 +126,9 @@ internal sealed class MasterTests
             Does.Contain($"{tokens} here is not what theirs was"));
 
         await machines.JoinAsync(2, [.. line, $"--token-auth-file={tokens}.copy", "--without=api-audiences"]);
-        string complaint = await machines[2].WaitForLineAsync("masters answer by different rules");
-        Assert.That(complaint, Does.Match("--api-audiences is one way on m1@.*; missing on m2@"));
-        Assert.That(complaint, Does.Not.Contain("--token-auth-file"));
+        string error = await machines[2].WaitForLineAsync("masters answer by different rules");
+        Assert.That(error, Does.Match("--api-audiences is one way on m1@.*; missing on m2@"));
+        Assert.That(error, Does.Not.Contain("--token-auth-file"));
         await machines.ExpectStatusAsync(1, 1, "FAULT  rules         --api-audiences is one way");
     }
 
@@ -145,6 +145,6 @@ internal sealed class MasterTests
     private static async Task<string[]> ReadAsync(LoopbackMachines machines, int master) =>
     [
         .. (await machines.ClientOf(master).ListAsync<ConfigMap>("default", new() { LabelSelector = "test" })).Items
-            .Select(static one => one.Metadata.Name),
+            .Select(static map => map.Metadata.Name),
     ];
 }

@@ -36,7 +36,7 @@ internal sealed class RecoveryTests
     [Test]
     public async Task Leader_WhoseDiskIsFull_HandsOver_IsNamed_AndStartsAgain()
     {
-        IgnoreIf(TestContainerd.Fault ?? PoweredDisk.Fault);
+        IgnoreIf(TestContainerd.Error ?? PoweredDisk.Error);
         using var disk = new PoweredDisk();
         using var machines = new LoopbackMachines();
         Directory.CreateSymbolicLink(machines.DirectoryOf(1), disk.Folder);
@@ -80,7 +80,7 @@ internal sealed class RecoveryTests
     [Test]
     public async Task Master_WhoseRuntimeIsDown_Serves_AndBecomesANodeWhenItIsBack()
     {
-        IgnoreIf(TestContainerd.Fault);
+        IgnoreIf(TestContainerd.Error);
         await using TestContainerd containerd = await TestContainerd.StartAsync();
         using var machines = new LoopbackMachines();
         string socket = $"{machines.DirectoryOf(1)}.sock";
@@ -118,7 +118,7 @@ internal sealed class RecoveryTests
         };
         MachineFile[] both = network.Run<MachineFile[]>(() => [joined.At("192.168.77.4"), joined.At("192.0.2.4")]);
         string[] Choose() =>
-            network.Run(() => Array.ConvertAll(both, static one => AddressChoice.Choose(one, "/none")));
+            network.Run(() => Array.ConvertAll(both, static file => AddressChoice.Choose(file, "/none")));
 
         network.Ip("address delete 192.168.77.4/24 dev eth0", "address add 192.168.77.34/24 dev eth0");
         Assert.That(Choose(), Is.EqualTo(["192.168.77.34", "192.0.2.4"]));

@@ -25,17 +25,17 @@ public sealed class CommandTests
 
     [Test]
     public void Commands_InCodeBlocks_AreAccepted() => Assert.That(
-        Faults(static page => page.Commands.Where(IsOurs).Select(static line => Refusal(line, isWhole: true))),
+        Errors(static page => page.Commands.Where(IsOurs).Select(static line => Refusal(line, isWhole: true))),
         Is.Empty);
 
     [Test]
     public void Commands_InProse_HaveKnownWordsAndFlags() => Assert.That(
-        Faults(static page => page.Spans.Where(IsOurs).Select(static line => Refusal(line, isWhole: false))),
+        Errors(static page => page.Spans.Where(IsOurs).Select(static line => Refusal(line, isWhole: false))),
         Is.Empty);
 
     [Test]
     public void Flags_InProse_BelongToACommand() => Assert.That(
-        Faults(static page => page.Spans.Where(IsFlag).SelectMany(static span => FlagsOf(span.Split(' ')))
+        Errors(static page => page.Spans.Where(IsFlag).SelectMany(static span => FlagsOf(span.Split(' ')))
             .Where(flag => Find(Options, flag) is null
                 && !StoreHelp.Contains($" {flag} ", StringComparison.Ordinal) && !page.IsOfToolWith(flag))),
         Is.Empty);
@@ -44,7 +44,7 @@ public sealed class CommandTests
     public void Defaults_InTables_AreThoseOfTheProgram()
     {
         Assert.That(ManualPage.All.SelectMany(WrongDefaults), Is.Not.Empty, "rows were found");
-        Assert.That(Faults(WrongDefaults), Is.Empty);
+        Assert.That(Errors(WrongDefaults), Is.Empty);
     }
 
     [TestCase("keelson up --api-port 1  # --nonsense", true)]
@@ -72,10 +72,10 @@ public sealed class CommandTests
     public void Default_Sample_IsJudged(string row, bool isRight) =>
         Assert.That(WrongDefault(row, Options), isRight ? Is.Null : Is.Not.Null);
 
-    private static List<string> Faults(Func<ManualPage, IEnumerable<string?>> find) =>
+    private static List<string> Errors(Func<ManualPage, IEnumerable<string?>> find) =>
     [
         .. ManualPage.AllWithReadmes
-            .SelectMany(page => find(page).OfType<string>().Select(fault => $"{page.Name}: {fault}")),
+            .SelectMany(page => find(page).OfType<string>().Select(error => $"{page.Name}: {error}")),
     ];
 
     private static bool IsOurs(string line) =>
@@ -129,7 +129,7 @@ public sealed class CommandTests
         from table in page.Prose.Split("\n\n")
         where table.StartsWith(TableOfDefaults, StringComparison.Ordinal)
         let rows = table.TrimEnd().Split('\n')
-        let command = Root.Subcommands.FirstOrDefault(one => rows[0].Contains($"`{Start}{one.Name}`"))
+        let command = Root.Subcommands.FirstOrDefault(command => rows[0].Contains($"`{Start}{command.Name}`"))
         from row in rows.Skip(2)
         select WrongDefault(row, command is null ? Options : [.. command.Options]);
 

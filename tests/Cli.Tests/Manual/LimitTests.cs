@@ -37,7 +37,7 @@ public sealed partial class LimitTests
         Assert.That(ManualPage.All.SelectMany(static page => Limit().Matches(page.Text)), Is.Not.Empty);
         Assert.That(
             ManualPage.AllWithReadmes
-                .SelectMany(static page => Faults(page.Text).Select(fault => $"{page.Name}: {fault}")),
+                .SelectMany(static page => Errors(page.Text).Select(error => $"{page.Name}: {error}")),
             Is.Empty);
     }
 
@@ -52,9 +52,9 @@ public sealed partial class LimitTests
     [TestCase("UDP 8472<!--RouteSettings.Port-->", true)]
     [TestCase("UDP 4789<!--RouteSettings.Port-->", false)]
     public void Limit_Sample_IsJudged(string text, bool isRight) =>
-        Assert.That(Faults(text), isRight ? Is.Empty : Is.Not.Empty);
+        Assert.That(Errors(text), isRight ? Is.Empty : Is.Not.Empty);
 
-    private static IEnumerable<string> Faults(string text) =>
+    private static IEnumerable<string> Errors(string text) =>
         from match in Limit().Matches(text)
         let values = ValuesOf(match.Groups["type"].Value, match.Groups["member"].Value).ToList()
         where values.Count != 1 || values[0] != Stated(match)

@@ -82,7 +82,7 @@ internal sealed class BalancerPacketTests
     private string FindNeighbour(string address) => MacIn(_cluster.Outside.Ip($"neigh show {address}"));
 
     private Task UntilAllAnswerAsync(string address) => _cluster.UntilAsync(
-        async () => (await _cluster.Outside.CallOftenAsync(address, 80)).Select(static one => one[..2]).Distinct(),
+        async () => (await _cluster.Outside.CallOftenAsync(address, 80)).Select(static item => item[..2]).Distinct(),
         static () => Is.EquivalentTo(["a ", "b "]));
 
     private async Task SetReadyAsync(PacketNode node, string status)
@@ -105,7 +105,7 @@ internal sealed class BalancerPacketTests
                 name, spec => (spec.Type, spec.ExternalTrafficPolicy) = ("LoadBalancer", policy));
             await _cluster.UntilAsync(
                 async () => (await _cluster.Client.GetAsync<Service>("default", name)).Status.LoadBalancer.Ingress
-                    ?.Select(static one => one.Ip),
+                    ?.Select(static ingress => ingress.Ip),
                 () => Is.EqualTo(expected));
         }
 

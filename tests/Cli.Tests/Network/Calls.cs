@@ -32,13 +32,13 @@ internal static class Calls
 
     /// <summary>The answer over TCP, or the name of the error, or <see cref="Silence"/>.</summary>
     public static Task<string> CallAsync(
-        this NetworkNamespace client, string address, int port, string request = "", TimeSpan? patience = null) =>
-        TryAsync(patience ?? CallTimeout, async cancellation =>
+        this NetworkNamespace client, string address, int port, string request = "", TimeSpan? timeout = null) =>
+        TryAsync(timeout ?? CallTimeout, async cancellation =>
         {
             using Socket socket = await client.ConnectAsync(new(IPAddress.Parse(address), port), cancellation);
             await socket.SendAsync(Encoding.UTF8.GetBytes(request), cancellation);
-            using var answer = new StreamReader(new NetworkStream(socket));
-            return await answer.ReadToEndAsync(cancellation);
+            using var response = new StreamReader(new NetworkStream(socket));
+            return await response.ReadToEndAsync(cancellation);
         });
 
     public static Task<string> GetAsync(this NetworkNamespace client, string address, int port, string path) =>
@@ -51,14 +51,14 @@ internal static class Calls
     /// <summary>The answer to one more datagram of a flow.</summary>
     public static Task<string> ExchangeAsync(this Socket flow) => TryAsync(CallTimeout, async cancellation =>
     {
-        byte[] answer = new byte[100];
+        byte[] response = new byte[100];
         await flow.SendAsync(new byte[1], cancellation);
-        return Encoding.UTF8.GetString(answer, 0, await flow.ReceiveAsync(answer, cancellation));
+        return Encoding.UTF8.GetString(response, 0, await flow.ReceiveAsync(response, cancellation));
     });
 
-    private static async Task<string> TryAsync(TimeSpan patience, Func<CancellationToken, Task<string>> call)
+    private static async Task<string> TryAsync(TimeSpan timeout, Func<CancellationToken, Task<string>> call)
     {
-        using var ending = new CancellationTokenSource(patience);
+        using var ending = new CancellationTokenSource(timeout);
         try
         {
             return await call(ending.Token);

@@ -23,9 +23,9 @@ internal sealed class ContainerNetworkTests
     public async Task StartAsync()
     {
         PacketCluster.IgnoreIfImpossible();
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         _cluster = new PacketCluster();
@@ -58,7 +58,7 @@ internal sealed class ContainerNetworkTests
         await _cluster.AddServiceAsync("web", null);
         Pod server =
             await RunAsync("server", $"echo hello >/index.html; exec busybox httpd -f -p {PacketPod.Port}", "Running");
-        await _cluster.SetEndpointsAsync("web", [("real", [.. server.Status.PodIPs!.Select(static one => one.Ip)])]);
+        await _cluster.SetEndpointsAsync("web", [("real", [.. server.Status.PodIPs!.Select(static ip => ip.Ip)])]);
 
         Pod client = await RunAsync(
             "client",

@@ -122,11 +122,11 @@ internal sealed class OneMachineTests
     {
         try
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-            using Socket socket = await pod.Network.ConnectAsync(IPEndPoint.Parse("10.96.0.1:443"), patience.Token);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            using Socket socket = await pod.Network.ConnectAsync(IPEndPoint.Parse("10.96.0.1:443"), timeout.Token);
             await using var tls =
                 new SslStream(new NetworkStream(socket), false, static (_, shown, _, _) => shown is not null);
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions(), patience.Token);
+            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions(), timeout.Token);
             return tls.RemoteCertificate!.Subject;
         }
         catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)

@@ -93,7 +93,8 @@ internal sealed class PacketCluster : IDisposable
             Spec = { PodCIDR = ranges[0], PodCIDRs = [.. ranges] },
             Status =
             {
-                Addresses = [.. addresses.Select(static one => new NodeAddress { Type = "InternalIP", Address = one })],
+                Addresses =
+                    [.. addresses.Select(static address => new NodeAddress { Type = "InternalIP", Address = address })],
             },
         });
         _nodes.Add(new PacketNode(this, machine, $"node{number}", addresses));
@@ -118,7 +119,7 @@ internal sealed class PacketCluster : IDisposable
     }
 
     public Task SetEndpointsAsync(string service, params PacketPod[] pods) =>
-        SetEndpointsAsync(service, pods.Select(static one => (one.NodeName, one.Addresses)));
+        SetEndpointsAsync(service, pods.Select(static pod => (pod.NodeName, pod.Addresses)));
 
     public async Task SetEndpointsAsync(
         string service, IEnumerable<(string NodeName, IReadOnlyList<string> Addresses)> pods)
@@ -152,20 +153,20 @@ internal sealed class PacketCluster : IDisposable
     /// <summary>Waits until what is read is as expected; a failure shows what the nodes have logged.</summary>
     public async Task UntilAsync<T>(Func<Task<T>> read, Func<IResolveConstraint> expected)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(45));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(45));
         T found = await read();
-        while (!expected().Resolve().ApplyTo(found).IsSuccess && !patience.IsCancellationRequested)
+        while (!expected().Resolve().ApplyTo(found).IsSuccess && !timeout.IsCancellationRequested)
         {
             await Task.Delay(50);
             found = await read();
         }
 
-        Assert.That(found, expected(), () => string.Join('\n', _nodes.Select(static one => one.Proxy.Text)));
+        Assert.That(found, expected(), () => string.Join('\n', _nodes.Select(static node => node.Proxy.Text)));
     }
 
     public void Dispose()
     {
-        _nodes.ForEach(static one => one.Dispose());
+        _nodes.ForEach(static node => node.Dispose());
         Server.Dispose();
         _handler.Dispose();
         _lan.Dispose();

@@ -50,7 +50,7 @@ internal sealed class PacketNode : IDisposable
             Spec = { NodeName = Name, Containers = [new() { Name = "main", Image = "none", Ports = [.. ports] }] },
         });
         stored.Status.PodIP = pod.Addresses[0];
-        stored.Status.PodIPs = [.. pod.Addresses.Select(static one => new PodIP { Ip = one })];
+        stored.Status.PodIPs = [.. pod.Addresses.Select(static address => new PodIP { Ip = address })];
         await _cluster.Client.UpdateStatusAsync(stored);
         return pod;
     }
@@ -58,7 +58,7 @@ internal sealed class PacketNode : IDisposable
     public void Dispose()
     {
         Proxy.Dispose();
-        _pods.ForEach(static one => one.Dispose());
+        _pods.ForEach(static pod => pod.Dispose());
         Machine.Dispose();
     }
 
@@ -84,6 +84,7 @@ internal sealed class PacketNode : IDisposable
                 $"CNI_PATH={_folder}/bin", $"{_folder}/bin/{plugin["type"]}",
             ],
             plugin.ToJsonString());
-        return [.. JsonNode.Parse(result)!["ips"]!.AsArray().Select(static one => $"{one!["address"]}".Split('/')[0])];
+        return [.. JsonNode.Parse(result)!["ips"]!.AsArray()
+            .Select(static item => $"{item!["address"]}".Split('/')[0])];
     }
 }

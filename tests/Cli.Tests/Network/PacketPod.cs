@@ -18,8 +18,8 @@ internal sealed class PacketPod : IDisposable
         _stream = Bind(SocketType.Stream);
         _datagrams = Bind(SocketType.Dgram);
         _stream.Listen();
-        _ = ServeAsync(AnswerStreamAsync);
-        _ = ServeAsync(AnswerDatagramAsync);
+        _ = ServeAsync(RespondToStreamAsync);
+        _ = ServeAsync(RespondToDatagramAsync);
     }
 
     public string Name { get; }
@@ -38,13 +38,13 @@ internal sealed class PacketPod : IDisposable
         Network.Dispose();
     }
 
-    private static async Task ServeAsync(Func<Task> answer)
+    private static async Task ServeAsync(Func<Task> response)
     {
         while (true)
         {
             try
             {
-                await answer();
+                await response();
             }
             catch (SocketException)
             {
@@ -64,19 +64,19 @@ internal sealed class PacketPod : IDisposable
         return socket;
     }
 
-    private async Task AnswerStreamAsync()
+    private async Task RespondToStreamAsync()
     {
         using Socket client = await _stream.AcceptAsync();
-        await client.SendAsync(AnswerTo(client.RemoteEndPoint!));
+        await client.SendAsync(RespondTo(client.RemoteEndPoint!));
     }
 
-    private async Task AnswerDatagramAsync()
+    private async Task RespondToDatagramAsync()
     {
         EndPoint client = (await _datagrams.ReceiveFromAsync(new byte[16], _datagrams.LocalEndPoint!)).RemoteEndPoint;
-        await _datagrams.SendToAsync(AnswerTo(client), client);
+        await _datagrams.SendToAsync(RespondTo(client), client);
     }
 
-    private byte[] AnswerTo(EndPoint client)
+    private byte[] RespondTo(EndPoint client)
     {
         IPAddress address = ((IPEndPoint)client).Address;
         return Encoding.UTF8.GetBytes($"{Name} {(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)}");

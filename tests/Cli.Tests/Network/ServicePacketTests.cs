@@ -58,7 +58,7 @@ internal sealed class ServicePacketTests
         string witness = (await _cluster.AddServiceAsync($"earlier{family}", null)).Spec.ClusterIP;
         await UntilAnsweredAsync(FirstPod, witness, 80, Calls.Refused);
 
-        Task<string> early = FirstPod.CallAsync(addresses[family], 80, patience: TimeSpan.FromSeconds(45));
+        Task<string> early = FirstPod.CallAsync(addresses[family], 80, timeout: TimeSpan.FromSeconds(45));
         await _cluster.AddServiceAsync(
             $"late{family}", spec => (spec.ClusterIP, spec.ClusterIPs) = (addresses[0], [.. addresses]), _pods[1]);
 
@@ -80,7 +80,7 @@ internal sealed class ServicePacketTests
         Service service = await _cluster.AddServiceAsync("open", static spec => spec.Type = "NodePort", _pods[2]);
         int port = service.Spec.Ports![0].NodePort;
 
-        foreach (string address in _nodes.SelectMany(static one => one.Addresses))
+        foreach (string address in _nodes.SelectMany(static node => node.Addresses))
         {
             await UntilAnsweredAsync(_cluster.Outside, address, port, "^c ");
         }
@@ -157,13 +157,13 @@ internal sealed class ServicePacketTests
         string address = (await _cluster.AddServiceAsync("busy", null, _pods)).Spec.ClusterIP;
         await UntilAnsweredAsync(FirstPod, address, 80, "^[abc] ");
         using var stop = new CancellationTokenSource();
-        List<string> answers = [];
+        List<string> responses = [];
         int calls = 0;
         var load = Task.Run(async () =>
         {
             while (!stop.IsCancellationRequested)
             {
-                answers.Add(await FirstPod.CallAsync(address, 80, patience: TimeSpan.FromSeconds(30)));
+                responses.Add(await FirstPod.CallAsync(address, 80, timeout: TimeSpan.FromSeconds(30)));
                 Interlocked.Increment(ref calls);
             }
         });
@@ -177,7 +177,7 @@ internal sealed class ServicePacketTests
 
         await stop.CancelAsync();
         await load;
-        Assert.That(answers.Distinct(), Is.All.Match("^[abc] "));
+        Assert.That(responses.Distinct(), Is.All.Match("^[abc] "));
     }
 
     [Test]

@@ -31,9 +31,9 @@ internal sealed class DatabaseTests
     [SetUp]
     public async Task StartAsync()
     {
-        if ((TestContainerd.Fault ?? PoweredDisk.Fault) is { } fault)
+        if ((TestContainerd.Error ?? PoweredDisk.Error) is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         _network = new NetworkNamespace();
@@ -147,7 +147,7 @@ internal sealed class DatabaseTests
             if (tries == 900)
             {
                 IReadOnlyList<Event> events = (await _client.ListAsync<Event>("default")).Items;
-                Assert.Fail($"{string.Join('\n', events.Select(static one => one.Message))}\n{_node.Text}");
+                Assert.Fail($"{string.Join('\n', events.Select(static candidate => candidate.Message))}\n{_node.Text}");
             }
 
             await Task.Delay(100);

@@ -14,9 +14,9 @@ internal sealed class ForeignPodsTests
     [Test]
     public async Task Node_OnARuntimeWithPods_StartsOnlyIfTheyAreItsOwn_OrItMayRemoveThem()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         using var machines = new LoopbackMachines();
@@ -55,6 +55,6 @@ internal sealed class ForeignPodsTests
     private static async Task<string[]> ListReadyAsync(CriRuntime runtime)
     {
         IReadOnlyList<RuntimeSandbox> all = await runtime.ListPodSandboxAsync("", CancellationToken.None);
-        return [.. all.Where(static one => one.IsReady).Select(static one => one.Id)];
+        return [.. all.Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Id)];
     }
 }

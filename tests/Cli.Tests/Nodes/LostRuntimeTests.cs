@@ -8,9 +8,9 @@ internal sealed class LostRuntimeTests
     [Test]
     public async Task Up_WithoutItsContainerRuntime_StopsInOrder()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         string directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;

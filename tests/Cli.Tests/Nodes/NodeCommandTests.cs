@@ -22,9 +22,9 @@ internal sealed class NodeCommandTests
     [SetUp]
     public async Task StartAsync()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         _directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
@@ -87,7 +87,7 @@ internal sealed class NodeCommandTests
         Assert.That(await ReadAsync(socket), Does.StartWith("\u0001lunch\n"));
 
         string[] Links() => Directory.GetFiles("/var/log/containers", "cook_default_main-*.log");
-        string link = Links().Single(one => new FileInfo(one).LinkTarget!.Contains(pod.Metadata.Uid));
+        string link = Links().Single(item => new FileInfo(item).LinkTarget!.Contains(pod.Metadata.Uid));
         await client.DeleteAsync(pod);
         string files = Path.Combine(_directory, "annex", "node", "pods");
         Assert.That(() => Directory.GetDirectories(files), Is.Empty.After(30_000, 50));

@@ -10,9 +10,9 @@ internal sealed class NodeFailoverTests
     [Test]
     public async Task Node_LearnsTheMasters_GoesOnAtAnother_AndWaitsWhileNoneAnswers()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         await using TestContainerd containerd = await TestContainerd.StartAsync();

@@ -24,7 +24,7 @@ internal sealed class PoweredDisk : IDisposable
     }
 
     /// <summary>Null if this machine can make one.</summary>
-    public static string? Fault => File.Exists("/dev/loop-control") && File.Exists("/sbin/mkfs.ext4")
+    public static string? Error => File.Exists("/dev/loop-control") && File.Exists("/sbin/mkfs.ext4")
         ? null
         : "a disk needs loop devices and e2fsprogs";
 

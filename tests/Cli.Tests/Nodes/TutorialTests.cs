@@ -17,7 +17,7 @@ internal sealed class TutorialTests
     public void RequirePrograms()
     {
         PacketCluster.IgnoreIfImpossible();
-        if (TestContainerd.Fault is { } reason)
+        if (TestContainerd.Error is { } reason)
         {
             Assert.Ignore(reason);
         }

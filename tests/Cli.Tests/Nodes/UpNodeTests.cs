@@ -19,9 +19,9 @@ internal sealed class UpNodeTests
     [SetUp]
     public async Task StartAsync()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         _directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
@@ -84,13 +84,13 @@ internal sealed class UpNodeTests
     private async Task<(int Code, string Text)> AskAsync(string? token, string path)
     {
         NodeStatus node = (await _client.GetAsync<Node>("", Environment.MachineName.ToLowerInvariant())).Status;
-        string address = node.Addresses!.First(static one => one.Type == "InternalIP").Address;
-        using X509Certificate2 authority =
+        string address = node.Addresses!.First(static address => address.Type == "InternalIP").Address;
+        using X509Certificate2 ca =
             X509CertificateLoader.LoadCertificateFromFile(Path.Combine(_directory, "pki", "serving-ca.crt"));
         var trust = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { authority },
+            CustomTrustStore = { ca },
             RevocationMode = X509RevocationMode.NoCheck,
         };
         using var http = new HttpMessageInvoker(

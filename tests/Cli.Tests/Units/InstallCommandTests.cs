@@ -104,7 +104,7 @@ internal sealed class InstallCommandTests : IDisposable
         Assert.That(code, Is.Zero, text);
         string unit = await File.ReadAllTextAsync(Unit);
         Assert.That(join[1..].Where(word => unit.Contains(word, StringComparison.Ordinal)), Is.Empty);
-        string start = unit.Split('\n').Single(static one => one.StartsWith("ExecStart=", StringComparison.Ordinal));
+        string start = unit.Split('\n').Single(static item => item.StartsWith("ExecStart=", StringComparison.Ordinal));
         string[] words = [.. start["ExecStart=".Length..].Split(' ').Select(static word => word.Trim('"'))];
         using var service = KeelsonProcess.StartWrapped(words[0], words[1..]);
         await service.WaitForLineAsync("Ctrl+C");

@@ -41,7 +41,7 @@ public sealed class DeltasTests
             delta.Notify(handler);
         }
 
-        Assert.That(handler.Faults, Is.Empty);
+        Assert.That(handler.Errors, Is.Empty);
         Assert.That(handler.ToString(), Is.EqualTo(told));
         Assert.That(handler.View.GetValueOrDefault("x"), Is.SameAs(state));
     }

@@ -38,7 +38,7 @@ public sealed class InformerPropertyTests
             world.Maps.Lister.List().Select(static map => map.Metadata.ResourceVersion), Is.EquivalentTo(expected));
         foreach (RecordingHandler handler in handlers)
         {
-            Assert.That(handler.Faults, Is.Empty);
+            Assert.That(handler.Errors, Is.Empty);
             Assert.That(
                 handler.View.Values.Select(static map => map.Metadata.ResourceVersion), Is.EquivalentTo(expected));
         }

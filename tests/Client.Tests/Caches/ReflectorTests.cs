@@ -22,7 +22,7 @@ public sealed class ReflectorTests
         world.Informers.For<Pod>();
         await world.StartAsync();
         Assert.That(
-            world.Server.Requests.Where(static one => one.StartsWith("list")),
+            world.Server.Requests.Where(static request => request.StartsWith("list")),
             Is.EquivalentTo(new[] { "list 0 limit 500", "list  limit 500" }));
     });
 

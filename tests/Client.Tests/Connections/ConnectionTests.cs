@@ -33,8 +33,8 @@ public sealed class ConnectionTests
         string own = await File.ReadAllTextAsync(_server.KubeconfigPath);
         await File.WriteAllTextAsync(
             path, own.Replace("client-key-data:", $"<<: {{{fields}}}\n    client-key-data:", StringComparison.Ordinal));
-        Exception? fault = await VirtualThread.CatchAsync(ApiClient.FromKubeconfig(path).ListAsync<Secret>());
-        Assert.That(fault?.Message, isAllowed ? Is.Null : Does.Contain("User \"guest\" cannot list"));
+        Exception? error = await VirtualThread.CatchAsync(ApiClient.FromKubeconfig(path).ListAsync<Secret>());
+        Assert.That(error?.Message, isAllowed ? Is.Null : Does.Contain("User \"guest\" cannot list"));
     }
 
     [TestCase("")]
@@ -46,8 +46,8 @@ public sealed class ConnectionTests
         string space = $"names-{name.Length}";
         await client.CreateAsync(new Namespace { Metadata = { Name = space } });
         await client.CreateAsync(new ConfigMap { Metadata = { Namespace = space, Name = "kept" } });
-        Exception? fault = await VirtualThread.CatchAsync(client.DeleteAsync<ConfigMap>(space, name));
-        Assert.That((fault as ApiException)?.Reason, Is.EqualTo("BadRequest"));
+        Exception? error = await VirtualThread.CatchAsync(client.DeleteAsync<ConfigMap>(space, name));
+        Assert.That((error as ApiException)?.Reason, Is.EqualTo("BadRequest"));
         Assert.That(await client.FindAsync<ConfigMap>(space, "kept"), Is.Not.Null);
     }
 
@@ -73,12 +73,12 @@ public sealed class ConnectionTests
         await using TestServer other = await TestServer.StartAsync();
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(_server.KubeconfigPath, null) with
         {
-            Authorities = ConfigurationFiles.ReadKubeconfig(other.KubeconfigPath, null).Authorities,
+            CABundle = ConfigurationFiles.ReadKubeconfig(other.KubeconfigPath, null).CABundle,
         };
         var client = new ApiClient(ServerConnector.Connect(access, "tests", TimeProvider.System));
-        Exception? fault = await VirtualThread.CatchAsync(client.GetAsync<Namespace>("", "default"));
-        Assert.That(fault, Is.TypeOf<HttpRequestException>());
-        Assert.That(fault!.InnerException?.Message, Does.Contain("certificate"));
+        Exception? error = await VirtualThread.CatchAsync(client.GetAsync<Namespace>("", "default"));
+        Assert.That(error, Is.TypeOf<HttpRequestException>());
+        Assert.That(error!.InnerException?.Message, Does.Contain("certificate"));
     }
 
     /// <summary>Whoever follows the server goes on then, instead of reading everything again.</summary>
@@ -92,8 +92,8 @@ public sealed class ConnectionTests
         access = access with { Server = new UriBuilder(access.Server) { Port = port }.Uri };
         var client = new ApiClient(
             ServerConnector.Connect(access, "tests", TimeProvider.System, TimeSpan.FromSeconds(2)));
-        Exception? fault = await VirtualThread.CatchAsync(client.GetAsync<Namespace>("", "default"));
-        Assert.That(fault, Is.TypeOf<HttpRequestException>());
+        Exception? error = await VirtualThread.CatchAsync(client.GetAsync<Namespace>("", "default"));
+        Assert.That(error, Is.TypeOf<HttpRequestException>());
     }
 
     /// <summary>Method: a relay on the way stops passing bytes on, but keeps the connection open.</summary>
@@ -106,8 +106,8 @@ public sealed class ConnectionTests
         var client = new ApiClient(
             ServerConnector.Connect(access, "tests", TimeProvider.System, TimeSpan.FromSeconds(2)));
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        Exception? fault = await VirtualThread.CatchAsync(WatchAsync(client, relay.Silence, limit.Token));
-        Assert.That(fault, Is.InstanceOf<IOException>(), $"{fault}");
+        Exception? error = await VirtualThread.CatchAsync(WatchAsync(client, relay.Silence, limit.Token));
+        Assert.That(error, Is.InstanceOf<IOException>(), $"{error}");
     }
 
     private static async Task WatchAsync(ApiClient client, Action onEvent, CancellationToken cancellation)

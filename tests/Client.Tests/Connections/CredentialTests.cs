@@ -19,7 +19,7 @@ public sealed class CredentialTests
     public async Task TokenFile_IsReadAgain_AfterAMinuteOrARefusal()
     {
         string path = Path.Combine(_folder, "token");
-        var server = new Answers();
+        var server = new Responses();
         using HttpMessageInvoker client = Connect(new RotatingToken(path, _time), server);
         await File.WriteAllTextAsync(path, "one\n");
         await SendAsync(client);
@@ -48,7 +48,7 @@ public sealed class CredentialTests
     public async Task TokenFile_MissingOrEmpty_LeavesTheTokenBefore()
     {
         string path = Path.Combine(_folder, "token");
-        var server = new Answers { Status = HttpStatusCode.Unauthorized };
+        var server = new Responses { Status = HttpStatusCode.Unauthorized };
         using HttpMessageInvoker client = Connect(new RotatingToken(path, _time, fallback: "first"), server);
         await SendAsync(client);
         await File.WriteAllTextAsync(path, "one");
@@ -72,7 +72,7 @@ public sealed class CredentialTests
             Arguments = ["-c", Script, "sh", "a b"],
             Environment = [("COUNTS", Path.Combine(_folder, "counts"))],
         };
-        var server = new Answers();
+        var server = new Responses();
         using HttpMessageInvoker client = Connect(new PluginCredentials(plugin, _time), server);
         await Task.WhenAll(SendAsync(client), SendAsync(client));
         _time.Pass(TimeSpan.FromMinutes(61));
@@ -95,7 +95,7 @@ public sealed class CredentialTests
     public async Task PluginThatFails_IsAnError_AndIsRunAgain(string script, string message)
     {
         var plugin = new CredentialPlugin("sh", "client.authentication.k8s.io/v1") { Arguments = ["-c", script] };
-        using HttpMessageInvoker client = Connect(new PluginCredentials(plugin, _time), new Answers());
+        using HttpMessageInvoker client = Connect(new PluginCredentials(plugin, _time), new Responses());
         Exception? first = await VirtualThread.CatchAsync(SendAsync(client));
         Exception? second = await VirtualThread.CatchAsync(SendAsync(client));
         Assert.That(first, Is.TypeOf<HttpRequestException>().With.Message.StartsWith(message));
@@ -109,9 +109,9 @@ public sealed class CredentialTests
         {
             InstallHint = "ask Ann",
         };
-        using HttpMessageInvoker client = Connect(new PluginCredentials(plugin, _time), new Answers());
-        Exception? fault = await VirtualThread.CatchAsync(SendAsync(client));
-        Assert.That(fault?.Message, Is.EqualTo(
+        using HttpMessageInvoker client = Connect(new PluginCredentials(plugin, _time), new Responses());
+        Exception? error = await VirtualThread.CatchAsync(SendAsync(client));
+        Assert.That(error?.Message, Is.EqualTo(
             "getting credentials: exec: executable keelson-no-such-program not found\n\nask Ann"));
     }
 
@@ -125,7 +125,7 @@ public sealed class CredentialTests
     }
 
     /// <summary>Stands for a server; nothing is sent.</summary>
-    private sealed class Answers : HttpMessageHandler
+    private sealed class Responses : HttpMessageHandler
     {
         public HttpStatusCode Status { get; set; } = HttpStatusCode.OK;
 

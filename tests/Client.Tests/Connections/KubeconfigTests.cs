@@ -123,7 +123,7 @@ public sealed class KubeconfigTests
               client-key: ann.pem}}]
             """);
         Assert.That(
-            (access.Authorities.Text, access.Certificate.Text, access.TokenFile),
+            (access.CABundle.Text, access.Certificate.Text, access.TokenFile),
             Is.EqualTo(("authorities", "from the data", Path.Combine(_folder, "t"))));
     }
 
@@ -147,7 +147,7 @@ public sealed class KubeconfigTests
         };
         ServerAccess access = ConfigurationFiles.ReadInCluster(environment.GetValueOrDefault, _folder);
         Assert.That(
-            (access.Server.AbsoluteUri, access.Authorities.Text, access.TokenFile),
+            (access.Server.AbsoluteUri, access.CABundle.Text, access.TokenFile),
             Is.EqualTo(("https://[::1]:25001/", "authorities", Path.Combine(_folder, "token"))));
         Assert.That(
             () => ConfigurationFiles.ReadInCluster(static _ => null, _folder),

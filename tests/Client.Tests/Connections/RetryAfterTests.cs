@@ -13,10 +13,10 @@ public sealed class RetryAfterTests
     [TestCase("429 200", 1, 429)]
     [TestCase("409! 200", 1, 409)]
     [TestCase("429! 429! 429! 429! 429! 429! 429! 429! 429! 429! 429! 200", 11, 429)]
-    public void Request_IsSentAgain_WhenTheServerAsksForIt(string answers, int requests, int code) =>
+    public void Request_IsSentAgain_WhenTheServerAsksForIt(string responses, int requests, int code) =>
         VirtualThread.Run(async time =>
         {
-            var server = new Answers(answers.Split(' '));
+            var server = new Responses(responses.Split(' '));
             using var client = new HttpMessageInvoker(new RetryAfterHandler(time, server));
             using var request = new HttpRequestMessage(HttpMethod.Post, "http://127.0.0.1/")
             {
@@ -29,18 +29,18 @@ public sealed class RetryAfterTests
         });
 
     /// <summary>Stands for a server; nothing is sent.</summary>
-    private sealed class Answers(string[] answers) : HttpMessageHandler
+    private sealed class Responses(string[] responses) : HttpMessageHandler
     {
         public List<string> Bodies { get; } = [];
 
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            string answer = answers[Bodies.Count];
+            string reply = responses[Bodies.Count];
             Bodies.Add(await request.Content!.ReadAsStringAsync(cancellationToken));
-            var response = new HttpResponseMessage((HttpStatusCode)int.Parse(answer.TrimEnd('!')));
+            var response = new HttpResponseMessage((HttpStatusCode)int.Parse(reply.TrimEnd('!')));
             response.Headers.RetryAfter =
-                answer.EndsWith('!') ? new RetryConditionHeaderValue(TimeSpan.FromSeconds(2)) : null;
+                reply.EndsWith('!') ? new RetryConditionHeaderValue(TimeSpan.FromSeconds(2)) : null;
             return response;
         }
     }

@@ -65,8 +65,8 @@ public sealed class TransportTests
     public async Task ServerName_IsAskedFor_AndChecked()
     {
         Assert.That(await AskAsync(Connect(cluster: "tls-server-name: server")), Has.Member("TLS: for server"));
-        Exception? fault = await VirtualThread.CatchAsync(AskAsync(Connect(cluster: "tls-server-name: other")));
-        Assert.That(fault?.InnerException?.Message, Does.Contain("RemoteCertificateNameMismatch"));
+        Exception? error = await VirtualThread.CatchAsync(AskAsync(Connect(cluster: "tls-server-name: other")));
+        Assert.That(error?.InnerException?.Message, Does.Contain("RemoteCertificateNameMismatch"));
     }
 
     [Test]
@@ -155,10 +155,10 @@ public sealed class TransportTests
             $"{Plugin}, interactiveMode: Never, provideClusterInfo: {asks}}}",
             "tls-server-name: server, disable-compression: true, extensions: "
             + "[{name: client.authentication.k8s.io/exec, extension: {zone: '1', tries: [2, true, null]}}]"));
-        string authority = Convert.ToBase64String(await File.ReadAllBytesAsync(Path.Combine(_folder, "ca.pem")));
+        string ca = Convert.ToBase64String(await File.ReadAllBytesAsync(Path.Combine(_folder, "ca.pem")));
         string cluster = $$"""
             "cluster": {"server": "https://127.0.0.1:{{_server.Port}}", "tls-server-name": "server",
-              "disable-compression": true, "certificate-authority-data": "{{authority}}",
+              "disable-compression": true, "certificate-authority-data": "{{ca}}",
               "config": {"zone": "1", "tries": [2, true, null]} },
             """;
         string told = await File.ReadAllTextAsync(Path.Combine(_folder, "told"));

@@ -92,9 +92,9 @@ public sealed class LeaderElectorTests
     public void FailedWork_EndsTheTerm_AndTellsTheCaller() => VirtualThread.Run(async time =>
     {
         var server = new StoredObjects();
-        Exception? fault = await VirtualThread.CatchAsync(NewElector(server, time, "a").RunAsync(
+        Exception? error = await VirtualThread.CatchAsync(NewElector(server, time, "a").RunAsync(
             static _ => throw new InvalidOperationException("broken"), CancellationToken.None));
-        Assert.That(fault?.Message, Is.EqualTo("broken"));
+        Assert.That(error?.Message, Is.EqualTo("broken"));
         Assert.That(SpecIn(server).HolderIdentity, Is.Empty);
     });
 
@@ -153,10 +153,10 @@ public sealed class LeaderElectorTests
     public void TimesThatDoNotFit_AreRefused()
     {
         var options = new LeaderElectionOptions { Namespace = "a", Name = "b", Identity = "c" };
-        ArgumentException? fault = Assert.Throws<ArgumentException>(() => new LeaderElector(
+        ArgumentException? error = Assert.Throws<ArgumentException>(() => new LeaderElector(
             new ApiClient(new StoredObjects()), options with { RenewDeadline = TimeSpan.FromSeconds(15) },
             TimeProvider.System, NullLogger.Instance));
-        Assert.That(fault!.Message, Is.EqualTo("leaseDuration must be greater than renewDeadline"));
+        Assert.That(error!.Message, Is.EqualTo("leaseDuration must be greater than renewDeadline"));
     }
 
     private static LeaderElector NewElector(IApiConnection server, TimeProvider time, string identity) => new(

@@ -16,13 +16,13 @@ public sealed class FailoverTests
     [TestCase("Killed")]
     [TestCase("Paused")]
     [TestCase("WithoutMajority")]
-    public void Watch_GoesOnAtTheNextMaster_WithoutAGap(string fault) => VirtualThread.Run(async time =>
+    public void Watch_GoesOnAtTheNextMaster_WithoutAGap(string error) => VirtualThread.Run(async time =>
     {
         var cluster = new Cluster(time, "10.0.0.1,10.0.0.2");
         _ = cluster.WatchAsync("1");
         cluster.Stored.Add("b");
         await Task.Delay(FewSeconds, time);
-        cluster.First.State = Enum.Parse<Health>(fault);
+        cluster.First.State = Enum.Parse<Health>(error);
         cluster.Stored.AddRange(["c", "d"]);
         await Task.Delay(FewSeconds, time);
         Assert.That(string.Concat(cluster.Seen), Is.EqualTo("bcd"));
@@ -31,20 +31,20 @@ public sealed class FailoverTests
     [TestCase("Killed")]
     [TestCase("Paused")]
     [TestCase("WithoutMajority")]
-    public void Read_IsAnsweredByTheNextMaster(string fault) => VirtualThread.Run(async time =>
+    public void Read_IsAnsweredByTheNextMaster(string error) => VirtualThread.Run(async time =>
     {
         var cluster = new Cluster(time, "10.0.0.1,10.0.0.2");
         await cluster.ReadAsync();
-        cluster.First.State = Enum.Parse<Health>(fault);
+        cluster.First.State = Enum.Parse<Health>(error);
         await cluster.ReadAsync().WaitAsync(FewSeconds, time);
     });
 
     [TestCase("Killed")]
     [TestCase("Paused")]
-    public void Write_ThatMayHaveArrived_IsNotRepeated(string fault) => VirtualThread.Run(async time =>
+    public void Write_ThatMayHaveArrived_IsNotRepeated(string error) => VirtualThread.Run(async time =>
     {
         var cluster = new Cluster(time, "10.0.0.1,10.0.0.2");
-        cluster.First.AfterWrite = Enum.Parse<Health>(fault);
+        cluster.First.AfterWrite = Enum.Parse<Health>(error);
         Assert.That(await VirtualThread.CatchAsync(cluster.WriteAsync("b")), Is.TypeOf<HttpRequestException>());
         await cluster.WriteAsync("c");
         Assert.That(string.Concat(cluster.Stored), Is.EqualTo("abc"));
@@ -136,7 +136,8 @@ public sealed class FailoverTests
             servers.Learn([new IPEndPoint(IPAddress.Loopback, port)]);
         }
 
-        Assert.That(servers.Learned.Select(static one => one.Port), Is.EqualTo(Enumerable.Range(25, 16).Reverse()));
+        Assert.That(
+            servers.Learned.Select(static endpoint => endpoint.Port), Is.EqualTo(Enumerable.Range(25, 16).Reverse()));
     }
 
     private sealed class Cluster

@@ -8,10 +8,10 @@ internal sealed class ServerLinkTests
 {
     [TestCase("kms-providers", null)]
     [TestCase("etcd", "it is not ready")]
-    public async Task Probe_OfAServerWithAFailingCheck_FailsUnlessItIsThatOfKeys(string check, string? fault)
+    public async Task Probe_OfAServerWithAFailingCheck_FailsUnlessItIsThatOfKeys(string check, string? error)
     {
         using var link = ServerLink.Over(new Uri("https://master.test"), new FailingCheck(check), TimeProvider.System);
-        Assert.That(await link.ProbeAsync(CancellationToken.None), Is.EqualTo(fault));
+        Assert.That(await link.ProbeAsync(CancellationToken.None), Is.EqualTo(error));
     }
 
     private sealed class FailingCheck(string name) : HttpMessageHandler

@@ -30,7 +30,7 @@ internal sealed class InformerWorld
         var world = new InformerWorld(time);
         await test(world);
         await world.Informers.DisposeAsync();
-        Assert.That(world.Handler.Faults, Is.Empty);
+        Assert.That(world.Handler.Errors, Is.Empty);
     });
 
     public async Task StartAsync()

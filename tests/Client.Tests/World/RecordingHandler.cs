@@ -12,7 +12,7 @@ internal sealed class RecordingHandler : IObjectHandler<ConfigMap>
     /// <summary>"+a1", "a1>a2", "-a2": name and value.</summary>
     public List<string> Notes { get; } = [];
 
-    public List<string> Faults { get; } = [];
+    public List<string> Errors { get; } = [];
 
     /// <summary>What a program knows that only listens.</summary>
     public Dictionary<string, ConfigMap> View { get; } = [];
@@ -48,11 +48,11 @@ internal sealed class RecordingHandler : IObjectHandler<ConfigMap>
 
     private static long VersionOf(ConfigMap value) => long.Parse(value.Metadata.ResourceVersion);
 
-    private void Require(bool condition, string fault)
+    private void Require(bool condition, string error)
     {
         if (!condition)
         {
-            Faults.Add($"{Notes[^1]}: {fault}");
+            Errors.Add($"{Notes[^1]}: {error}");
         }
     }
 

@@ -10,9 +10,9 @@ internal sealed class Relay(IApiConnection server, StoredObjects network) : IApi
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
     {
         await network.OnRequest(request, cancellation);
-        ApiDocument answer = await server.SendAsync(request, CancellationToken.None);
+        ApiDocument response = await server.SendAsync(request, CancellationToken.None);
         await network.OnRequest(request, cancellation);
-        return answer;
+        return response;
     }
 
     public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>

@@ -9,7 +9,7 @@ internal sealed class ScriptedServer : IApiConnection
 {
     private readonly SortedDictionary<string, ConfigMap> _objects = new(StringComparer.Ordinal);
     private readonly List<WatchEvent<KubernetesObject>> _history = [];
-    private readonly Queue<Exception> _faults = new();
+    private readonly Queue<Exception> _errors = new();
     private readonly List<Waiter<bool>> _watchers = [];
     private Exception? _end;
     private int _cuts;
@@ -67,7 +67,7 @@ internal sealed class ScriptedServer : IApiConnection
     public void Compact() => Oldest = Version;
 
     /// <summary>The next requests fail, one with each error.</summary>
-    public void Fail(params Exception[] errors) => Array.ForEach(errors, _faults.Enqueue);
+    public void Fail(params Exception[] errors) => Array.ForEach(errors, _errors.Enqueue);
 
     public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) =>
         throw new NotSupportedException();
@@ -150,9 +150,9 @@ internal sealed class ScriptedServer : IApiConnection
 
     private void ThrowFault()
     {
-        if (_faults.TryDequeue(out Exception? fault))
+        if (_errors.TryDequeue(out Exception? error))
         {
-            throw fault;
+            throw error;
         }
     }
 }

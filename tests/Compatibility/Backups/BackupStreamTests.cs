@@ -74,10 +74,10 @@ public sealed class BackupStreamTests
         using StoreProcess ours = KeelsonTool.StartRestored(Backup, bump);
         foreach (ServerProcess server in new ServerProcess[] { theirs, ours })
         {
-            using JsonDocument answer = JsonDocument.Parse(
+            using JsonDocument response = JsonDocument.Parse(
                 server.Etcdctl("put", "a", "3", "-w", "json").RequireSuccess());
             Assert.That(
-                answer.RootElement.GetProperty("header").GetProperty("revision").GetInt64(),
+                response.RootElement.GetProperty("header").GetProperty("revision").GetInt64(),
                 Is.EqualTo(1004), server.GetType().Name);
             Assert.That(
                 server.Etcdctl("get", "a", "--rev", "3").Errors,

@@ -93,12 +93,12 @@ public sealed class OurSnapshotTests
 
     private static void RequireEqual(EtcdProcess etcd, ModelHistory history)
     {
-        using JsonDocument answer = JsonDocument.Parse(All(etcd));
+        using JsonDocument response = JsonDocument.Parse(All(etcd));
         Assert.That(
-            answer.RootElement.GetProperty("header").GetProperty("revision").GetInt64(),
+            response.RootElement.GetProperty("header").GetProperty("revision").GetInt64(),
             Is.EqualTo(history.Current.Value));
         IReadOnlyDictionary<string, byte[]> live = history.Live;
-        List<JsonElement> served = answer.RootElement.TryGetProperty("kvs", out JsonElement kvs)
+        List<JsonElement> served = response.RootElement.TryGetProperty("kvs", out JsonElement kvs)
             ? [.. kvs.EnumerateArray()]
             : [];
         Assert.That(served, Has.Count.EqualTo(live.Count));
@@ -126,8 +126,8 @@ public sealed class OurSnapshotTests
 
     private static long HeaderRevision(CommandResult result)
     {
-        using JsonDocument answer = JsonDocument.Parse(result.RequireSuccess());
-        return answer.RootElement.GetProperty("header").GetProperty("revision").GetInt64();
+        using JsonDocument response = JsonDocument.Parse(result.RequireSuccess());
+        return response.RootElement.GetProperty("header").GetProperty("revision").GetInt64();
     }
 
     private static uint AskForHash(EtcdProcess etcd) => uint.Parse(

@@ -33,7 +33,7 @@ internal sealed class EtcdConnection : IDisposable
     public async Task<OperationResult> SendAsync(Operation operation)
     {
         using HttpRequestMessage request = Request(MethodOf(operation), RequestEncoder.Encode(operation));
-        using HttpResponseMessage response = await AnswerAsync(operation, request);
+        using HttpResponseMessage response = await RespondAsync(operation, request);
         byte[] body = await response.Content.ReadAsByteArrayAsync();
         string status = Header(response, "grpc-status");
         if (status == "0")
@@ -48,7 +48,7 @@ internal sealed class EtcdConnection : IDisposable
     }
 
     /// <summary>Sends one message and returns the result; of a streaming call the first response.</summary>
-    public async Task<WireAnswer> CallAsync(string method, byte[] message, bool wantsLeader = false)
+    public async Task<WireResponse> CallAsync(string method, byte[] message, bool wantsLeader = false)
     {
         using HttpRequestMessage request = Request(method, message);
         if (wantsLeader)
@@ -59,16 +59,16 @@ internal sealed class EtcdConnection : IDisposable
         using HttpResponseMessage response = await _client.SendAsync(request);
         byte[] body = await response.Content.ReadAsByteArrayAsync();
         string text = Uri.UnescapeDataString(Header(response, "grpc-message"));
-        return new WireAnswer(
+        return new WireResponse(
             Header(response, "grpc-status"), text, body.Length == 0 ? [] : Unframe(body).ToArray());
     }
 
     /// <summary>The hash of all versions up to a revision.</summary>
     public async Task<uint> HashKVAsync(long revision)
     {
-        WireAnswer answer = await CallAsync("Maintenance/HashKV", new MessageBytes().Int64(1, revision).ToArray());
-        Assert.That(answer.Status, Is.EqualTo("0"), answer.Text);
-        return (uint)answer.Number(HashField);
+        WireResponse response = await CallAsync("Maintenance/HashKV", new MessageBytes().Int64(1, revision).ToArray());
+        Assert.That(response.Status, Is.EqualTo("0"), response.Text);
+        return (uint)response.Number(HashField);
     }
 
     /// <summary>Sends one request on a stream and returns its first responses.</summary>
@@ -89,15 +89,15 @@ internal sealed class EtcdConnection : IDisposable
         {
             var header = new byte[FrameHeaderBytes];
             await body.ReadExactlyAsync(header, timeout.Token);
-            var answer = new byte[BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1))];
-            await body.ReadExactlyAsync(answer, timeout.Token);
-            messages.Add(answer);
+            var reply = new byte[BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1))];
+            await body.ReadExactlyAsync(reply, timeout.Token);
+            messages.Add(reply);
         }
 
         return messages;
     }
 
-    private async Task<HttpResponseMessage> AnswerAsync(Operation operation, HttpRequestMessage request)
+    private async Task<HttpResponseMessage> RespondAsync(Operation operation, HttpRequestMessage request)
     {
         try
         {

@@ -81,9 +81,9 @@ internal sealed class RawConnection : IDisposable
             }
         }
 
-        if (frame.Acknowledgement is { } answer)
+        if (frame.Acknowledgement is { } response)
         {
-            _stream.Write(answer);
+            _stream.Write(response);
         }
     }
 }

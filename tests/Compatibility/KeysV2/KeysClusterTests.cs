@@ -6,7 +6,7 @@ namespace Keelson.Compatibility.KeysV2;
 /// <summary>The tree of the v2 API is one for the whole cluster, whatever happens to its leader.</summary>
 public sealed class KeysClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     [Test]
     [RetryOnTakenPort]
@@ -23,10 +23,10 @@ public sealed class KeysClusterTests
         cluster.Kill(leader);
         await WriteAsync(survivors[0], "PUT /v2/keys/dir/b value=2");
         await WriteAsync(survivors[1], "DELETE /v2/keys/dir?recursive=true");
-        string[][] seen = [.. await Task.WhenAll(streams).WaitAsync(Patience)];
+        string[][] seen = [.. await Task.WhenAll(streams).WaitAsync(WaitTimeout)];
 
         cluster.Start(leader);
-        string[] replayed = await ReadAsync(sessions[leader], 4).WaitAsync(Patience);
+        string[] replayed = await ReadAsync(sessions[leader], 4).WaitAsync(WaitTimeout);
         Assert.Multiple(() =>
         {
             Assert.That(seen[0], Has.Some.Contains("\"expire\"").And.Some.Contains("/dir/b"));
@@ -66,18 +66,18 @@ public sealed class KeysClusterTests
             // Without a quorum, a member may not know the key yet.
             string[] parts = (await session.SendAsync("GET /v2/keys/count?quorum=true")).Split("\"value\":\"");
             int value = int.Parse(parts[1].Split('"')[0], CultureInfo.InvariantCulture);
-            string answer = await session.SendAsync($"PUT /v2/keys/count value={value + 1}&prevValue={value}");
-            done += answer.StartsWith("200", StringComparison.Ordinal) ? 1 : 0;
+            string response = await session.SendAsync($"PUT /v2/keys/count value={value + 1}&prevValue={value}");
+            done += response.StartsWith("200", StringComparison.Ordinal) ? 1 : 0;
         }
     }
 
     /// <summary>While there is no leader, writes fail; they are repeated until one is there.</summary>
     private static async Task WriteAsync(KeysSession session, string request)
     {
-        string answer = await session.SendAsync(request);
-        while (!answer.StartsWith("20", StringComparison.Ordinal))
+        string response = await session.SendAsync(request);
+        while (!response.StartsWith("20", StringComparison.Ordinal))
         {
-            answer = await session.SendAsync(request);
+            response = await session.SendAsync(request);
         }
     }
 
@@ -90,7 +90,7 @@ public sealed class KeysClusterTests
         var lines = new string[count];
         for (int line = 0; line < count; line++)
         {
-            lines[line] = KeysAnswer.Of((await reader.ReadLineAsync())!);
+            lines[line] = KeysResponse.Of((await reader.ReadLineAsync())!);
         }
 
         return lines;

@@ -36,7 +36,7 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     public async Task<string> SendAsync(string request)
     {
         using HttpResponseMessage response = await _http.SendAsync(Parse(request));
-        return KeysAnswer.Of(response, await response.Content.ReadAsStringAsync());
+        return KeysResponse.Of(response, await response.Content.ReadAsStringAsync());
     }
 
     /// <summary>Begins a request that waits: when this returns, the server has taken notice of it.</summary>
@@ -48,7 +48,7 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     {
         using HttpResponseMessage response = await BeginAsync(wait);
         await SendAsync(change);
-        return KeysAnswer.Of(response, await response.Content.ReadAsStringAsync().WaitAsync(RequestTimeout));
+        return KeysResponse.Of(response, await response.Content.ReadAsStringAsync().WaitAsync(RequestTimeout));
     }
 
     public void Dispose() => _http.Dispose();

@@ -103,8 +103,8 @@ public sealed partial class KeysV2Tests
     private static async Task<(string Expected, string Actual)> SendAsync(
         KeysSession expected, KeysSession actual, string request)
     {
-        string[] answers = await Task.WhenAll(expected.SendAsync(request), actual.SendAsync(request));
-        return (answers[0], answers[1]);
+        string[] responses = await Task.WhenAll(expected.SendAsync(request), actual.SendAsync(request));
+        return (responses[0], responses[1]);
     }
 
     private async Task CompareAsync(IEnumerable<string> requests)

@@ -5,7 +5,7 @@ namespace Keelson.Compatibility.Kubectl;
 /// </summary>
 public sealed class CustomResourceTests
 {
-    private const string Patience = "--timeout=25s";
+    private const string WaitTimeout = "--timeout=25s";
     private const string Definition = """
         apiVersion: apiextensions.k8s.io/v1
         kind: CustomResourceDefinition
@@ -55,8 +55,8 @@ public sealed class CustomResourceTests
               ownerReferences: [{apiVersion: example.com/v1, kind: Widget, name: a, uid: {{uid}} }]
             """);
         server.Kubectl("delete", "-n", "shop", "widget/a");
-        server.Kubectl("wait", "-n", "shop", "--for=delete", "configmap/part", Patience);
-        server.Kubectl("delete", "namespace", "shop", Patience);
+        server.Kubectl("wait", "-n", "shop", "--for=delete", "configmap/part", WaitTimeout);
+        server.Kubectl("delete", "namespace", "shop", WaitTimeout);
         Assert.That(server.Kubectl("get", "widgets", "-A", "-o", "name"), Is.Empty);
     }
 }

@@ -41,12 +41,12 @@ public sealed class LocalCloudTests
         server.Kubectl("wait", "service/web", "--for=jsonpath={.status.loadBalancer.ingress[0].ip}=127.0.38.1");
         server.Kubectl("patch", "service", "web", "-p", """{"spec":{"ports":[{"port":21038,"nodePort":31038}]}}""");
 
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!nodePort.Pending())
         {
             using var client = new TcpClient();
-            await client.ConnectAsync("127.0.38.1", 21038, patience.Token);
-            await Task.Delay(20, patience.Token);
+            await client.ConnectAsync("127.0.38.1", 21038, timeout.Token);
+            await Task.Delay(20, timeout.Token);
         }
 
         server.Kubectl("delete", "service", "web");
@@ -59,10 +59,10 @@ public sealed class LocalCloudTests
     [TestCase("""{"machines":{"a":{"zones":"b"}}}""", "\"zones\" is not known; there are region, zone")]
     [TestCase("""{"machines":{"a":{"zone":"b c"}}}""", "the zone \"b c\" of a cannot be the value of a label")]
     [TestCase("""{"machines":{},"balancerAddress":"12"}""", "\"12\" is not an address")]
-    public void File_WithAMistake_IsRefusedAtTheStart(string content, string fault)
+    public void File_WithAMistake_IsRefusedAtTheStart(string content, string error)
     {
         File.WriteAllText(_file, content);
         using var command = RunningCommand.Start(PeerPrograms.Keelson(["controllers", "--cloud-config", _file]));
-        Assert.That(command.WaitForEnd().Errors, Does.Contain(fault));
+        Assert.That(command.WaitForEnd().Errors, Does.Contain(error));
     }
 }

@@ -43,7 +43,7 @@ internal sealed record RegistrySample(string Key, byte[] Value)
         switch (value)
         {
             case JsonArray all:
-                all.ToList().ForEach(one => Write(output, number, one!));
+                all.ToList().ForEach(item => Write(output, number, item!));
                 break;
             case JsonObject fields:
                 output.WriteTag(number, WireFormat.WireType.LengthDelimited);

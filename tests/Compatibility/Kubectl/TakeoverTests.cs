@@ -96,11 +96,11 @@ public sealed class TakeoverTests
     public async Task Keys_ThatOthersKeep_AreLeftAlone()
     {
         RegistrySample[] theirs =
-            [.. RegistrySample.ReadAll().Where(static one => Others.Any(one.Key.StartsWith))];
+            [.. RegistrySample.ReadAll().Where(static sample => Others.Any(sample.Key.StartsWith))];
         Assert.That(theirs, Has.Length.EqualTo(5));
-        foreach (RegistrySample one in theirs)
+        foreach (RegistrySample candidate in theirs)
         {
-            Assert.That(await ReadAsync(one.Key), Is.EqualTo(one.Value), one.Key);
+            Assert.That(await ReadAsync(candidate.Key), Is.EqualTo(candidate.Value), candidate.Key);
         }
     }
 

@@ -230,9 +230,9 @@ internal sealed partial class ClusterProcesses : IDisposable
         static bool IsReady(RunningCommand member) => member.Errors.Contains(ReadyLine, StringComparison.Ordinal);
 
         SpinWait.SpinUntil(
-            () => members.Any(static one => one.HasEnded) || members.All(IsReady), TimeSpan.FromMinutes(1));
-        return members.Any(static one =>
-            one.HasEnded && one.WaitForEnd().Errors.Contains("already in use", StringComparison.Ordinal));
+            () => members.Any(static command => command.HasEnded) || members.All(IsReady), TimeSpan.FromMinutes(1));
+        return members.Any(static command =>
+            command.HasEnded && command.WaitForEnd().Errors.Contains("already in use", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a member and does not wait for it.</summary>

@@ -62,8 +62,8 @@ internal sealed class ConfigMaps
 
     private async Task<JsonNode> SucceedAsync(HttpMethod method, string rest, string? body)
     {
-        (int code, JsonNode answer) = await SendAsync(method, rest, body);
-        Assert.That(code, Is.LessThan(300), answer.ToJsonString());
-        return answer;
+        (int code, JsonNode response) = await SendAsync(method, rest, body);
+        Assert.That(code, Is.LessThan(300), response.ToJsonString());
+        return response;
     }
 }

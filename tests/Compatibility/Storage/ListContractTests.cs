@@ -120,8 +120,8 @@ internal sealed class ListContractTests(string store) : StorageFixture(store, ev
             (_, JsonNode counter) = await Maps.SendAsync(HttpMethod.Get, "/counter");
             int count = int.Parse((string?)counter["data"]?["count"] ?? "0", CultureInfo.InvariantCulture);
             counter["data"] = new JsonObject { ["count"] = $"{count + 1}" };
-            (int code, JsonNode answer) = await Maps.SendAsync(HttpMethod.Put, "/counter", counter.ToJsonString());
-            Assert.That(code, Is.AnyOf(200, 409), answer.ToJsonString());
+            (int code, JsonNode response) = await Maps.SendAsync(HttpMethod.Put, "/counter", counter.ToJsonString());
+            Assert.That(code, Is.AnyOf(200, 409), response.ToJsonString());
             done += code == 200 ? 1 : 0;
         }
     }

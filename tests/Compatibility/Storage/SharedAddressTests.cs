@@ -27,9 +27,10 @@ internal sealed class SharedAddressTests(string store)
         TestServices[] servers = [new(first, "harbour"), new(second, "harbour")];
         for (int round = 0; round < 3; round++)
         {
-            (int Code, JsonNode Body)[] answers = await Task.WhenAll(
+            (int Code, JsonNode Body)[] responses = await Task.WhenAll(
                 Enumerable.Range(0, 20).Select(index => servers[index % 2].TryCreateAsync($"s{index}", Both)));
-            JsonNode[] created = [.. answers.Where(static one => one.Code == 201).Select(static one => one.Body)];
+            JsonNode[] created =
+                [.. responses.Where(static entry => entry.Code == 201).Select(static entry => entry.Body)];
             Assert.That(created.SelectMany(PortsOf), Is.EquivalentTo(Enumerable.Range(30000, 8)));
             List<string> addresses = [.. created.SelectMany(AddressesOf)];
             Assert.That(addresses, Has.Count.EqualTo(16));
@@ -60,6 +61,6 @@ internal sealed class SharedAddressTests(string store)
     {
         JsonNode slice = await services.ReadAsync(Slice);
         JsonNode port = slice["ports"]![0]!["port"]!;
-        return [.. slice["endpoints"]!.AsArray().Select(one => $"{one!["addresses"]![0]}:{port}")];
+        return [.. slice["endpoints"]!.AsArray().Select(item => $"{item!["addresses"]![0]}:{port}")];
     }
 }

@@ -56,7 +56,7 @@ public sealed class UpstreamSampleTests
         Assert.That(code, Is.EqualTo(200), list.ToJsonString());
         var written = (KubernetesObject)ObjectJson.Read(kind, sample.Json);
         ObjectDefaults.Apply(written);
-        JsonObject expected = JsonNode.Parse(StoredForm.Encode(written).Span)!.AsObject();
+        JsonObject expected = JsonNode.Parse(StorageCodec.Encode(written).Span)!.AsObject();
         foreach (string own in new[] { "shape", "kind", "apiVersion" })
         {
             expected.Remove(own);

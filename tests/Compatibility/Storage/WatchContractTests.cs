@@ -107,18 +107,18 @@ internal sealed class WatchContractTests(string store, int eventWindowBytes) : S
         await CompactAsync();
         await ChangeAsync("a blue");
         using EventStream stream = await Maps.WatchAsync($"resourceVersion={VersionOf(first)}");
-        JsonNode answer = (await stream.NextAsync())!;
+        JsonNode response = (await stream.NextAsync())!;
         if (eventWindowBytes > 0)
         {
             // The event is still in memory.
-            Assert.That((string?)answer["type"], Is.EqualTo("MODIFIED"));
+            Assert.That((string?)response["type"], Is.EqualTo("MODIFIED"));
             return;
         }
 
-        Assert.That((string?)answer["type"], Is.EqualTo("ERROR"));
-        Assert.That((int?)answer["object"]!["code"], Is.EqualTo(410));
-        Assert.That((string?)answer["object"]!["reason"], Is.EqualTo("Expired"));
-        Assert.That((string?)answer["object"]!["message"], Does.StartWith("too old resource version: "));
+        Assert.That((string?)response["type"], Is.EqualTo("ERROR"));
+        Assert.That((int?)response["object"]!["code"], Is.EqualTo(410));
+        Assert.That((string?)response["object"]!["reason"], Is.EqualTo("Expired"));
+        Assert.That((string?)response["object"]!["message"], Does.StartWith("too old resource version: "));
         Assert.That(await stream.NextAsync(), Is.Null);
     }
 

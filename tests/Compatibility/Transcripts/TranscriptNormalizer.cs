@@ -17,8 +17,8 @@ internal sealed partial class TranscriptNormalizer
     public TranscriptNormalizer(ServerProcess server, string directory)
     {
         string status = server.Etcdctl("endpoint", "status", "-w", "json").RequireSuccess();
-        using JsonDocument answer = JsonDocument.Parse(status);
-        JsonElement header = answer.RootElement[0].GetProperty("Status").GetProperty("header");
+        using JsonDocument response = JsonDocument.Parse(status);
+        JsonElement header = response.RootElement[0].GetProperty("Status").GetProperty("header");
         AddId(header.GetProperty("cluster_id").GetUInt64(), "<cluster>");
         ulong self = header.GetProperty("member_id").GetUInt64();
         Self = self.ToString("x", CultureInfo.InvariantCulture);

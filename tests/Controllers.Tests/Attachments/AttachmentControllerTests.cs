@@ -109,7 +109,7 @@ public sealed class AttachmentControllerTests
         client.FindAsync<VolumeAttachment>("", VolumeUse.AttachmentOf(AttachmentSamples.Name, node));
 
     private static Task ToldAsync(ApiClient client, string text) => TestCluster.UntilAsync(text, async () =>
-        (await client.ListAsync<Event>("default")).Items.Any(one => one.Message.Contains(text)));
+        (await client.ListAsync<Event>("default")).Items.Any(item => item.Message.Contains(text)));
 
     private static async Task AttachAsync(ApiClient client, string node)
     {

@@ -34,19 +34,19 @@ public sealed class AttachmentPlanTests
     {
         VolumeUse[] uses =
         [
-            .. PartsOf(pods).Select(one => new VolumeUse(
-                AttachmentSamples.PodOn(one[0], one[1], one.ElementAtOrDefault(2) ?? "default"),
+            .. PartsOf(pods).Select(item => new VolumeUse(
+                AttachmentSamples.PodOn(item[0], item[1], item.ElementAtOrDefault(2) ?? "default"),
                 AttachmentSamples.Volume(mode))),
         ];
         VolumeAttachment[] there =
-            [.. PartsOf(attachments).Select(one => AttachmentSamples.Attachment(one[0], one[1]))];
+            [.. PartsOf(attachments).Select(item => AttachmentSamples.Attachment(item[0], item[1]))];
         (Plan plan, Dictionary<string, string> memory) =
             AttachPlan.Of(uses, there, new Dictionary<string, string>(), Samples.Now);
         Assert.That(
-            string.Join(' ', plan.Writes.Select(static one => ((VolumeAttachment)one.Target).Spec.NodeName)),
+            string.Join(' ', plan.Writes.Select(static write => ((VolumeAttachment)write.Target).Spec.NodeName)),
             Is.EqualTo(nodes));
-        Assert.That(string.Join('|', plan.Reports.Select(static one => one.Message)), Is.EqualTo(told));
-        Assert.That(AttachPlan.Of(uses, there, memory, Samples.Now).Plan.Reports, Is.Empty, "each is said once");
+        Assert.That(string.Join('|', plan.Events.Select(static report => report.Message)), Is.EqualTo(told));
+        Assert.That(AttachPlan.Of(uses, there, memory, Samples.Now).Plan.Events, Is.Empty, "each is said once");
     }
 
     [Test]
@@ -90,8 +90,8 @@ public sealed class AttachmentPlanTests
             DetachPlan.Of(volumes, new Dictionary<string, TimeSpan>(), Samples.Now).Since;
         Plan plan = DetachPlan.Of(volumes, since, Samples.Now.AddSeconds(seconds)).Plan;
         Assert.That(
-            string.Join(", ", plan.Writes.Select(static one =>
-                one.Target is Node written ? $"list {written.Status.VolumesAttached?.Count ?? 0}" : "detach")),
+            string.Join(", ", plan.Writes.Select(static write =>
+                write.Target is Node written ? $"list {written.Status.VolumesAttached?.Count ?? 0}" : "detach")),
             Is.EqualTo(writes));
         Assert.That(plan.RequeueAfter?.TotalSeconds, Is.EqualTo(again));
     }
@@ -125,5 +125,5 @@ public sealed class AttachmentPlanTests
     }
 
     private static IEnumerable<string[]> PartsOf(string text) =>
-        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static one => one.Split('/'));
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static item => item.Split('/'));
 }

@@ -98,7 +98,7 @@ public sealed class AttachmentPropertyTests
     {
         string name = node.Metadata.Name;
         var attachments =
-            _attachments.Where(one => one.Key == name).ToDictionary(static _ => Name, static one => one.Value);
+            _attachments.Where(pair => pair.Key == name).ToDictionary(static _ => Name, static pair => pair.Value);
         HashSet<string> needed = pods.Contains(name) ? [Name] : [];
         return DetachPlan.Of(new(node, attachments, needed), new Dictionary<string, TimeSpan>(), Samples.Now).Plan;
     }

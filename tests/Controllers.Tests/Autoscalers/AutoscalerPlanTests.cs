@@ -151,7 +151,7 @@ public sealed class AutoscalerPlanTests
             load = look < 120 && random.Next(6) == 0 ? random.Next(800) : load;
             (DateTimeOffset now, int before) = (web.Now, web.Replicas);
             web.Reconcile(load);
-            int minuteAgo = sizes.FindLast(one => one.At <= now.AddMinutes(-1)).Size;
+            int minuteAgo = sizes.FindLast(size => size.At <= now.AddMinutes(-1)).Size;
             Assert.That(Math.Sign(web.Replicas - before) * (web.Replicas - minuteAgo), Is.AtMost(step));
             Assert.That(web.Replicas, Is.InRange(2, 10));
             sizes.Add((now, web.Replicas));

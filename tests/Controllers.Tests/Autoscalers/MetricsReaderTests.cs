@@ -36,12 +36,12 @@ public sealed class MetricsReaderTests
     [TestCase("""{"type":"External","external":{"metric":{"name":"m"}}}""",
         "/apis/external.metrics.k8s.io/v1beta1/namespaces/dock/m?labelSelector=",
         """{"items":[{"value":"2"},{"value":"500m"}]}""", "2500 ")]
-    public async Task Metric_IsReadFromItsApi(string metric, string path, string answer, string expected)
+    public async Task Metric_IsReadFromItsApi(string metric, string path, string response, string expected)
     {
-        MetricReading reading = await ReadAsync(metric, asked => asked == path ? answer : null);
-        Assert.That(reading.Fault, Is.Null);
+        MetricReading reading = await ReadAsync(metric, asked => asked == path ? response : null);
+        Assert.That(reading.Error, Is.Null);
         Assert.That(
-            $"{reading.Milli} {string.Join(' ', reading.Pods.Select(static one => $"{one.Key}={one.Value.Milli}"))}",
+            $"{reading.Milli} {string.Join(' ', reading.Pods.Select(static pair => $"{pair.Key}={pair.Value.Milli}"))}",
             Is.EqualTo(expected));
     }
 
@@ -50,42 +50,43 @@ public sealed class MetricsReaderTests
     [TestCase("<html>", "unable to fetch metrics from external metrics API: ")]
     [TestCase("""{"items":[{"value":"many"}]}""", "unable to fetch metrics from external metrics API: ")]
     [TestCase("""{"kind":"Status"}""", "unable to fetch metrics from external metrics API: ")]
-    public async Task Answer_WithoutAValue_IsAFault(string? answer, string fault)
+    public async Task Answer_WithoutAValue_IsAFault(string? response, string error)
     {
         MetricReading reading =
-            await ReadAsync("""{"type":"External","external":{"metric":{"name":"m"}}}""", _ => answer);
-        Assert.That(reading.Fault, Does.StartWith(fault));
+            await ReadAsync("""{"type":"External","external":{"metric":{"name":"m"}}}""", _ => response);
+        Assert.That(reading.Error, Does.StartWith(error));
     }
 
-    private static async Task<MetricReading> ReadAsync(string metric, Func<string, string?> answerTo)
+    private static async Task<MetricReading> ReadAsync(string metric, Func<string, string?> responseTo)
     {
         var autoscaler =
             (HorizontalPodAutoscaler)ObjectJson.Read(HorizontalPodAutoscaler.Definition, Encoding.UTF8.GetBytes($$"""
             {"spec":{"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"web"},"maxReplicas":5,
              "metrics":[{{metric}}] } }
             """));
-        using var server = new Adapter(answerTo);
+        using var server = new Adapter(responseTo);
         var client = new ApiClient(HttpConnection.Over(server, new Uri("https://server"), "test", TimeProvider.System));
         var reader =
             new MetricsReader(client, [Deployment.Definition, Namespace.Definition], "dock", TimeProvider.System);
         return (await reader.ReadAsync(autoscaler.Spec, CancellationToken.None)).Metrics.Single();
     }
 
-    private sealed class Adapter(Func<string, string?> answerTo) : HttpMessageHandler
+    private sealed class Adapter(Func<string, string?> responseTo) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            string? answer = request.RequestUri!.PathAndQuery switch
+            string? response = request.RequestUri!.PathAndQuery switch
             {
                 "/apis/apps/v1/namespaces/dock/deployments/web/scale" =>
                     """{"spec":{"replicas":1},"status":{"selector":"app=web"}}""",
                 "/apis/custom.metrics.k8s.io" => """{"versions":[{"version":"v9"},{"version":"v1beta1"}]}""",
-                var other => answerTo(other),
+                var other => responseTo(other),
             };
-            return Task.FromResult(new HttpResponseMessage(answer is null ? HttpStatusCode.NotFound : HttpStatusCode.OK)
+            return Task.FromResult(new HttpResponseMessage(
+                response is null ? HttpStatusCode.NotFound : HttpStatusCode.OK)
             {
-                Content = new StringContent(answer ?? "404 page not found"),
+                Content = new StringContent(response ?? "404 page not found"),
             });
         }
     }

@@ -38,7 +38,8 @@ internal sealed class ScaledWeb
     public bool IsStuck { get; set; }
 
     /// <summary>The reasons of the conditions.</summary>
-    public string Reasons => string.Join(' ', Autoscaler.Status.Conditions!.Select(static one => one.Reason));
+    public string Reasons =>
+        string.Join(' ', Autoscaler.Status.Conditions!.Select(static condition => condition.Reason));
 
     public static MetricSpec Cpu(MetricTarget target) =>
         new() { Type = "Resource", Resource = new() { Name = "cpu", Target = target } };
@@ -51,12 +52,12 @@ internal sealed class ScaledWeb
     public Plan Reconcile(string pods, params MetricReading[] others)
     {
         string[][] words =
-            [.. pods.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static one => one.Split(':'))];
+            [.. pods.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static item => item.Split(':'))];
         var cpu = new MetricReading
         {
-            Pods = words.Index().Where(static one => one.Item[^1] != "-").ToDictionary(
-                static one => $"web-{one.Index}",
-                one => new PodSample(long.Parse(one.Item[^1], CultureInfo.InvariantCulture), Now.AddSeconds(-15))),
+            Pods = words.Index().Where(static entry => entry.Item[^1] != "-").ToDictionary(
+                static entry => $"web-{entry.Index}",
+                entry => new PodSample(long.Parse(entry.Item[^1], CultureInfo.InvariantCulture), Now.AddSeconds(-15))),
         };
         var scale =
             new Scale { Spec = { Replicas = Replicas }, Status = { Replicas = words.Length, Selector = "app=web" } };
@@ -68,7 +69,8 @@ internal sealed class ScaledWeb
         Plan plan = planner.Of(measured, new ScaledPods(scale, [.. words.Select(PodOf)]) { Overlapping = Rivals });
         _history = planner.History;
         Replicas = IsStuck ? Replicas : plan.Writes.OfType<Write.Scale>().SingleOrDefault()?.Replicas ?? Replicas;
-        Autoscaler = plan.Writes.Select(static one => one.Target).OfType<HorizontalPodAutoscaler>().SingleOrDefault()
+        Autoscaler = plan.Writes.Select(static write => write.Target).OfType<HorizontalPodAutoscaler>()
+            .SingleOrDefault()
             ?? Autoscaler;
         Now += plan.RequeueAfter!.Value;
         return plan;

@@ -40,7 +40,7 @@ public sealed class BalancerPlanTests
         Service[] services = [Balancer("a")];
         (services[0].Spec.IpFamilies, services[0].Spec.IpFamilyPolicy) = (["IPv6", "IPv4"], policy);
         Assert.That(Settle(services, "10.0.0.7"), Is.EqualTo(["10.0.0.7"]));
-        Assert.That(PlanOf(services, "10.0.0.7").Reports, Has.Count.EqualTo(events));
+        Assert.That(PlanOf(services, "10.0.0.7").Events, Has.Count.EqualTo(events));
     }
 
     [TestCase("10.0.0.2", "belongs to another service")]
@@ -73,7 +73,7 @@ public sealed class BalancerPlanTests
         services[2].Status.LoadBalancer.Ingress = [new() { Ip = "192.0.2.1" }];
         services[3].Status.LoadBalancer.Ingress = [new() { Hostname = "cloud.example.org" }];
         services[3].Spec.ExternalIPs = ["10.0.0.2"];
-        Assert.That(PlanOf(services).Writes.Select(static one => one.Target.Metadata.Name), Is.EqualTo(["e"]));
+        Assert.That(PlanOf(services).Writes.Select(static write => write.Target.Metadata.Name), Is.EqualTo(["e"]));
         Assert.That(Settle(services)[^1], Is.EqualTo("10.0.0.3"));
     }
 
@@ -114,10 +114,10 @@ public sealed class BalancerPlanTests
         for (int round = 0; PlanOf(services, pool).Writes is [{ Target: Service written }, ..]; round++)
         {
             Assert.That(round, Is.LessThan(20));
-            Array.Find(services, one => one.Metadata.Name == written.Metadata.Name)!.Status = written.Status;
+            Array.Find(services, service => service.Metadata.Name == written.Metadata.Name)!.Status = written.Status;
             Assert.That(services.SelectMany(BalancerStatus.GivenTo), Is.Unique);
         }
 
-        return [.. services.Select(static one => string.Join(',', BalancerStatus.AddressesOf(one)))];
+        return [.. services.Select(static service => string.Join(',', BalancerStatus.AddressesOf(service)))];
     }
 }

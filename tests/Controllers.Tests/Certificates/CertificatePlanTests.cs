@@ -18,12 +18,12 @@ public sealed class CertificatePlanTests
     private const string OfClient = "digital signature,client auth";
     private const string OfServer = "digital signature,key encipherment,server auth";
 
-    private static readonly X509Certificate2 Authority =
+    private static readonly X509Certificate2 CA =
         new CertificateRequest("CN=authority", RSA.Create(2048), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             .CreateSelfSigned(Samples.Now.AddDays(-1), Samples.Now.AddDays(400));
 
     private static readonly SigningAuthorities Signers =
-        new() { ApiServerClients = Authority, NodeClients = Authority, NodeServers = Authority };
+        new() { ApiServerClients = CA, NodeClients = CA, NodeServers = CA };
 
     [TestCase(Client, "CN=ann", "client auth", "", null)]
     [TestCase(Client, "CN=ann", "client auth,cert sign", "", "invalid usage for client certificate: cert sign")]
@@ -37,13 +37,15 @@ public sealed class CertificatePlanTests
     [TestCase(NodeServer, Node, OfServer, "a.example", null)]
     [TestCase(NodeServer, Node, OfServer, "a@a.example", "DNS or IP subjectAltName is required")]
     public void ApprovedRequest_IsSignedOrFails_Once(
-        string signer, string subject, string usages, string host, string? fault)
+        string signer, string subject, string usages, string host, string? error)
     {
         CertificateSigningRequest next = Sign(Request(signer, subject, usages, host).With("Approved"));
         Assert.Multiple(() =>
         {
-            Assert.That(next.Status.Conditions!.Find(static one => one.Type == "Failed")?.Message, Is.EqualTo(fault));
-            Assert.That(next.Status.Certificate is null, Is.EqualTo(fault is not null));
+            Assert.That(
+                next.Status.Conditions!.Find(static condition => condition.Type == "Failed")?.Message,
+                Is.EqualTo(error));
+            Assert.That(next.Status.Certificate is null, Is.EqualTo(error is not null));
             Assert.That(SigningPlan.Of(next, Signers, Samples.Now).Writes, Is.Empty);
         });
     }
@@ -122,7 +124,7 @@ public sealed class CertificatePlanTests
         Assert.That(plan.Writes is [Write.UpdateApproval], Is.EqualTo(isApproved));
         Assert.That(plan.RequeueAfter, Is.EqualTo(hasAsked && !isApproved ? TimeSpan.FromMinutes(1) : null));
         Assert.That(
-            plan.Writes.Select(static one => ApprovalPlan.Of((CertificateSigningRequest)one.Target, Samples.Now)),
+            plan.Writes.Select(static write => ApprovalPlan.Of((CertificateSigningRequest)write.Target, Samples.Now)),
             Is.All.SameAs(Plan.Nothing));
     }
 

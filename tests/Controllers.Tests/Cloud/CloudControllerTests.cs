@@ -32,13 +32,14 @@ public sealed class CloudControllerTests : ICloudProvider, ICloudRoutes, ICloudB
         Node node = await AddNodeAsync(name);
         await TestCluster.UntilAsync("the condition", async () =>
             (node = await _cluster.Client.GetAsync<Node>("", name)).Status.Conditions
-                ?.Exists(one => one.Type == "NetworkUnavailable" && one.Status == unavailable) == true);
+                ?.Exists(condition => condition.Type == "NetworkUnavailable" && condition.Status == unavailable)
+                == true);
         Assert.That(
             _routes, Has.Member(new CloudRoute(name, IPNetwork.Parse(node.Spec.PodCIDR), IPAddress.Parse("10.0.0.9"))));
 
         await _cluster.Client.DeleteAsync(node);
 
-        await TestCluster.UntilAsync("no route", () => Task.FromResult(_routes.All(one => one.Node != name)));
+        await TestCluster.UntilAsync("no route", () => Task.FromResult(_routes.All(route => route.Node != name)));
     }
 
     [TestCase(true)]
@@ -68,7 +69,7 @@ public sealed class CloudControllerTests : ICloudProvider, ICloudRoutes, ICloudB
     {
         await AddServiceAsync("refused");
         await TestCluster.UntilAsync("the event", async () => (await _cluster.Client.ListAsync<Event>("dock")).Items
-            .Any(static one => one.Message == "Error syncing load balancer: no more balancers"));
+            .Any(static item => item.Message == "Error syncing load balancer: no more balancers"));
     }
 
     Task<CloudMachine?> ICloudProvider.FindMachineAsync(Node node, CancellationToken cancellation) =>
@@ -78,15 +79,15 @@ public sealed class CloudControllerTests : ICloudProvider, ICloudRoutes, ICloudB
     Task<IReadOnlyDictionary<CloudRoute, string>> ICloudRoutes.SetAsync(
         IReadOnlyList<CloudRoute> routes, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyDictionary<CloudRoute, string>>(
-            (_routes = routes).Where(static one => one.Node == "unreachable").ToDictionary(
-                static one => one, static _ => "no"));
+            (_routes = routes).Where(static route => route.Node == "unreachable").ToDictionary(
+                static route => route, static _ => "no"));
 
     Task<IReadOnlyList<LoadBalancerIngress>> ICloudBalancers.EnsureAsync(
         Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation)
     {
         string name = service.Metadata.Name;
         _balancers[name] = name == "refused" ? throw new IOException("no more balancers")
-            : string.Join(' ', nodes.Select(static one => one.Metadata.Name));
+            : string.Join(' ', nodes.Select(static node => node.Metadata.Name));
         return Task.FromResult<IReadOnlyList<LoadBalancerIngress>>([new() { Hostname = $"{name}.example" }]);
     }
 

@@ -31,7 +31,7 @@ public sealed class CloudNodePlanTests
     [TestCase("known", "gone", "deleted", "DeletingNode")]
     public void Node_EndsAsItsCloudSays(string state, string machine, string expected, string events)
     {
-        CloudResult<CloudMachine?> answer = machine switch
+        CloudResult<CloudMachine?> response = machine switch
         {
             "gone" => new(null),
             "silent" => new(null, "no answer"),
@@ -41,7 +41,7 @@ public sealed class CloudNodePlanTests
         HashSet<string> told = [];
         for (int round = 0; node is not null; round++)
         {
-            Plan plan = CloudNodePlan.Of(node, answer);
+            Plan plan = CloudNodePlan.Of(node, response);
             told.UnionWith(PlanText.EventsOf(plan).Select(static line => line.Split(' ')[1]));
             if (plan.Writes is not [var write])
             {
@@ -57,8 +57,8 @@ public sealed class CloudNodePlanTests
 
     private static string Describe(Node? node) => node is null ? "deleted"
         : $"{node.Spec.ProviderID} {node.Metadata.Labels?.GetValueOrDefault("topology.kubernetes.io/zone")} "
-            + $"[{string.Join(' ', node.Status.Addresses!.Select(static one => one.Address))}] "
-            + $"[{string.Join(' ', node.Spec.Taints!.Select(static one => one.Key.Split('/')[1]))}]";
+            + $"[{string.Join(' ', node.Status.Addresses!.Select(static address => address.Address))}] "
+            + $"[{string.Join(' ', node.Spec.Taints!.Select(static taint => taint.Key.Split('/')[1]))}]";
 
     private static Node NodeOf(string[] state) => new()
     {

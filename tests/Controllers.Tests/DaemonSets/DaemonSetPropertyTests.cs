@@ -24,7 +24,8 @@ public sealed class DaemonSetPropertyTests
             Node node = cluster.Find<Node>($"n{random.Next(Nodes)}");
             (random.Next(12) switch
             {
-                0 => () => cluster.Change(node, one => one.Metadata.Labels!["app"] = random.Next(3) > 0 ? "web" : "no"),
+                0 => () =>
+                    cluster.Change(node, node => node.Metadata.Labels!["app"] = random.Next(3) > 0 ? "web" : "no"),
                 1 => () => ChangeImage(cluster, $"web:{random.Next(4)}"),
                 2 => work.LosePod,
                 _ => (Action)work.Step,

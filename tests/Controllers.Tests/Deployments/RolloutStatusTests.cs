@@ -55,8 +55,8 @@ public sealed class RolloutStatusTests
     {
         var fleet = new Fleet(Samples.Deployment(2), "");
         Plan plan = fleet.Plan();
-        Plan answer = plan.WhenRefused!(new ApiException(new Status { Message = "no quota" }));
-        fleet.Deployment.Status = ((Deployment)answer.Writes[0].Target).Status;
+        Plan response = plan.WhenRefused!(new ApiException(new Status { Message = "no quota" }));
+        fleet.Deployment.Status = ((Deployment)response.Writes[0].Target).Status;
         DeploymentCondition condition = fleet.Deployment.Status.Conditions![0];
         Assert.That(
             (condition.Type, condition.Status, condition.Reason),

@@ -90,7 +90,7 @@ public sealed class BudgetPlanTests
         {
             Assert.That((status.CurrentHealthy, status.DisruptedPods is not null), Is.EqualTo((healthy, staysListed)));
             Assert.That(plan.RequeueAfter, Is.EqualTo(staysListed ? TimeSpan.FromSeconds(90) : null));
-            Assert.That(plan.Reports.Count(static one => one.Reason == "NotDeleted"), Is.EqualTo(healthy - 1));
+            Assert.That(plan.Events.Count(static report => report.Reason == "NotDeleted"), Is.EqualTo(healthy - 1));
         });
     }
 
@@ -134,7 +134,8 @@ public sealed class BudgetPlanTests
         Samples.Read<PodDisruptionBudget>("b", "'spec':{'selector':{'matchLabels':{'app':'web'}}," + spec + "}");
 
     private static OwnerScales Owners() => new(
-        static (kind, name) => Array.Find(Cached, one => one.Kind == kind && one.Metadata.Name == name), Scheme.Kinds);
+        static (kind, name) => Array.Find(Cached, item => item.Kind == kind && item.Metadata.Name == name),
+        Scheme.Kinds);
 
     private static Plan PlanOf(PodDisruptionBudget budget, params Pod[] pods) =>
         BudgetPlan.Of(budget, pods, hasSeenEvictions: true, Owners(), Samples.Now);
@@ -142,7 +143,8 @@ public sealed class BudgetPlanTests
     private static PodDisruptionBudget Written(Plan plan) => (PodDisruptionBudget)plan.Writes.Single().Target;
 
     private static string ConditionOf(PodDisruptionBudgetStatus status) =>
-        status.Conditions!.Select(static one => $"{one.Status} {one.Reason} {one.Message}").Single();
+        status.Conditions!.Select(static condition => $"{condition.Status} {condition.Reason} {condition.Message}")
+            .Single();
 
     private static string Counts(Plan plan)
     {

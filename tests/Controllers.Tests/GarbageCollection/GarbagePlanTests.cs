@@ -28,7 +28,7 @@ public sealed class GarbagePlanTests
         OwnerState[] states =
         [
             .. owners.Split(' ').Zip([Owner, Other]).Select(static next => new OwnerState(
-                Owners.ReferenceTo(next.Second), Enum.Parse<OwnerPresence>(next.First), next.Second)),
+                OwnerReferences.ReferenceTo(next.Second), Enum.Parse<OwnerPresence>(next.First), next.Second)),
         ];
         Assert.That(Describe(GarbagePlan.Of(pod, states, [])), Is.EqualTo(expected));
     }
@@ -40,7 +40,7 @@ public sealed class GarbagePlanTests
     [TestCase("Present", false)]
     public void OwnerThatNoCacheHas_IsAskedForAgain(string presence, bool isAsked)
     {
-        var state = new OwnerState(Owners.ReferenceTo(Owner), Enum.Parse<OwnerPresence>(presence), Owner);
+        var state = new OwnerState(OwnerReferences.ReferenceTo(Owner), Enum.Parse<OwnerPresence>(presence), Owner);
         Assert.That(GarbagePlan.Of(Samples.Pod("a"), [state], []).RequeueAfter is not null, Is.EqualTo(isAsked));
     }
 
@@ -84,7 +84,7 @@ public sealed class GarbagePlanTests
     public void Patches_KeepTheEntriesOfOthers()
     {
         Pod pod = Samples.Pod("a");
-        pod.Metadata.OwnerReferences = [Owners.ReferenceTo(Owner), Owners.ReferenceTo(Other)];
+        pod.Metadata.OwnerReferences = [OwnerReferences.ReferenceTo(Owner), OwnerReferences.ReferenceTo(Other)];
         pod.Metadata.Finalizers = ["orphan", "example.com/mine"];
         const string Rest = """{"apiVersion":"apps/v1","kind":"ReplicaSet","name":"other","uid":"uid-of-other","""
             + "\"controller\":true,\"blockOwnerDeletion\":true}";
@@ -105,7 +105,7 @@ public sealed class GarbagePlanTests
         await client.CreateAsync(new Namespace { Metadata = { Name = "late" } });
         ConfigMap cached = await client.CreateAsync(new ConfigMap
         {
-            Metadata = { Namespace = "late", Name = "a", OwnerReferences = [Owners.ReferenceTo(Owner)] },
+            Metadata = { Namespace = "late", Name = "a", OwnerReferences = [OwnerReferences.ReferenceTo(Owner)] },
         });
         ConfigMap next = cached.Clone();
         next.Metadata.Labels = new() { ["changed"] = "yes" };
@@ -117,7 +117,7 @@ public sealed class GarbagePlanTests
         }
 
         await client.UpdateAsync(next);
-        var gone = new OwnerState(Owners.ReferenceTo(Owner), OwnerPresence.Gone, Owner);
+        var gone = new OwnerState(OwnerReferences.ReferenceTo(Owner), OwnerPresence.Gone, Owner);
         await RefusingServer.RunAsync(client, GarbagePlan.Of(cached, [gone], []));
         Assert.That(await client.FindAsync<ConfigMap>("late", "a") is not null, Is.EqualTo(stays));
     }

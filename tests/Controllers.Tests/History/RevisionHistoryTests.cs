@@ -26,7 +26,7 @@ public sealed class RevisionHistoryTests
         }
 
         Assert.That(
-            string.Join(' ', cluster.All<ControllerRevision>().Select(static one => one.Revision).Order()),
+            string.Join(' ', cluster.All<ControllerRevision>().Select(static revision => revision.Revision).Order()),
             Is.EqualTo(numbers));
     }
 
@@ -73,5 +73,5 @@ public sealed class RevisionHistoryTests
     };
 
     private static RevisionHistory HistoryOf(string image, ControllerRevision[] all) => RevisionHistory.Of(
-        DaemonSetPlan.OwnerOf(Set(image)), all, name => Array.Find(all, one => one.Metadata.Name == name));
+        DaemonSetPlan.OwnerOf(Set(image)), all, name => Array.Find(all, revision => revision.Metadata.Name == name));
 }

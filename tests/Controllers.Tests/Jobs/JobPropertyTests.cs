@@ -94,7 +94,8 @@ public sealed class JobPropertyTests
             Assert.That(
                 done.Status.Failed, Is.EqualTo(ended.Values.Count(static pod => pod.Phase == "Failed")));
             Assert.That(
-                done.Status.Conditions!.Exists(static one => one is { Type: "Failed", Reason: "FailedIndexes" }),
+                done.Status.Conditions!.Exists(
+                    static condition => condition is { Type: "Failed", Reason: "FailedIndexes" }),
                 Is.EqualTo(failed.Length > 0));
         });
     }

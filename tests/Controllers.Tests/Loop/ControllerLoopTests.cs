@@ -14,9 +14,9 @@ namespace Keelson.Controllers.Tests.Loop;
 public sealed class ControllerLoopTests
 {
     [Test]
-    public void LateEvents_LeadToNoSecondPod([Values] bool isAnswerLost) => VirtualThread.Run(async time =>
+    public void LateEvents_LeadToNoSecondPod([Values] bool isResponseLost) => VirtualThread.Run(async time =>
     {
-        var server = new LateServer(time) { LosesFirstAnswer = isAnswerLost };
+        var server = new LateServer(time) { LosesFirstResponse = isResponseLost };
         await RunAsync(server, time, async keeper =>
         {
             for (int nudge = 0; nudge < 20; nudge++)

@@ -50,7 +50,7 @@ public sealed class WriteGroupTests
     {
         var server = new LateServer(TimeProvider.System)
         {
-            LosesFirstAnswer = isBroken,
+            LosesFirstResponse = isBroken,
             Refuse = _ => isBroken ? null : new() { Code = 429, Reason = "TooManyRequests" },
         };
         var plan = new Plan

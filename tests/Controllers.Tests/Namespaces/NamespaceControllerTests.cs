@@ -22,9 +22,11 @@ public sealed class NamespaceControllerTests
                 : null);
         await TestCluster.UntilAsync("the reason, and only that kind is left", async () =>
             (await cluster.Client.GetAsync<Namespace>("", Space)).Status.Conditions is { } conditions
-            && conditions.Exists(static one => one is { Type: "NamespaceDeletionContentFailure", Status: "True" }
-                && one.Message.Contains("denied"))
-            && conditions.Exists(one => one.Message.Contains(refused) && !one.Message.Contains(other)));
+            && conditions
+                .Exists(static condition => condition is { Type: "NamespaceDeletionContentFailure", Status: "True" }
+                && condition.Message.Contains("denied"))
+            && conditions.Exists(
+                condition => condition.Message.Contains(refused) && !condition.Message.Contains(other)));
 
         // The pauses double from 5 ms, and other changes bring a few attempts more.
         await Task.Delay(TimeSpan.FromSeconds(2));

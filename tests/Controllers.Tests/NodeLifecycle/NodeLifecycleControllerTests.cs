@@ -22,11 +22,11 @@ public sealed class NodeLifecycleControllerTests
 
         // The controller misses an answer that follows its mark at once. A kubelet then answers again.
         Pod pod = await cluster.Client.GetAsync<Pod>(Space, "a");
-        for (int answers = 0; answers < 5 && !PodStates.IsReady(pod); answers++)
+        for (int responses = 0; responses < 5 && !PodStates.IsReady(pod); responses++)
         {
             await ReportReadyAsync(cluster, pod);
             // The plan that marks a later pod has seen the first one, too. It has ended when the next one begins.
-            foreach (string name in (string[])[$"b{answers}", $"c{answers}"])
+            foreach (string name in (string[])[$"b{responses}", $"c{responses}"])
             {
                 await CreateReadyAsync(cluster, name);
                 await UntilMarkedAsync(cluster, name);

@@ -69,7 +69,7 @@ public sealed class NodePlanTests
         Pod[] pods = [Samples.Pod("a"), Samples.Pod("b", state: "Pending")];
         Plan plan = NodePlan.Of(node, pods, TimeSpan.Zero, Eviction.Now, Samples.Now);
         Assert.That(plan.Writes.Select(static write => write.Target.Metadata.Name), Is.EqualTo(new[] { "a" }));
-        Assert.That(((Write.Patch)plan.Writes[0]).Part, Is.EqualTo("status"));
+        Assert.That(((Write.Patch)plan.Writes[0]).Subresource, Is.EqualTo("status"));
     }
 
     [TestCase("Ready=False", -60, true)]

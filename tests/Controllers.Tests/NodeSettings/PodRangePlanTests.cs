@@ -23,7 +23,7 @@ public sealed class PodRangePlanTests
             plan.Writes.Cast<Write.Patch>()
                 .Select(static write => $"{JsonNode.Parse(write.Json)!["spec"]!["podCIDR"]}"),
             Is.EqualTo(expected.Split(' ')));
-        Assert.That(plan.Reports, Has.Count.EqualTo(left));
+        Assert.That(plan.Events, Has.Count.EqualTo(left));
     }
 
     [Test]
@@ -36,6 +36,6 @@ public sealed class PodRangePlanTests
         Assert.That(
             JsonNode.Parse(((Write.Patch)plan.Writes.Single()).Json)!["spec"]!.ToJsonString(),
             Is.EqualTo("""{"podCIDR":"10.244.0.0/24","podCIDRs":["10.244.0.0/24","fd00:0:0:1::/64"]}"""));
-        Assert.That(plan.Reports, Has.Count.EqualTo(1));
+        Assert.That(plan.Events, Has.Count.EqualTo(1));
     }
 }

@@ -127,14 +127,15 @@ public sealed class QuotaPlanTests
         var random = new Random(seed);
         string[] resources = ["pods", "cpu", "memory", "services", "requests.storage", "secrets", "count/boats.x"];
         Dictionary<string, Quantity> Some() =>
-            resources.Where(_ => random.Next(2) == 0).ToDictionary(static one => one, _ => Quantity.Of(random.Next(5)));
+            resources.Where(_ => random.Next(2) == 0)
+                .ToDictionary(static item => item, _ => Quantity.Of(random.Next(5)));
         ResourceQuota quota = Quota("pods");
         (quota.Spec.Hard, quota.Status.Hard, quota.Status.Used) = (Some(), Some(), Some());
-        KubernetesObject[] objects = [.. Stock.Where(static one => one is not Pod), .. Stock[..random.Next(1, 5)]];
+        KubernetesObject[] objects = [.. Stock.Where(static item => item is not Pod), .. Stock[..random.Next(1, 5)]];
         Plan plan = Count(quota, objects, random.Next(2) == 0);
         while (plan.Query is ServerQuery.ObjectsOf question)
         {
-            plan = question.Then([.. objects.Where(one => one.Kind == question.Kind)]);
+            plan = question.Then([.. objects.Where(item => item.Kind == question.Kind)]);
         }
 
         quota = (ResourceQuota?)plan.Writes.SingleOrDefault()?.Target ?? quota;
@@ -155,10 +156,10 @@ public sealed class QuotaPlanTests
     }
 
     private static Plan Count(
-        ResourceQuota quota, KubernetesObject[] objects, bool isCurrent, TimeSpan patience = default) => new QuotaPlan(
+        ResourceQuota quota, KubernetesObject[] objects, bool isCurrent, TimeSpan timeout = default) => new QuotaPlan(
         quota,
-        objects.GroupBy(static one => one.Kind).Select(kind => new CountedKind(kind.Key, isCurrent, [.. kind])),
-        Samples.Now).Decide(patience);
+        objects.GroupBy(static item => item.Kind).Select(kind => new CountedKind(kind.Key, isCurrent, [.. kind])),
+        Samples.Now).Decide(timeout);
 
     private static string? Used(Plan plan, string resource) =>
         plan.Writes is [{ Target: ResourceQuota quota }] && quota.Status.Used!.TryGetValue(resource, out Quantity used)

@@ -93,8 +93,8 @@ public sealed class ReplicaPlanTests
     {
         ReplicaSet set = Samples.ReplicaSet(1);
         Plan plan = PlanFor(set, []);
-        Plan answer = plan.WhenRefused!(new ApiException(new Status { Message = "exceeded quota" }));
-        var failed = (ReplicaSet)answer.Writes[0].Target;
+        Plan response = plan.WhenRefused!(new ApiException(new Status { Message = "exceeded quota" }));
+        var failed = (ReplicaSet)response.Writes[0].Target;
         ReplicaSetCondition condition = failed.Status.Conditions![0];
         Assert.That(
             (condition.Type, condition.Status, condition.Reason, condition.Message),

@@ -17,8 +17,10 @@ public sealed class EndpointsPlanTests
         EndpointSubset subset = endpoints.Subsets!.Single();
         Assert.Multiple(() =>
         {
-            Assert.That(subset.Addresses!.Select(static one => one.Ip), Is.EqualTo(new[] { "10.0.0.1", "10.0.0.2" }));
-            Assert.That(subset.NotReadyAddresses!.Select(static one => one.Ip), Is.EqualTo(new[] { "10.0.0.3" }));
+            Assert.That(
+                subset.Addresses!.Select(static address => address.Ip), Is.EqualTo(new[] { "10.0.0.1", "10.0.0.2" }));
+            Assert.That(
+                subset.NotReadyAddresses!.Select(static address => address.Ip), Is.EqualTo(new[] { "10.0.0.3" }));
             Assert.That(
                 endpoints.Metadata.Annotations!["endpoints.kubernetes.io/last-change-trigger-time"],
                 Is.EqualTo("2030-01-01T12:00:00Z"));

@@ -197,7 +197,7 @@ public sealed class StatefulSetPlanTests
 
         return StatefulSetPlan.Of(
             set, RevisionSamples.History(), pods, name => Array.Find(
-                claims, one => one.Metadata.Name == name), Samples.Now);
+                claims, claim => claim.Metadata.Name == name), Samples.Now);
     }
 
     private static string Changes(Plan plan) =>
@@ -208,6 +208,6 @@ public sealed class StatefulSetPlanTests
         Write.Create { Target: Pod pod } => $"+{pod.Metadata.Name}:{RevisionHistory.LabelOf(pod)}",
         Write.Create => $"+{write.Target.Metadata.Name}",
         Write.Delete => $"-{write.Target.Metadata.Name}",
-        _ => $"{write.Target.Metadata.Name}>{Owners.ControllerOf(write.Target)?.Name}",
+        _ => $"{write.Target.Metadata.Name}>{OwnerReferences.ControllerOf(write.Target)?.Name}",
     };
 }

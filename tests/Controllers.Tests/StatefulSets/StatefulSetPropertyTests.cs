@@ -43,7 +43,8 @@ public sealed class StatefulSetPropertyTests
         work.Settle();
         StatefulSet set = SetIn(cluster);
         int replicas = set.Spec.Replicas!.Value;
-        Assert.That(Names<Pod>(cluster), Is.EqualTo(Enumerable.Range(0, replicas).Select(static one => $"web-{one}")));
+        Assert.That(
+            Names<Pod>(cluster), Is.EqualTo(Enumerable.Range(0, replicas).Select(static item => $"web-{item}")));
         Assert.That(cluster.All<Pod>().Select(ImageOf), Is.All.EqualTo(set.Spec.Template.Spec.Containers![0].Image));
         Assert.That((set.Status.ReadyReplicas, set.Status.UpdatedReplicas), Is.EqualTo((replicas, replicas)));
         Assert.That(set.Status.CurrentRevision, Is.EqualTo(set.Status.UpdateRevision));
@@ -91,7 +92,7 @@ public sealed class StatefulSetPropertyTests
             SetIn(cluster),
             work.HistoryOf(StatefulSetPlan.OwnerOf(SetIn(cluster))),
             cluster.All<Pod>(),
-            name => cluster.All<PersistentVolumeClaim>().FirstOrDefault(one => one.Metadata.Name == name),
+            name => cluster.All<PersistentVolumeClaim>().FirstOrDefault(claim => claim.Metadata.Name == name),
             cluster.Now));
         return (cluster, random, work);
     }
@@ -102,7 +103,7 @@ public sealed class StatefulSetPropertyTests
         cluster.Change(SetIn(cluster), set => set.Spec.Template.Spec.Containers![0].Image = image);
 
     private static IEnumerable<string> Names<T>(ClusterModel cluster)
-        where T : KubernetesObject, IDescribedKind => cluster.All<T>().Select(static one => one.Metadata.Name);
+        where T : KubernetesObject, IDescribedKind => cluster.All<T>().Select(static item => item.Metadata.Name);
 
     private static string ImageOf(Pod pod) => pod.Spec.Containers![0].Image;
 

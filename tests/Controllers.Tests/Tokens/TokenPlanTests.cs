@@ -29,7 +29,7 @@ public sealed class TokenPlanTests
         {
             Metadata = Samples.Meta("bootstrap-token-abcdef"),
             Type = "bootstrap.kubernetes.io/token",
-            Data = data.ToDictionary(static one => one.Key, static one => Encoding.UTF8.GetBytes(one.Value)),
+            Data = data.ToDictionary(static pair => pair.Key, static pair => Encoding.UTF8.GetBytes(pair.Value)),
         };
     }
 
@@ -114,8 +114,8 @@ public sealed class TokenPlanTests
         Secret secret = OfAccount("robot");
         secret.Metadata.CreationTimestamp = Samples.Now.AddYears(-1);
         secret.Metadata.Labels = new[] { ("last-used", used), ("invalid-since", invalid) }
-            .Where(static one => one.Item2 is not null)
-            .ToDictionary(static one => $"kubernetes.io/legacy-token-{one.Item1}", static one => one.Item2!);
+            .Where(static entry => entry.Item2 is not null)
+            .ToDictionary(static entry => $"kubernetes.io/legacy-token-{entry.Item1}", static entry => entry.Item2!);
         Pod pod = Samples.Read<Pod>("user", "'spec':{'volumes':[{'name':'a','secret':{'secretName':'token'}}]}");
         var tracking = new ConfigMap { Data = new() { ["since"] = tracked } };
         Plan plan = UnusedTokenCleaner.Of(secret, isMounted ? [pod] : [], tracking, TimeSpan.FromDays(10), Samples.Now);

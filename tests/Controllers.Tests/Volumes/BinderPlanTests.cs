@@ -66,7 +66,7 @@ public sealed class BinderPlanTests
         Pod[] pods = [VolumeSamples.PodOf("data", "b", "Pending"), VolumeSamples.PodOf("data", "a", "Pending")];
         Plan plan = ClaimPlan.Of(
             VolumeSamples.Claim("data class=late"), new([], [VolumeSamples.Class("late late")], pods), Samples.Now);
-        Assert.That(plan.Reports.Single().Message, Is.EqualTo("waiting for pods a,b to be scheduled"));
+        Assert.That(plan.Events.Single().Message, Is.EqualTo("waiting for pods a,b to be scheduled"));
         Assert.That(plan.RequeueAfter, Is.LessThan(TimeSpan.FromHours(1)));
     }
 

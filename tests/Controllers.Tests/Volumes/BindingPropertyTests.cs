@@ -102,7 +102,7 @@ public sealed class BindingPropertyTests
     /// <summary>As the server and the executor do: what fails ends the plan.</summary>
     private void Apply(IEnumerable<Write> writes)
     {
-        foreach (Write write in writes.Where(static one => one is not Write.ConfirmNone))
+        foreach (Write write in writes.Where(static write => write is not Write.ConfirmNone))
         {
             ObjectMeta meant = write.Target.Metadata;
             KubernetesObject? found = _stored.GetValueOrDefault(meant.Name);

@@ -141,7 +141,7 @@ public sealed class DirectoryPlanTests
     {
         Node node = Able();
         node.Metadata.Annotations![NodeDirectories.RemovalPrefix + "n0a"] = NodeDirectories.Requested;
-        IEnumerable<string> volumes = Enumerable.Range(0, 100).Select(static one => $"n{one}{Released}");
+        IEnumerable<string> volumes = Enumerable.Range(0, 100).Select(static item => $"n{item}{Released}");
         Plan plan = RemovalOf(node, string.Join("; ", volumes));
         Assert.That(VolumeSamples.Describe(plan).Split("requested"), Has.Length.EqualTo(RemovalPlan.RequestsMax));
     }
@@ -175,8 +175,8 @@ public sealed class DirectoryPlanTests
         string key = NodeDirectories.RemovalPrefix + claim.Spec.VolumeName;
         async Task<bool> IsAskedAsync() => (await client.GetAsync<Node>("", "able")).Annotation(key) is not null;
         await TestCluster.UntilAsync("the request", IsAskedAsync);
-        byte[] answer = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{"{{key}}":"done"} } }""");
-        await client.PatchAsync(Able(), answer, PatchType.Merge);
+        byte[] response = Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{"{{key}}":"done"} } }""");
+        await client.PatchAsync(Able(), response, PatchType.Merge);
         await TestCluster.UntilAsync("its end", async () => !await IsAskedAsync());
         Assert.That((await client.ListAsync<PersistentVolume>()).Items, Is.Empty);
         Assert.That((await client.ListAsync<StorageClass>()).Items, Is.Empty);

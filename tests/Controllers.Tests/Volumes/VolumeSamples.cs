@@ -101,14 +101,14 @@ internal static class VolumeSamples
 
     /// <summary>The writes, then the reasons of the events.</summary>
     public static string Describe(Plan plan) => string.Join(
-        "; ", plan.Writes.Select(Describe).Concat(PlanText.EventsOf(plan).Select(static one => one.Split(' ')[1])));
+        "; ", plan.Writes.Select(Describe).Concat(PlanText.EventsOf(plan).Select(static item => item.Split(' ')[1])));
 
     private static string Describe(Write write) => write switch
     {
         Write.UpdateStatus { Target: PersistentVolume volume } => $"{volume.Metadata.Name} {volume.Status.Phase}",
         Write.UpdateStatus { Target: PersistentVolumeClaim claim } => string.Join(
             ' ',
-            [claim.Metadata.Name, claim.Status.Phase, .. claim.Status.Capacity?.Select(one => $"{one.Value}") ?? []]),
+            [claim.Metadata.Name, claim.Status.Phase, .. claim.Status.Capacity?.Select(pair => $"{pair.Value}") ?? []]),
         Write.Update => Describe(write.Target),
         Write.Create => $"create {Describe(write.Target)}",
         Write.Patch patch => patch.Json,
@@ -133,9 +133,11 @@ internal static class VolumeSamples
         return string.Join(' ', [
             value.Metadata.Name,
             .. words.OfType<string>(),
-            .. Annotations.Where(one => value.Annotation(one.Value) is not null).Select(one =>
-                value.Annotation(one.Value) is "yes" or "true" ? one.Key : $"{one.Key}={value.Annotation(one.Value)}"),
-            .. value.Metadata.Finalizers?.Select(static one => $"held={one}") ?? [],
+            .. Annotations.Where(pair => value.Annotation(pair.Value) is not null).Select(pair =>
+                value.Annotation(pair.Value) is "yes" or "true"
+                    ? pair.Key
+                    : $"{pair.Key}={value.Annotation(pair.Value)}"),
+            .. value.Metadata.Finalizers?.Select(static finalizer => $"held={finalizer}") ?? [],
         ]);
     }
 
@@ -143,14 +145,14 @@ internal static class VolumeSamples
     {
         private readonly string[] _all = text.Split(' ');
 
-        public Quantity Size => Quantity.Parse(Array.Find(_all, static one => char.IsDigit(one[0])) ?? "1Gi");
+        public Quantity Size => Quantity.Parse(Array.Find(_all, static item => char.IsDigit(item[0])) ?? "1Gi");
 
-        public string? Phase => Array.Find(_all, static one => char.IsUpper(one[0]));
+        public string? Phase => Array.Find(_all, static item => char.IsUpper(item[0]));
 
-        public List<string> AccessModes => [.. (this["modes"] ?? "RWO").Split(',').Select(static one => Modes[one])];
+        public List<string> AccessModes => [.. (this["modes"] ?? "RWO").Split(',').Select(static item => Modes[item])];
 
-        public string? this[string key] => _all.Skip(1).Select(static one => one.Split('='))
-            .FirstOrDefault(one => one[0] == key) is { } pair ? pair.ElementAtOrDefault(1) ?? "true" : null;
+        public string? this[string key] => _all.Skip(1).Select(static item => item.Split('='))
+            .FirstOrDefault(item => item[0] == key) is { } pair ? pair.ElementAtOrDefault(1) ?? "true" : null;
 
         public ObjectMeta Meta(string space)
         {
@@ -160,8 +162,8 @@ internal static class VolumeSamples
             meta.DeletionTimestamp = this["ending"] is null ? null : Samples.Now;
             meta.Finalizers = this["held"] is { } finalizer ? [finalizer] : null;
             meta.Labels = this["label"] is { } label ? new() { [label] = "yes" } : null;
-            meta.Annotations = Annotations.Where(one => this[one.Key] is not null)
-                .ToDictionary(static one => one.Value, one => this[one.Key]!);
+            meta.Annotations = Annotations.Where(pair => this[pair.Key] is not null)
+                .ToDictionary(static pair => pair.Value, pair => this[pair.Key]!);
             return meta;
         }
     }

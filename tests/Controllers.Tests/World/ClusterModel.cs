@@ -19,7 +19,8 @@ internal sealed class ClusterModel
         where T : KubernetesObject, IDescribedKind => [.. _objects.Values.OfType<T>()];
 
     public IEnumerable<T> OwnedBy<T>(KubernetesObject owner)
-        where T : KubernetesObject, IDescribedKind => All<T>().Where(value => Owners.IsControlledBy(value, owner));
+        where T : KubernetesObject, IDescribedKind =>
+            All<T>().Where(value => OwnerReferences.IsControlledBy(value, owner));
 
     public T Find<T>(string name)
         where T : KubernetesObject, IDescribedKind => (T)_objects[(T.Definition.Name, name)];

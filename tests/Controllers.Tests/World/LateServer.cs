@@ -16,7 +16,7 @@ internal sealed class LateServer(TimeProvider time) : IApiConnection
     public Func<int, Status?> Refuse { get; init; } = static _ => null;
 
     /// <summary>The answer to the first request is lost, though not the request.</summary>
-    public bool LosesFirstAnswer { get; init; }
+    public bool LosesFirstResponse { get; init; }
 
     /// <summary>Called when a pod has been stored, and before the answer.</summary>
     public Action Stored { get; init; } = static () => { };
@@ -60,7 +60,7 @@ internal sealed class LateServer(TimeProvider time) : IApiConnection
         _pods.Add(pod);
         Stored();
         cancellation.ThrowIfCancellationRequested();
-        return LosesFirstAnswer && number == 0 ? throw new IOException("the connection broke") : pod.Clone();
+        return LosesFirstResponse && number == 0 ? throw new IOException("the connection broke") : pod.Clone();
     }
 
     /// <summary>Only questions for a single object may be refused: the others fill caches.</summary>

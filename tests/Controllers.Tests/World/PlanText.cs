@@ -28,9 +28,9 @@ internal static class PlanText
     }
 
     /// <summary>The events that follow when everything succeeds.</summary>
-    public static IEnumerable<string> EventsOf(Plan plan) => plan.Reports
-        .Concat(plan.Writes.Select(static write => write.Done?.With(NameOf(write.Target))).OfType<Report>())
-        .Select(static report => $"{report.Type} {report.Reason} {report.Message}");
+    public static IEnumerable<string> EventsOf(Plan plan) => plan.Events
+        .Concat(plan.Writes.Select(static write => write.Done?.With(NameOf(write.Target))).OfType<PlannedEvent>())
+        .Select(static planned => $"{planned.Type} {planned.Reason} {planned.Message}");
 
     private static string Of(Write write) => write switch
     {

@@ -69,7 +69,7 @@ internal sealed class RandomWork(ClusterModel cluster, Random random, Func<Plan>
     public RevisionHistory HistoryOf(RevisionOwner owner) => RevisionHistory.Of(
         owner,
         cluster.All<ControllerRevision>(),
-        name => cluster.All<ControllerRevision>().FirstOrDefault(one => one.Metadata.Name == name));
+        name => cluster.All<ControllerRevision>().FirstOrDefault(revision => revision.Metadata.Name == name));
 
     private Pod[] FindStarting() =>
         [.. cluster.All<Pod>().Where(static pod => PodStates.IsActive(pod) && !PodStates.IsReady(pod))];

@@ -20,7 +20,7 @@ internal static class Samples
         Generation = 1,
         CreationTimestamp = Now.AddHours(-1),
         Labels = new Dictionary<string, string> { ["app"] = "web" },
-        OwnerReferences = owner is null ? null : [Owners.ReferenceTo(owner)],
+        OwnerReferences = owner is null ? null : [OwnerReferences.ReferenceTo(owner)],
     };
 
     public static PodTemplateSpec Template(string image = "web:1")

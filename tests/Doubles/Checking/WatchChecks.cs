@@ -15,10 +15,10 @@ internal static class WatchChecks
     /// <param name="all">The result of <see cref="AllEvents"/>.</param>
     public static string? Check(WatchLog log, EtcdModel truth, IReadOnlyList<WatchEvent> all)
     {
-        string? complaint = CreatedFirst(log) ?? Ordered(log) ?? Unique(log, all) ?? Atomic(log) ?? Filtered(log)
+        string? error = CreatedFirst(log) ?? Ordered(log) ?? Unique(log, all) ?? Atomic(log) ?? Filtered(log)
             ?? Bookmarkable(log) ?? Resumable(log, all) ?? Reliable(log, all) ?? PreviousValue(log, truth, all)
             ?? Terminal(log);
-        return complaint is null ? null : $"{log}: {complaint}\n{string.Join('\n', log.Items)}";
+        return error is null ? null : $"{log}: {error}\n{string.Join('\n', log.Items)}";
     }
 
     public static string? CreatedFirst(WatchLog log)

@@ -8,7 +8,7 @@ namespace Keelson.Embedding.Tests.Cluster;
 /// <summary>An authority, and what it signs for members and clients on this machine.</summary>
 internal sealed class MemberFiles(string directory) : IDisposable
 {
-    private readonly X509Certificate2 _authority = CreateAuthority();
+    private readonly X509Certificate2 _ca = CreateCA();
 
     /// <summary>The files of one member.</summary>
     public ClusterCertificates Issue(string name)
@@ -18,7 +18,7 @@ internal sealed class MemberFiles(string directory) : IDisposable
         var files = new ClusterCertificates(PathOf($"{name}.crt"), PathOf($"{name}.key"), PathOf($"{name}-ca.crt"));
         File.WriteAllText(files.Certificate, signed.ExportCertificatePem());
         File.WriteAllText(files.Key, signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        File.WriteAllText(files.Authority, _authority.ExportCertificatePem());
+        File.WriteAllText(files.Authority, _ca.ExportCertificatePem());
         return files;
     }
 
@@ -32,7 +32,7 @@ internal sealed class MemberFiles(string directory) : IDisposable
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
         };
-        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.Add(_authority);
+        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.Add(_ca);
         if (name is not null)
         {
             handler.SslOptions.ClientCertificates = [Sign(name)];
@@ -41,9 +41,9 @@ internal sealed class MemberFiles(string directory) : IDisposable
         return new HttpClient(handler);
     }
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
-    private static X509Certificate2 CreateAuthority()
+    private static X509Certificate2 CreateCA()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=members", key, HashAlgorithmName.SHA256);
@@ -59,7 +59,7 @@ internal sealed class MemberFiles(string directory) : IDisposable
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         using X509Certificate2 signed = request.Create(
-            _authority, DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1), Guid.NewGuid().ToByteArray());
+            _ca, DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1), Guid.NewGuid().ToByteArray());
         return signed.CopyWithPrivateKey(key);
     }
 

@@ -103,14 +103,14 @@ public sealed class ConfigurationTests : StoreFixture
         Assert.That(() => settings["A"], Is.EqualTo("1").After(10).Seconds.PollEvery(5).MilliSeconds);
     }
 
-    private async Task FollowAsync(string method, int call, Exception fault)
+    private async Task FollowAsync(string method, int call, Exception error)
     {
         int calls = 0;
         IKeelsonStore store = HookedStore.Create(Store, called =>
         {
             if (called == method && ++calls == call)
             {
-                throw fault;
+                throw error;
             }
         });
         IConfigurationRoot settings = new ConfigurationBuilder().AddKeelsonSettings(store).Build();

@@ -18,8 +18,8 @@ public class HookedStore : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
-        object? answer = targetMethod!.Invoke(_store, args);
+        object? response = targetMethod!.Invoke(_store, args);
         _returning!(targetMethod.Name);
-        return answer;
+        return response;
     }
 }

@@ -107,10 +107,10 @@ public sealed class OptionsTests : IDisposable
         IKeelsonStore store = host.Services.GetRequiredService<IKeelsonStore>();
         long old = (await store.PutAsync("a", "1")).Revision;
         await host.StartAsync();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (store.CompactRevision < old)
         {
-            await Task.Delay(5, patience.Token);
+            await Task.Delay(5, timeout.Token);
         }
 
         await host.StopAsync();

@@ -86,14 +86,14 @@ public sealed class SampleTests : IDisposable
     {
         foreach (string address in addresses)
         {
-            HttpResponseMessage answer;
+            HttpResponseMessage response;
             do
             {
-                answer = await client.PostAsync(address, content: null);
+                response = await client.PostAsync(address, content: null);
             }
-            while (!answer.IsSuccessStatusCode);
+            while (!response.IsSuccessStatusCode);
 
-            int count = int.Parse(await answer.Content.ReadAsStringAsync(), CultureInfo.InvariantCulture);
+            int count = int.Parse(await response.Content.ReadAsStringAsync(), CultureInfo.InvariantCulture);
             Assert.That(count, Is.GreaterThan(last));
             last = count;
         }

@@ -30,7 +30,7 @@ internal sealed class AcceptTarget : FuzzTarget
         {
             FuzzViolationException.Require(
                 Negotiation.Types.Contains(Negotiation.ChooseType(accept)), "a type that is not offered");
-            ApiResult<Representation> chosen = _negotiation.Choose(accept, isStream: false, "");
+            ApiResult<Serializer> chosen = _negotiation.Choose(accept, isStream: false, "");
             _ = _negotiation.Choose(accept, isStream: true, "Metadata");
             FuzzViolationException.Require(chosen.IsOK || chosen.Error.Code == 406, "another error");
             return chosen.IsOK;

@@ -1,6 +1,6 @@
 using System.Net;
 using Keelson.Fuzz.Driver;
-using Keelson.Network.Names;
+using Keelson.Network.Dns;
 
 namespace Keelson.Fuzz.Targets;
 
@@ -28,7 +28,7 @@ internal sealed class DnsTarget : FuzzTarget
         _ = DomainName.ParseReverse(name);
         _ = DomainName.ParseDashed(name.Split('.')[0]);
         DnsMessage kept =
-            new ResolverCache(1 << 20).Add(default(OutsideQuestion) with { Name = name }, message, default);
+            new ResolverCache(1 << 20).Add(default(UpstreamQuery) with { Name = name }, message, default);
         Span<byte> cut = _first.AsSpan(0, DnsWriter.BufferMin);
         cut = cut[..DnsWriter.Write(Responses.To(message, kept, message.Id), cut)];
         FuzzViolationException.Require(
@@ -45,8 +45,8 @@ internal sealed class DnsTarget : FuzzTarget
     protected override IReadOnlyList<FuzzInput> CreateCorpus()
     {
         const string name = "10-0-0-1.shop.pod.cluster.local";
-        DnsMessage query = new OutsideQuestion(name, RecordType.A, true, true).ToQuery(7, hasEdns: true);
-        var answer = new DnsMessage
+        DnsMessage query = new UpstreamQuery(name, RecordType.A, true, true).ToQuery(7, hasEdns: true);
+        var response = new DnsMessage
         {
             Answers =
             [
@@ -59,7 +59,7 @@ internal sealed class DnsTarget : FuzzTarget
         DnsMessage[] samples =
         [
             query,
-            Responses.To(query, answer, rotation: 0),
+            Responses.To(query, response, rotation: 0),
             new() { Question = new Question(DomainName.Reverse(IPAddress.Loopback), RecordType.Ptr) },
             new() { Question = new Question(DomainName.Reverse(IPAddress.IPv6Loopback), RecordType.Ptr) },
         ];

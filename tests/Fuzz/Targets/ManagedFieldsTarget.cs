@@ -2,7 +2,7 @@ using System.Text;
 using Keelson.Fuzz.Driver;
 using Keelson.Objects;
 using Keelson.Objects.Json;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 
 namespace Keelson.Fuzz.Targets;
 

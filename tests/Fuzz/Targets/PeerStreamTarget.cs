@@ -124,10 +124,10 @@ internal sealed class PeerStreamTarget : FuzzTarget
             FuzzViolationException.Require(
                 hello.Validate(Cluster, Self) != PeerRefusal.None || isRight || isAsking, "a stranger is welcome");
         }
-        else if (HelloResponse.TryRead(frame, out HelloResponse answer))
+        else if (HelloResponse.TryRead(frame, out HelloResponse reply))
         {
             FuzzViolationException.Require(
-                (frame.Kind == PeerFrameKind.Welcome) == (answer.Refusal == PeerRefusal.None), "an odd answer");
+                (frame.Kind == PeerFrameKind.Welcome) == (reply.Refusal == PeerRefusal.None), "an odd answer");
         }
         else if (PeerRequest.TryRead(frame, out PeerRequest request))
         {

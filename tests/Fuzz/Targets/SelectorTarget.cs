@@ -28,7 +28,7 @@ internal sealed class SelectorTarget : FuzzTarget
         {
             try
             {
-                _ = Selection.Parse(Pod.Definition, labels, fields).Name;
+                _ = SelectionPredicate.Parse(Pod.Definition, labels, fields).Name;
                 return true;
             }
             catch (FormatException)

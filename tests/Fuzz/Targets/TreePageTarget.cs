@@ -59,7 +59,7 @@ internal sealed class TreePageTarget : FuzzTarget
                 PageAddress.Read(root),
                 BinaryPrimitives.ReadInt64LittleEndian(root[PageAddress.EncodedBytes..]),
                 BinaryPrimitives.ReadInt64LittleEndian(root[(PageAddress.EncodedBytes + sizeof(long))..]));
-            bool sound = TreeVerifier.Verify(pages, tree).Faults.Count == 0;
+            bool sound = TreeVerifier.Verify(pages, tree).Errors.Count == 0;
             Walk(pages, tree, input);
             return sound;
         }

@@ -51,7 +51,7 @@ internal sealed class BackupFileTests : IDisposable
             Has.Exactly(11).EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
         await using KeyValueStore store = KeyValueStore.Open(Path.Combine(Target, "store"));
         var all = new RangeQuery { Keys = KeyRange.Prefix("/") };
-        string[] keys = [.. store.Range(all).KeyValues.Select(static one => $"{one.Key}")];
+        string[] keys = [.. store.Range(all).KeyValues.Select(static candidate => $"{candidate.Key}")];
         Assert.That(keys, Does.Contain("/registry/configmaps/default/logbook"));
         Assert.That(keys, Has.None.Match("^/registry/(apiservers|leases/kube-system)/"));
     }

@@ -135,7 +135,7 @@ internal sealed class DiagnosisTests
         Case("soon", Well with { Certificates = [Certificate(30)] }, "WARN*a.crt expires on 2030-07-01*-> renew"),
         Case("over", Well with { Certificates = [Certificate(0)] }, "FAULT*a.crt expired on 2030-06-01*-> renew"),
         Case("early", Well with { Certificates = [Certificate(366)] }, "FAULT*valid only from*clocks*"),
-        Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Fault = "no" }] }, "FAULT*cannot be read*"),
+        Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Error = "no" }] }, "FAULT*cannot be read*"),
         Case("node", Node),
         Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
@@ -188,7 +188,7 @@ internal sealed class DiagnosisTests
     private static void AssertLines(MachineFacts facts, string[] expected)
     {
         IReadOnlyList<Finding> all = MachineDiagnosis.Of(facts);
-        Finding[] bad = [.. all.Where(static one => one.Severity != FindingSeverity.Ok)];
+        Finding[] bad = [.. all.Where(static finding => finding.Severity != FindingSeverity.Ok)];
         Assert.That(bad, Has.Length.EqualTo(expected.Length), string.Join('\n', all));
         foreach ((Finding found, string pattern) in bad.Zip(expected))
         {
@@ -204,7 +204,7 @@ internal sealed class DiagnosisTests
 
     private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = Refused };
 
-    private static NodeFacts Broken(string name, string fault) => new(name, Version) { Fault = fault };
+    private static NodeFacts Broken(string name, string error) => new(name, Version) { Error = error };
 
     private static StoreFacts Store(string members) => new(
         [.. members.Select(static (kind, at) => new MemberFacts(

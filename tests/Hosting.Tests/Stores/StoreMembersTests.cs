@@ -21,10 +21,10 @@ public sealed class StoreMembersTests
     public Task Remove_OfAnUnknownMember_Fails() =>
         Assert.ThatAsync(() => RemoveAsync(EtcdErrors.MemberNotFound), Throws.InstanceOf<IOException>());
 
-    private static async Task RemoveAsync(params RpcStatus[] answers)
+    private static async Task RemoveAsync(params RpcStatus[] responses)
     {
         string directory = Directory.CreateTempSubdirectory("keelson-members-").FullName;
-        var left = new Queue<RpcStatus>(answers);
+        var left = new Queue<RpcStatus>(responses);
         var router = new Router();
         router.AddUnary("etcdserverpb.Cluster", "MemberRemove", new QueuedStatuses(left));
         try

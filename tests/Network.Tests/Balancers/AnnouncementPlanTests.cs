@@ -7,7 +7,7 @@ namespace Keelson.Network.Tests.Balancers;
 /// <summary>Goal: each address of the pool has one node on its link that can serve it, and no other has any.</summary>
 public sealed class AnnouncementPlanTests
 {
-    private static readonly string[] Pool = [.. Enumerable.Range(100, 60).Select(static one => $"10.0.0.{one}")];
+    private static readonly string[] Pool = [.. Enumerable.Range(100, 60).Select(static item => $"10.0.0.{item}")];
 
     [Test]
     public void Nodes_ShareTheAddresses_AndOneThatFailsGivesUpOnlyItsOwn()
@@ -31,15 +31,16 @@ public sealed class AnnouncementPlanTests
         Node[] nodes = Nodes();
         nodes[0].Metadata.Labels = new() { [label] = "" };
         nodes[0].Status.Addresses![0].Address = address;
-        Assert.That(Pool.Select(one => WhoAnswers(nodes, Balancer(one))).Distinct(), Is.EquivalentTo(["2", "3"]));
+        Assert.That(Pool.Select(item => WhoAnswers(nodes, Balancer(item))).Distinct(), Is.EquivalentTo(["2", "3"]));
     }
 
     [Test]
     public void LinkThatNoNodeNames_HasAllNodes()
     {
         Node[] nodes = Nodes();
-        Array.ForEach(nodes, static one => one.Status.Addresses![0].Address = $"10.0.1.{one.Metadata.Name}");
-        Assert.That(Pool.Select(one => WhoAnswers(nodes, Balancer(one))).Distinct(), Is.EquivalentTo(["1", "2", "3"]));
+        Array.ForEach(nodes, static node => node.Status.Addresses![0].Address = $"10.0.1.{node.Metadata.Name}");
+        Assert.That(
+            Pool.Select(item => WhoAnswers(nodes, Balancer(item))).Distinct(), Is.EquivalentTo(["1", "2", "3"]));
     }
 
     [TestCase("IPv4", "2")]
@@ -52,18 +53,18 @@ public sealed class AnnouncementPlanTests
             Endpoints = [new() { NodeName = "1", Conditions = { Ready = false } }, new() { NodeName = "2" }],
         };
         Assert.That(
-            Pool.Select(one => WhoAnswers(Nodes(), Balancer(one, "Local"), slice)), Is.All.EqualTo(expected));
+            Pool.Select(item => WhoAnswers(Nodes(), Balancer(item, "Local"), slice)), Is.All.EqualTo(expected));
     }
 
     [Test]
     public void AddressesOfOthers_AreNotAnswered()
     {
-        Service[] services = [Balancer("10.0.1.9"), Balancer("10.0.0.2"), .. Pool[..4].Select(one => Balancer(one))];
+        Service[] services = [Balancer("10.0.1.9"), Balancer("10.0.0.2"), .. Pool[..4].Select(item => Balancer(item))];
         services[2].Status.LoadBalancer.Ingress![0].IpMode = "Proxy";
         services[3].Status.Conditions = null;
         services[4].Status.LoadBalancer.Ingress![0].Ip = "10.0.0.254";
         services[5].Spec.Type = "NodePort";
-        Assert.That(services.Select(static one => WhoAnswers(Nodes(), one)), Is.All.Empty);
+        Assert.That(services.Select(static service => WhoAnswers(Nodes(), service)), Is.All.Empty);
     }
 
     [TestCase(2, "3")]
@@ -71,8 +72,8 @@ public sealed class AnnouncementPlanTests
     public void CordonedNodes_AreTheLastResort(int cordoned, string expected)
     {
         Node[] nodes = Nodes();
-        Array.ForEach(nodes[..cordoned], static one => one.Spec.Unschedulable = true);
-        Assert.That(Pool.SelectMany(one => WhoAnswers(nodes, Balancer(one))).Distinct(), Is.EquivalentTo(expected));
+        Array.ForEach(nodes[..cordoned], static node => node.Spec.Unschedulable = true);
+        Assert.That(Pool.SelectMany(item => WhoAnswers(nodes, Balancer(item))).Distinct(), Is.EquivalentTo(expected));
     }
 
     private static Node[] Nodes() =>
@@ -100,8 +101,8 @@ public sealed class AnnouncementPlanTests
 
     /// <summary>The names of all nodes whose own plan has the address.</summary>
     private static string WhoAnswers(Node[] nodes, Service service, params EndpointSlice[] slices) => string.Concat(
-        from name in nodes.Select(static one => one.Metadata.Name)
+        from name in nodes.Select(static node => node.Metadata.Name)
         let machine = new LinkNetwork(2, IPAddress.Parse($"10.0.0.{name}"), 24)
-        where AnnouncementPlan.Of(name, [machine], nodes, [(service, slices)]).Any(static one => one.Value.Rank == 0)
+        where AnnouncementPlan.Of(name, [machine], nodes, [(service, slices)]).Any(static pair => pair.Value.Rank == 0)
         select name);
 }

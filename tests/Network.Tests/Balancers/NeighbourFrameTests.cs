@@ -21,17 +21,18 @@ public sealed class NeighbourFrameTests
     public void Question_IsAnswered_IfItIsWholeAndForThisNode(string digits, bool isAnswered)
     {
         byte[] frame = Convert.FromHexString(digits.Replace(" ", "", StringComparison.Ordinal));
-        Assert.That(NeighbourFrames.Answer(frame, Mac, Own)?[..6], Is.EqualTo(isAnswered ? frame[6..12] : null));
-        Assert.That(NeighbourFrames.Answer(frame, Mac, new HashSet<IPAddress>()), Is.Null);
+        Assert.That(NeighbourFrames.Respond(frame, Mac, Own)?[..6], Is.EqualTo(isAnswered ? frame[6..12] : null));
+        Assert.That(NeighbourFrames.Respond(frame, Mac, new HashSet<IPAddress>()), Is.Null);
         Assert.That(
-            Enumerable.Range(0, frame.Length).Select(cut => NeighbourFrames.Answer(frame.AsSpan(0, cut), Mac, Own)),
+            Enumerable.Range(0, frame.Length).Select(cut => NeighbourFrames.Respond(frame.AsSpan(0, cut), Mac, Own)),
             Is.All.Null);
     }
 
     /// <summary>Two nodes that both believe they have an address must not keep each other busy.</summary>
     [Test]
     public void Announcement_IsNotAnswered() => Assert.That(
-        Own.Select(static one => NeighbourFrames.Answer(NeighbourFrames.Announce(one, [2, 0, 0, 0, 0, 2]), Mac, Own)),
+        Own.Select(
+            static address => NeighbourFrames.Respond(NeighbourFrames.Announce(address, [2, 0, 0, 0, 0, 2]), Mac, Own)),
         Is.All.Null);
 
     [Test]
@@ -40,7 +41,7 @@ public sealed class NeighbourFrameTests
         foreach (IPAddress address in Own)
         {
             byte[] frame = NeighbourFrames.Write((ClaimMessage)number, address, [2, 0, 0, 0, 0, 2]);
-            byte[]? reply = NeighbourFrames.Answer(NeighbourFrames.Write(ClaimMessage.Query, address, Mac), Mac, Own);
+            byte[]? reply = NeighbourFrames.Respond(NeighbourFrames.Write(ClaimMessage.Query, address, Mac), Mac, Own);
 
             Assert.That(NeighbourFrames.ReadClaim(frame), Is.EqualTo(((ClaimMessage)number, address)));
             Assert.That(

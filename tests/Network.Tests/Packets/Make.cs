@@ -18,7 +18,8 @@ internal static class Make
     {
         AddressType = "IPv4",
         Ports = [new() { Protocol = "TCP", Port = 8080 }, new() { Protocol = "UDP", Port = 8080 }],
-        Endpoints = [.. addresses.Select(static one => new Endpoint { Addresses = [one], NodeName = NodeOf(one) })],
+        Endpoints =
+            [.. addresses.Select(static address => new Endpoint { Addresses = [address], NodeName = NodeOf(address) })],
     };
 
     /// <summary>In the namespace default.</summary>

@@ -83,7 +83,7 @@ internal sealed class ModelNode
 
     private void ForgetClients()
     {
-        foreach (string name in Table.Sets.Keys.Where(static one => one.Split('-')[0] == "clients"))
+        foreach (string name in Table.Sets.Keys.Where(static set => set.Split('-')[0] == "clients"))
         {
             Table.Sets[name].Clear();
         }

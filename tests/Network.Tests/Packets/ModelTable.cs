@@ -19,7 +19,7 @@ internal sealed partial class ModelTable
     public void Apply(TableScripts scripts)
     {
         Apply(scripts.Preparation);
-        HashSet<string> filled = [.. Chains.Where(static one => one.Value.Count > 0).Select(static one => one.Key)];
+        HashSet<string> filled = [.. Chains.Where(static pair => pair.Value.Count > 0).Select(static pair => pair.Key)];
         Apply(scripts.Change);
         if (filled.Contains("prerouting"))
         {
@@ -59,7 +59,7 @@ internal sealed partial class ModelTable
     ]);
 
     /// <summary>Everything, in an order that does not depend on how it came about.</summary>
-    public IEnumerable<string> Dump() => Chains.Select(static one => $"{one.Key}: {string.Join("; ", one.Value)}")
+    public IEnumerable<string> Dump() => Chains.Select(static pair => $"{pair.Key}: {string.Join("; ", pair.Value)}")
         .Concat(Sets.Select(static set => $"{set.Key}: {Join(set.Value)}"))
         .Order();
 
@@ -67,18 +67,18 @@ internal sealed partial class ModelTable
     private static partial Regex Reference { get; }
 
     private static string Join(Dictionary<string, string> set) =>
-        string.Join(", ", set.Select(static one => $"{one}").Order());
+        string.Join(", ", set.Select(static pair => $"{pair}").Order());
 
-    private static void Require(bool holds, string fault)
+    private static void Require(bool holds, string error)
     {
         if (!holds)
         {
-            throw new InvalidOperationException($"nft would refuse: {fault}");
+            throw new InvalidOperationException($"nft would refuse: {error}");
         }
     }
 
     private static IEnumerable<string[]> ElementsOf(string text) =>
-        text.Trim('{', '}', ' ').Split(", ").Select(static one => one.Split(" : "));
+        text.Trim('{', '}', ' ').Split(", ").Select(static item => item.Split(" : "));
 
     private void Apply(string command, string name, string rest)
     {

@@ -50,7 +50,7 @@ internal sealed class PolicyPropertyTests
     {
         IPAddress[] all =
         [
-            .. inputs.Pods.Select(static one => IPAddress.Parse(one.Status.PodIP)),
+            .. inputs.Pods.Select(static pod => IPAddress.Parse(pod.Status.PodIP)),
             node.At("203.0.113.1"), node.At("203.0.114.1"),
         ];
         return from source in all
@@ -63,7 +63,7 @@ internal sealed class PolicyPropertyTests
 
     private static bool Allows(PolicyInputs inputs, Packet packet, string type)
     {
-        Pod? PodAt(IPAddress address) => inputs.Pods.FirstOrDefault(one => one.Status.PodIP == $"{address}");
+        Pod? PodAt(IPAddress address) => inputs.Pods.FirstOrDefault(pod => pod.Status.PodIP == $"{address}");
 
         (IPAddress own, IPAddress other) =
             type == "Ingress" ? (packet.Address, packet.Source) : (packet.Source, packet.Address);
@@ -75,7 +75,7 @@ internal sealed class PolicyPropertyTests
         bool Has(string network) => IPNetwork.Parse(network).Contains(other);
 
         Namespace SpaceOf(Pod member) => inputs.Namespaces.Single(
-            one => one.Metadata.Name == member.Metadata.Namespace);
+            ns => ns.Metadata.Name == member.Metadata.Namespace);
 
         bool IsPeer(NetworkPolicyPeer peer) => peer.IpBlock is { } block
             ? Has(block.Cidr) && !block.Except!.Exists(Has)
@@ -90,7 +90,8 @@ internal sealed class PolicyPropertyTests
             null => true,
             { Text: null, Number: var first } => packet.Port >= first && packet.Port <= (port.EndPort ?? first),
             { Text: var name } => PodAt(packet.Address)?.Spec.Containers![0].Ports!
-                .Exists(one => one.Name == name && Is(one.Protocol) && one.ContainerPortValue == packet.Port) == true,
+                .Exists(port => port.Name == name && Is(port.Protocol) && port.ContainerPortValue == packet.Port)
+                == true,
         };
 
         bool Holds(List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) =>
@@ -98,13 +99,13 @@ internal sealed class PolicyPropertyTests
 
         NetworkPolicySpec[] isolating =
         [
-            .. inputs.Policies.Where(one => one.Metadata.Namespace == pod.Metadata.Namespace)
-                .Select(static one => one.Spec)
-                .Where(one => one.PolicyTypes!.Contains(type) && Selects(one.PodSelector, pod)),
+            .. inputs.Policies.Where(policy => policy.Metadata.Namespace == pod.Metadata.Namespace)
+                .Select(static policy => policy.Spec)
+                .Where(spec => spec.PolicyTypes!.Contains(type) && Selects(spec.PodSelector, pod)),
         ];
-        return isolating.Length == 0 || isolating.Any(one => type == "Ingress"
-            ? one.Ingress!.Exists(rule => Holds(rule.From!, rule.Ports!))
-            : one.Egress!.Exists(rule => Holds(rule.To!, rule.Ports!)));
+        return isolating.Length == 0 || isolating.Any(spec => type == "Ingress"
+            ? spec.Ingress!.Exists(rule => Holds(rule.From!, rule.Ports!))
+            : spec.Egress!.Exists(rule => Holds(rule.To!, rule.Ports!)));
     }
 
     private static bool Selects(LabelSelector selector, KubernetesObject value) =>

@@ -130,8 +130,8 @@ public sealed class RoutePlanTests
     public void Flannel_Nonsense_IsRefused(string json) =>
         Assert.That(() => new RouteSettings(PodNetworkMode.Auto).WithFlannel(json), Throws.TypeOf<FormatException>());
 
-    private static IEnumerable<string> Ways(RoutePlan plan) => plan.Routes.Where(static one => one.Link is not null)
-        .Select(static one => $"{one.Destination} {one.Link} {one.Gateway}");
+    private static IEnumerable<string> Ways(RoutePlan plan) => plan.Routes.Where(static route => route.Link is not null)
+        .Select(static route => $"{route.Destination} {route.Link} {route.Gateway}");
 
     /// <summary>The plan of the first node; each is its ranges, a space, and its addresses.</summary>
     private static RoutePlan PlanOf(string mode, params string[] nodes) =>

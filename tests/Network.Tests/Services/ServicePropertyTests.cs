@@ -47,7 +47,7 @@ internal sealed class ServicePropertyTests
         }
 
         var fresh = new ModelNode(family);
-        all.Values.ToList().ForEach(one => fresh.Set(one.Service, one.Slices));
+        all.Values.ToList().ForEach(entry => fresh.Set(entry.Service, entry.Slices));
         fresh.Write();
         node.RemoveUnused();
         Assert.That(node.Table.Dump(), Is.EqualTo(fresh.Table.Dump()), "nothing is left over");
@@ -115,13 +115,14 @@ internal sealed class ServicePropertyTests
             !isInner && spec.ExternalTrafficPolicy == "Local" && !isOwnPod && !node.Own.Contains(packet.Source);
         Endpoint[] serving =
         [
-            .. slices.SelectMany(static one => one.Endpoints!).Where(static one => one.Conditions.Serving == true),
+            .. slices.SelectMany(static slice => slice.Endpoints!)
+            .Where(static endpoint => endpoint.Conditions.Serving == true),
         ];
         bool isLocal = keepsSource || (isInner && spec.InternalTrafficPolicy == "Local");
-        Endpoint[] allowed = [.. serving.Where(one => !isLocal || one.NodeName == ModelNode.Name)];
-        Endpoint[] chosen = [.. allowed.Where(static one => one.Conditions.Ready == true)];
-        if (!isLocal && chosen.All(static one => one.Hints is not null)
-            && chosen.Where(static one => one.Hints!.ForZones![0].Name == "east").ToArray() is [_, ..] near)
+        Endpoint[] allowed = [.. serving.Where(endpoint => !isLocal || endpoint.NodeName == ModelNode.Name)];
+        Endpoint[] chosen = [.. allowed.Where(static endpoint => endpoint.Conditions.Ready == true)];
+        if (!isLocal && chosen.All(static endpoint => endpoint.Hints is not null)
+            && chosen.Where(static endpoint => endpoint.Hints!.ForZones![0].Name == "east").ToArray() is [_, ..] near)
         {
             chosen = near;
         }
@@ -129,7 +130,7 @@ internal sealed class ServicePropertyTests
         chosen = chosen.Length > 0 ? chosen : allowed;
         bool isPod = isOwnPod || (isInner && packet.Source.Equals(node.At("10.244.2.1")));
         return chosen.Length == 0 ? [serving.Length > 0 ? "drop" : "reject"] : chosen
-            .Select(static one => IPAddress.Parse(one.Addresses![0]))
+            .Select(static endpoint => IPAddress.Parse(endpoint.Addresses![0]))
             .Select(address => new IPEndPoint(address, 8080)
                 + (address.Equals(packet.Source) && isOwnPod || !(isPod || keepsSource) ? " masqueraded" : ""));
     }

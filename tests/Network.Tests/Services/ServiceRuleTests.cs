@@ -145,10 +145,10 @@ internal sealed class ServiceRuleTests
     public void HintsForNodes_ComeBeforeThoseForZones()
     {
         EndpointSlice slice = Make.Slice("10.244.1.1", "10.244.2.1");
-        slice.Endpoints!.ForEach(static one => one.Hints = new()
+        slice.Endpoints!.ForEach(static endpoint => endpoint.Hints = new()
         {
             ForZones = [new() { Name = "east" }],
-            ForNodes = [new() { Name = one.NodeName! }],
+            ForNodes = [new() { Name = endpoint.NodeName! }],
         });
         _node.Set(Make.Service("web", "10.96.1.1"), slice);
 
@@ -180,7 +180,7 @@ internal sealed class ServiceRuleTests
         Assert.That(_node.Rules.Services.TakeChangedUdp(), Is.Empty);
         _node.Set(service, Make.Slice("10.244.2.2"));
         Assert.That(
-            _node.Rules.Services.TakeChangedUdp().Select(static one => $"{one.Key} {one.Value.Single()}"),
+            _node.Rules.Services.TakeChangedUdp().Select(static pair => $"{pair.Key} {pair.Value.Single()}"),
             Is.EqualTo(["10.96.1.1 . udp . 53 10.244.2.2:8080"]));
     }
 
@@ -190,7 +190,7 @@ internal sealed class ServiceRuleTests
         Service service = Make.Service("web", "10.96.1.1");
         service.Spec.Ports = [new() { Port = 53, Protocol = "UDP" }];
         string Kept() => string.Join(' ', _node.Rules.Services.TakeChangedUdp().Values.Single()
-            .Select(static one => $"{one.Address}").Order());
+            .Select(static endpoint => $"{endpoint.Address}").Order());
 
         EndpointSlice slice = Make.Slice("10.244.2.1", "10.244.2.2");
         slice.Endpoints![0].Conditions = new() { Ready = false, Serving = true, Terminating = true };

@@ -37,7 +37,8 @@ public sealed class NodeFitTests
     {
         Pod[] others = [TestPods.Of("a", Plain), TestPods.Of("b", Plain), TestPods.Of("c", Plain)];
         Assert.That(Check(TestPods.Of(Plain), others[..2]), Is.Empty);
-        Assert.That(Check(TestPods.Of(Plain), others).Select(static one => (one.Reason, one.Message)), Is.EqualTo(new[]
+        Assert.That(Check(TestPods.Of(Plain), others)
+            .Select(static rejection => (rejection.Reason, rejection.Message)), Is.EqualTo(new[]
         {
             ("OutOfpods", "Node didn't have enough resource: pods, requested: 1, used: 3, capacity: 3"),
         }));
@@ -63,7 +64,7 @@ public sealed class NodeFitTests
         Pod With(string name, string port) => TestPods.Of(
             name, $"'containers':[{{'name':'main','image':'x','ports':[{{'containerPort':80,'hostPort':80{port}}}]}}]");
         Assert.That(
-            Check(With("new", more), With("old", "")).Select(static one => one.Reason),
+            Check(With("new", more), With("old", "")).Select(static rejection => rejection.Reason),
             Is.EqualTo(reason.Length > 0 ? new[] { reason } : []));
     }
 

@@ -100,7 +100,7 @@ public sealed class ContainerConfigTests
         DnsConfig node = DnsSettings.Parse(["# by hand", "nameserver\t192.0.2.53", "search lan.", "options edns0"]);
         DnsConfig dns = DnsSettings.Of(pod, new NodeSettings(), node);
         IEnumerable<string> lines =
-            new[] { dns.Servers, dns.Searches, dns.Options }.Select(one => string.Join(' ', one));
+            new[] { dns.Servers, dns.Searches, dns.Options }.Select(item => string.Join(' ', item));
         Assert.That(string.Join("; ", lines), Is.EqualTo(expected));
         Assert.That(DnsSettings.WarningsOf(pod, new NodeSettings(), node).Count(), Is.EqualTo(warnings));
     }
@@ -130,10 +130,10 @@ public sealed class ContainerConfigTests
     [TestCase("kernel.sem", "", "\"kernel.sem\" not allowlisted")]
     [TestCase("net.ipv4.tcp_rmem", ",'hostNetwork':true", "\"net.ipv4.tcp_rmem\" not allowed with host Net enabled")]
     [TestCase("kernel.msgmax", ",'hostIPC':true", "\"kernel.msgmax\" not allowed with host IPC enabled")]
-    public void Sysctl_MustBeSafeOrAllowed(string name, string more, string? fault)
+    public void Sysctl_MustBeSafeOrAllowed(string name, string more, string? error)
     {
         Pod pod = TestPods.Of($"'securityContext':{{'sysctls':[{{'name':'{name}','value':'1'}}]}}{more}");
-        Assert.That(Sysctls.FaultOf(pod.Spec, ["kernel.msg*"]), Is.EqualTo(fault));
+        Assert.That(Sysctls.Validate(pod.Spec, ["kernel.msg*"]), Is.EqualTo(error));
     }
 
     [TestCase("nginx", true)]
@@ -143,7 +143,7 @@ public sealed class ContainerConfigTests
     [TestCase("a b", false)]
     [TestCase("nginx:", false)]
     public void ImageName_FollowsTheGrammar(string image, bool isValid) =>
-        Assert.That(ImageNames.FaultOf(image) is null, Is.EqualTo(isValid));
+        Assert.That(ImageNames.Validate(image) is null, Is.EqualTo(isValid));
 
     private static ContainerConfig Configure(string container)
     {

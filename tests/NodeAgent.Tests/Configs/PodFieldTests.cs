@@ -36,7 +36,7 @@ public sealed class PodFieldTests
 
     [Test]
     public void Lines_NameEveryField_AndNoOther() =>
-        Assert.That(Lines.Keys, Is.EquivalentTo(Fields().Select(static one => one.Name)));
+        Assert.That(Lines.Keys, Is.EquivalentTo(Fields().Select(static entry => entry.Name)));
 
     [Test]
     public void Lines_NameTestsThatExist() => Assert.That(
@@ -47,7 +47,7 @@ public sealed class PodFieldTests
     [TestCaseSource(nameof(Values))]
     public async Task Field_IsHonouredOrRefused(string name)
     {
-        Pod pod = PodWith(Fields().Single(one => one.Name == name).Path, Lines[name][1].Replace('\'', '"'));
+        Pod pod = PodWith(Fields().Single(entry => entry.Name == name).Path, Lines[name][1].Replace('\'', '"'));
         Assert.That(await _node.DescribeAsync(pod), Is.Not.EqualTo(_plain));
     }
 

@@ -103,15 +103,15 @@ internal sealed class RecordingNode : IAsyncDisposable
 
     private static async Task RunAsync(AgentContext agent, Pod pod)
     {
-        PodMemory memory = PodMemory.Empty;
-        var steps = new PodSteps(agent, change => memory = change(memory));
+        PodWorkerState state = PodWorkerState.Empty;
+        var steps = new PodSteps(agent, change => state = change(state));
         for (int round = 0; round < 3; round++)
         {
             var now = new PodSituation
             {
                 Pod = pod,
                 Runtime = await RuntimePod.ReadAsync(agent.Runtime, pod.Metadata.Uid, default),
-                Memory = memory,
+                State = state,
                 KeepsFiles = true,
                 Now = agent.Clock.Now,
                 WallTime = TestPods.Start,

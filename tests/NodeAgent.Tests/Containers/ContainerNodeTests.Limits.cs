@@ -124,7 +124,7 @@ public sealed partial class ContainerNodeTests
         Assert.That(await _cluster.GetFromNodeAsync(Node, "/metrics/resource"), Does.Match(
             "container_memory_working_set_bytes{container=\"main\",namespace=\"default\",pod=\"gauge\"} [1-9]"));
         JsonNode summary = JsonNode.Parse(await _cluster.GetFromNodeAsync(Node, "/stats/summary"))!;
-        JsonNode own = summary["pods"]!.AsArray().Single(static one => (string?)one!["podRef"]!["name"] == "gauge")!;
+        JsonNode own = summary["pods"]!.AsArray().Single(static item => (string?)item!["podRef"]!["name"] == "gauge")!;
         Assert.That((long)own["containers"]![0]!["cpu"]!["usageCoreNanoSeconds"]!, Is.Positive);
 
         await _cluster.Client.DeleteAsync(pod);

@@ -58,7 +58,7 @@ public sealed partial class ContainerNodeTests
         await _cluster.Client.DeleteAsync(pod);
         await TestClaims.UntilAsync(() => !Directory.Exists(new PodFolder(Data, pod.Metadata.Uid).Root));
         Assert.That(
-            MountEntry.ReadAll().Select(static one => one.MountPoint),
+            MountEntry.ReadAll().Select(static entry => entry.MountPoint),
             Has.None.Contain($"{Data}/pods/{pod.Metadata.Uid}"));
     }
 

@@ -26,9 +26,9 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         if (isLaterRelease && TestContainerd.LaterRelease is null)
@@ -179,8 +179,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
         await _cluster.UntilAsync("later", static pod => pod?.Status.Phase == "Running");
         Pod after = await _cluster.Client.GetAsync<Pod>("default", "steady");
         Assert.That(
-            after.Status.ContainerStatuses!.Select(static one => (one.ContainerID, one.RestartCount)),
-            Is.EqualTo(before.Status.ContainerStatuses!.Select(static one => (one.ContainerID, 0))));
+            after.Status.ContainerStatuses!.Select(static status => (status.ContainerID, status.RestartCount)),
+            Is.EqualTo(before.Status.ContainerStatuses!.Select(static status => (status.ContainerID, 0))));
         Assert.That(await _runtime.ListContainersAsync(before.Metadata.Uid, default), Has.Count.EqualTo(1));
     }
 

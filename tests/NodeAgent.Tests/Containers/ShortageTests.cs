@@ -23,9 +23,9 @@ public sealed class ShortageTests
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        if (TestContainerd.Fault is { } fault)
+        if (TestContainerd.Error is { } error)
         {
-            Assert.Ignore(fault);
+            Assert.Ignore(error);
         }
 
         _containerd = await TestContainerd.StartAsync();
@@ -76,7 +76,8 @@ public sealed class ShortageTests
         Assert.That(evicted.Status.Message, Does.Match(
             "^The node was low on resource: memory\\. Threshold quantity: 1000Ti, available: [0-9]+[KMG]i\\. Container "
             + "main was using [0-9]+[KM]i, request is 0, has larger consumption of memory\\. $"));
-        Assert.That(evicted.Status.Conditions!.Find(static one => one.Type == "DisruptionTarget")!.Reason, Is.EqualTo(
+        Assert.That(evicted.Status.Conditions!.Find(
+            static condition => condition.Type == "DisruptionTarget")!.Reason, Is.EqualTo(
             "TerminationByKubelet"));
         await RunAsync("barge", "sleep 1000");
         Pod refused = await _cluster.UntilAsync("barge", static pod => pod?.Status.Phase == "Failed");
@@ -85,7 +86,7 @@ public sealed class ShortageTests
         Assert.That(ConditionAsync, Is.EqualTo("KubeletHasInsufficientMemory").After(25_000, 200));
 
         async Task<string> ConditionAsync() => (await _cluster.Client.GetAsync<Node>("", Node)).Status.Conditions!
-            .Find(static one => one is { Type: "MemoryPressure", Status: "True" })?.Reason ?? "";
+            .Find(static condition => condition is { Type: "MemoryPressure", Status: "True" })?.Reason ?? "";
     }
 
     [Test]

@@ -58,7 +58,7 @@ internal sealed class TestRegistry : IDisposable
             try
             {
                 HttpListenerContext context = await _listener.GetContextAsync();
-                Answer(context);
+                Respond(context);
                 context.Response.Close();
             }
             catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException)
@@ -71,7 +71,7 @@ internal sealed class TestRegistry : IDisposable
         }
     }
 
-    private void Answer(HttpListenerContext context)
+    private void Respond(HttpListenerContext context)
     {
         HttpListenerResponse response = context.Response;
         string expected = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}:{Password}"))}";

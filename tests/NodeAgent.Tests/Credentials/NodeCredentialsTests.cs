@@ -22,7 +22,7 @@ internal sealed class NodeCredentialsTests
     private TestServer _server = null!;
     private ApiClient _admin = null!;
     private NodeClock _time = null!;
-    private CancellationTokenSource _patience = null!;
+    private CancellationTokenSource _timeout = null!;
     private HashSet<string> _decided = null!;
 
     private string Folder => Path.GetDirectoryName(_server.KubeconfigPath)!;
@@ -40,7 +40,7 @@ internal sealed class NodeCredentialsTests
         _admin = _server.Connect();
         _time = new NodeClock();
         _decided = [];
-        _patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        _timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         await _admin.CreateAsync(new ClusterRoleBinding
         {
             Metadata = { Name = "joining" },
@@ -64,8 +64,8 @@ internal sealed class NodeCredentialsTests
     [TearDown]
     public async Task StopAsync()
     {
-        await _patience.CancelAsync();
-        _patience.Dispose();
+        await _timeout.CancelAsync();
+        _timeout.Dispose();
         await _server.DisposeAsync();
     }
 
@@ -108,11 +108,11 @@ internal sealed class NodeCredentialsTests
         string KeyOfFile() => X509Certificate2.CreateFromPemFile(Pair).GetPublicKeyString();
         (string shown, string key) = (await ShownAsync(), KeyOfFile());
         _time.Ahead = Life * 0.91;
-        _ = new NodeCredentials("annex", Options, null).RenewAsync(client, _patience.Token);
+        _ = new NodeCredentials("annex", Options, null).RenewAsync(client, _timeout.Token);
         Assert.That(await DecideAsync("Approved"), Is.EqualTo("system:node:annex"));
         while (await ShownAsync() == shown)
         {
-            await Task.Delay(20, _patience.Token);
+            await Task.Delay(20, _timeout.Token);
         }
 
         Assert.That(KeyOfFile(), Is.Not.EqualTo(key));
@@ -150,7 +150,7 @@ internal sealed class NodeCredentialsTests
         await JoinAsync();
         _time.Ahead = Life;
         Assert.That(
-            () => new NodeCredentials("annex", Options, null).PrepareAsync(_patience.Token),
+            () => new NodeCredentials("annex", Options, null).PrepareAsync(_timeout.Token),
             Says("certificate ran out at").And.Message.Contains("join again with a new token"));
     }
 
@@ -160,7 +160,7 @@ internal sealed class NodeCredentialsTests
         (await client.CreateAsync(new SelfSubjectReview())).Status.UserInfo;
 
     private Task PrepareAsync(string name = "annex") =>
-        new NodeCredentials(name, Options, Bootstrap).PrepareAsync(_patience.Token);
+        new NodeCredentials(name, Options, Bootstrap).PrepareAsync(_timeout.Token);
 
     private async Task<string> JoinAsync(string name = "annex")
     {
@@ -173,13 +173,13 @@ internal sealed class NodeCredentialsTests
     private async Task<string> DecideAsync(string decision)
     {
         CertificateSigningRequest request = await _admin
-            .WatchAsync<CertificateSigningRequest>(cancellation: _patience.Token)
-            .Select(static next => next.Object).FirstAsync(one => _decided.Add(one.Metadata.Name));
+            .WatchAsync<CertificateSigningRequest>(cancellation: _timeout.Token)
+            .Select(static next => next.Object).FirstAsync(request => _decided.Add(request.Metadata.Name));
         request.Status.Conditions = [new() { Type = decision, Status = "True", Reason = "ByTest" }];
         string name = request.Metadata.Name;
         request = (CertificateSigningRequest)await _admin.Connection.SendAsync(
             new(ApiVerb.Update, request.Kind) { Name = name, Subresource = "approval", Body = request },
-            _patience.Token);
+            _timeout.Token);
         if (decision == "Approved")
         {
             DateTimeOffset start = DateTimeOffset.UtcNow.AddMinutes(-1);

@@ -14,7 +14,7 @@ public sealed class EvictionThresholdTests
     public void Threshold_IsMet_BelowIt(string text, int available, bool isMet)
     {
         var signal = new ResourceSignal("memory.available", (long)available << 20, 1000L << 20);
-        Assert.That(EvictionThreshold.ParseAll(text).Any(one => one.IsMet(signal)), Is.EqualTo(isMet));
+        Assert.That(EvictionThreshold.ParseAll(text).Any(threshold => threshold.IsMet(signal)), Is.EqualTo(isMet));
     }
 
     [TestCase("memory.available")]

@@ -14,7 +14,10 @@ public sealed class ImagePlanTests
     {
         DateTimeOffset start = TestPods.Start;
         Dictionary<string, ImageAge> ages = ImagePlan.Observe(
-            new Dictionary<string, ImageAge>(), Images.Where(static one => one.Id != "new"), Set("old", "used"), start);
+            new Dictionary<string, ImageAge>(),
+            Images.Where(static image => image.Id != "new"),
+            Set("old", "used"),
+            start);
         ages = ImagePlan.Observe(ages, Images, Set("used"), start.AddMinutes(1));
         Assert.That(Choose(ages, start.AddMinutes(1)), Is.Empty);
         ages = ImagePlan.Observe(ages, Images, Set("used"), start.AddMinutes(2));
@@ -26,5 +29,5 @@ public sealed class ImagePlanTests
     private static HashSet<string> Set(params string[] names) => [.. names];
 
     private static string Choose(Dictionary<string, ImageAge> ages, DateTimeOffset now) => string.Join(
-        ',', ImagePlan.Choose(Images, ages, TimeSpan.FromMinutes(2), now).Select(static one => one.Id));
+        ',', ImagePlan.Choose(Images, ages, TimeSpan.FromMinutes(2), now).Select(static image => image.Id));
 }

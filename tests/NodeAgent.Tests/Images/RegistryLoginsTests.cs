@@ -27,7 +27,8 @@ public sealed class RegistryLoginsTests
             "https://index.docker.io/v1/":{"username":"hub","password":"p"}}}
             """);
         Assert.That(
-            string.Join(',', RegistryLogins.Find(image, [secret]).Select(static one => one.User)), Is.EqualTo(users));
+            string.Join(',', RegistryLogins.Find(image, [secret]).Select(static login => login.User)),
+            Is.EqualTo(users));
     }
 
     [Test]

@@ -63,8 +63,8 @@ internal sealed partial class TestSystemd : IAsyncDisposable
             return MessageOf(3, "org.freedesktop.systemd1.UnitExists");
         }
 
-        Calls.Add($"{call[1]} {call[2]}" + string.Concat(Property().Matches(text).Select(one =>
-            $" {one.Groups[1]}={BitConverter.ToInt64(request, (one.Index + one.Length + 7) & ~7)}")));
+        Calls.Add($"{call[1]} {call[2]}" + string.Concat(Property().Matches(text).Select(match =>
+            $" {match.Groups[1]}={BitConverter.ToInt64(request, (match.Index + match.Length + 7) & ~7)}")));
         return MessageOf(2);
     }
 }

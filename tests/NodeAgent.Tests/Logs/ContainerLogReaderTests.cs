@@ -47,7 +47,8 @@ public sealed class ContainerLogReaderTests
     [TestCase("timestamps=true&tailLines=1", "2026-03-01T12:00:03Z three\n")]
     public async Task Options_ChooseAPart(string query, string expected)
     {
-        var values = query.Split('&').ToDictionary(static one => one.Split('=')[0], static one => one.Split('=')[^1]);
+        var values =
+            query.Split('&').ToDictionary(static item => item.Split('=')[0], static item => item.Split('=')[^1]);
         LogSelection options = LogSelection.Of(
             name => values.GetValueOrDefault(name, ""), new DateTimeOffset(2026, 3, 1, 12, 0, 10, TimeSpan.Zero));
         using var output = new MemoryStream();

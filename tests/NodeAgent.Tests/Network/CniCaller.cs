@@ -13,25 +13,25 @@ internal sealed class CniCaller(NetworkNamespace node, JsonObject configuration)
     public string[] Add(NetworkNamespace pod, string container = "pod")
     {
         JsonNode result = Succeed("ADD", container, pod.Path)!;
-        return [.. result["ips"]!.AsArray().Select(static one => $"{one!["address"]}".Split('/')[0])];
+        return [.. result["ips"]!.AsArray().Select(static item => $"{item!["address"]}".Split('/')[0])];
     }
 
     public JsonNode? Succeed(string command, string container = "", string sandbox = "")
     {
-        (int code, JsonNode? answer) = Call(command, container, sandbox);
-        Assert.That(code, Is.Zero, $"{answer}");
-        return answer;
+        (int code, JsonNode? response) = Call(command, container, sandbox);
+        Assert.That(code, Is.Zero, $"{response}");
+        return response;
     }
 
     /// <summary>Returns the error's number and message.</summary>
     public string Fail(string command, string container = "", string sandbox = "")
     {
-        (int code, JsonNode? answer) = Call(command, container, sandbox);
-        Assert.That(code, Is.EqualTo(1), $"{answer}");
-        return $"{answer!["code"]} {answer["msg"]}";
+        (int code, JsonNode? response) = Call(command, container, sandbox);
+        Assert.That(code, Is.EqualTo(1), $"{response}");
+        return $"{response!["code"]} {response["msg"]}";
     }
 
-    private (int Code, JsonNode? Answer) Call(string command, string container, string sandbox)
+    private (int Code, JsonNode? Response) Call(string command, string container, string sandbox)
     {
         Dictionary<string, string> variables = new()
         {

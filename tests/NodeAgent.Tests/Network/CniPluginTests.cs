@@ -22,7 +22,7 @@ public sealed class CniPluginTests
     [TearDown]
     public void RemoveNode()
     {
-        _networks.ForEach(static one => one.Dispose());
+        _networks.ForEach(static ns => ns.Dispose());
         _networks.Clear();
         Directory.Delete(_folder, recursive: true);
     }
@@ -96,7 +96,7 @@ public sealed class CniPluginTests
 
         string[] given = [.. "abcde".SelectMany(name => cni.Add(NewNetwork(), $"{name}"))];
 
-        Assert.That(string.Concat(given.Select(static one => one[^1])), Is.EqualTo("34562"));
+        Assert.That(string.Concat(given.Select(static item => item[^1])), Is.EqualTo("34562"));
         NetworkNamespace late = NewNetwork();
         Assert.That(cni.Fail("ADD", "f", late.Path), Does.StartWith("100 all 5 addresses for pods in 10.244.1.0/29"));
         Assert.That(cni.Fail("STATUS"), Does.StartWith("50 "));
@@ -127,7 +127,7 @@ public sealed class CniPluginTests
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default)));
 
-        Assert.That(given.Select(static one => one[0]), Is.Unique);
+        Assert.That(given.Select(static item => item[0]), Is.Unique);
         Assert.That(File.ReadAllLines(Path.Combine(_folder, "addresses")), Has.Length.EqualTo(pods.Length + 1));
     }
 

@@ -20,7 +20,7 @@ public sealed class PodNetworkTests
 
     private SharedInformer<Node> Informer => _cluster!.Informers.For<Node>();
 
-    private Node[] Nodes => [.. _machines.Select(static one => one.Node)];
+    private Node[] Nodes => [.. _machines.Select(static machine => machine.Node)];
 
     [OneTimeSetUp]
     public async Task StartClusterAsync()
@@ -38,7 +38,7 @@ public sealed class PodNetworkTests
     [TearDown]
     public void RemoveMachines()
     {
-        _machines.ForEach(static one => one.Dispose());
+        _machines.ForEach(static machine => machine.Dispose());
         _machines.Clear();
         _lan?.Dispose();
     }
@@ -317,10 +317,10 @@ public sealed class PodNetworkTests
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!holds())
         {
-            await Task.Delay(20, patience.Token);
+            await Task.Delay(20, timeout.Token);
         }
     }
 

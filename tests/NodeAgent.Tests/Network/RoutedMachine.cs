@@ -26,7 +26,8 @@ internal sealed class RoutedMachine : ILogger, IDisposable
         Node.Spec.PodCIDRs = [$"10.244.{number}.0/24", $"fd00:{number}::/64"];
         Node.Spec.PodCIDR = Node.Spec.PodCIDRs[0];
         Node.Status.Addresses =
-            [.. addresses.Select(static one => new NodeAddress { Type = "InternalIP", Address = one.Split('/')[0] })];
+            [.. addresses.Select(
+                static address => new NodeAddress { Type = "InternalIP", Address = address.Split('/')[0] })];
         Folders = new CniFolders(Path.Combine(Folder, "net.d"), Path.Combine(Folder, "bin"));
     }
 
@@ -86,5 +87,5 @@ internal sealed class RoutedMachine : ILogger, IDisposable
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter) => _log.Enqueue(string.Join(
-            ' ', ((IEnumerable<KeyValuePair<string, object?>>)state!).Select(static one => one.Value)));
+            ' ', ((IEnumerable<KeyValuePair<string, object?>>)state!).Select(static pair => pair.Value)));
 }

@@ -14,8 +14,8 @@ public sealed class ChangingPodTests
     public void NewImage_RestartsTheContainer([Values("Always", "Never")] string policy, [Values] bool isNewAgent)
     {
         PlannedNode node = Running($"{Main},'restartPolicy':'{policy}'");
-        node.Memory = isNewAgent ? PodMemory.Empty : node.Memory;
-        node.Change(static one => one.Image = "y");
+        node.State = isNewAgent ? PodWorkerState.Empty : node.State;
+        node.Change(static container => container.Image = "y");
         node.Settle();
         Assert.That(node.Log, Is.EqualTo(new[] { "stop main 30", "start main 1" }));
     }
@@ -24,7 +24,7 @@ public sealed class ChangingPodTests
     public void NewImage_EndsThePauseOfACrashLoop()
     {
         PlannedNode node = Crashed();
-        node.Change(static one => one.Image = "y");
+        node.Change(static container => container.Image = "y");
         node.Settle();
         Assert.That(node.Log.Last(), Is.EqualTo("start main 2"));
     }
@@ -35,11 +35,11 @@ public sealed class ChangingPodTests
     {
         PlannedNode node = Running(
             $"{Sized},'resizePolicy':[{{'resourceName':'memory','restartPolicy':'{policy}'}}]}}]");
-        node.Change(static one => one.Resources.Limits!["memory"] = Quantity.Parse("2Gi"));
+        node.Change(static container => container.Resources.Limits!["memory"] = Quantity.Parse("2Gi"));
         node.Settle();
         Assert.That((node.Log.Count, LimitIn(node.Status)), Is.EqualTo((0, "1Gi")), "not granted yet");
 
-        node.Memory = Allocation.Grant(node.Pod, node.Memory);
+        node.State = Allocation.Grant(node.Pod, node.State);
         PodStatus between = node.Plan().Status;
         Assert.That((LimitIn(between), between.Conditions![0].Type), Is.EqualTo(("1Gi", "PodResizeInProgress")));
 
@@ -52,8 +52,8 @@ public sealed class ChangingPodTests
     public void Resize_WhileNoAgentRuns_IsNotTakenForDone()
     {
         PlannedNode node = Running($"{Sized}}}]");
-        node.Memory = PodMemory.Empty;
-        node.Change(static one => one.Resources.Limits!["memory"] = Quantity.Parse("2Gi"));
+        node.State = PodWorkerState.Empty;
+        node.Change(static container => container.Resources.Limits!["memory"] = Quantity.Parse("2Gi"));
         node.Settle();
         Assert.That(LimitIn(node.Status), Is.EqualTo("1Gi"));
     }

@@ -15,7 +15,7 @@ internal sealed class PlannedNode(Pod pod)
 
     public RuntimePod Runtime { get; private set; } = RuntimePod.Empty;
 
-    public PodMemory Memory { get; set; } = PodMemory.Empty;
+    public PodWorkerState State { get; set; } = PodWorkerState.Empty;
 
     public DateTimeOffset Now { get; private set; } = TestPods.Start;
 
@@ -40,15 +40,15 @@ internal sealed class PlannedNode(Pod pod)
             Pod = Pod,
             IsDeleted = IsDeleted,
             Runtime = Runtime,
-            Memory = Memory,
+            State = State,
             KeepsFiles = KeepsFiles,
             RuntimeName = "test",
             HostAddresses = ["192.0.2.1"],
             Now = Now,
             WallTime = WallTime,
         };
-        Memory = Observation.Add(Memory, now);
-        return PodPlanner.Plan(now with { Pod = Allocation.Of(Pod, Memory), Memory = Memory });
+        State = Observation.Add(State, now);
+        return PodPlanner.Plan(now with { Pod = Allocation.Of(Pod, State), State = State });
     }
 
     /// <summary>The API server has a new spec of the pod's first main container.</summary>
@@ -81,7 +81,7 @@ internal sealed class PlannedNode(Pod pod)
                 Apply(step);
                 if (++_steps == KilledAfter)
                 {
-                    Memory = PodMemory.Empty;
+                    State = PodWorkerState.Empty;
                     break;
                 }
             }
@@ -97,9 +97,9 @@ internal sealed class PlannedNode(Pod pod)
     public void Restart()
     {
         const int Lost = 255;
-        foreach (RuntimeContainer one in Runtime.Containers.Where(static one => one.IsRunning))
+        foreach (RuntimeContainer container in Runtime.Containers.Where(static container => container.IsRunning))
         {
-            End(one, Lost);
+            End(container, Lost);
         }
 
         LoseSandbox();
@@ -110,7 +110,8 @@ internal sealed class PlannedNode(Pod pod)
     /// <summary>The runtime no longer knows whether the containers run.</summary>
     public void LoseStates() => Runtime = Runtime with
     {
-        Containers = [.. Runtime.Containers.Select(static one => one with { State = ContainerRunState.Unknown })],
+        Containers =
+            [.. Runtime.Containers.Select(static container => container with { State = ContainerRunState.Unknown })],
     };
 
     public void Delete(int grace)
@@ -137,22 +138,23 @@ internal sealed class PlannedNode(Pod pod)
                 break;
             case PodStep.PrepareVolumes:
                 Log.Add("volumes");
-                Memory = Memory with { Volumes = new VolumeMemory(true, Now.AddSeconds(60)) };
+                State = State with { Volumes = new VolumeWorkerState(true, Now.AddSeconds(60)) };
                 break;
             case PodStep.RemoveVolumes:
                 Log.Add("remove volumes");
-                Memory = Memory with { Volumes = new VolumeMemory(false, null) { AreRemoved = true } };
+                State = State with { Volumes = new VolumeWorkerState(false, null) { AreRemoved = true } };
                 break;
             case PodStep.StopSandbox stop:
                 Log.Add("stop sandbox");
-                Stop(one => one.Id == stop.Id);
-                Memory = Memory with { StoppedSandbox = stop.Id };
+                Stop(sandbox => sandbox.Id == stop.Id);
+                State = State with { StoppedSandbox = stop.Id };
                 break;
             case PodStep.RemoveSandbox remove:
-                Runtime = Runtime with { Sandboxes = [.. Runtime.Sandboxes.Where(one => one.Id != remove.Id)] };
+                Runtime = Runtime with { Sandboxes = [.. Runtime.Sandboxes.Where(sandbox => sandbox.Id != remove.Id)] };
                 break;
             case PodStep.RemoveContainer remove:
-                Runtime = Runtime with { Containers = [.. Runtime.Containers.Where(one => one.Id != remove.Id)] };
+                Runtime =
+                    Runtime with { Containers = [.. Runtime.Containers.Where(container => container.Id != remove.Id)] };
                 break;
             case PodStep.StopContainer stop:
                 Log.Add($"stop {stop.Container.Name} {stop.Grace.TotalSeconds}{(stop.WaitsForTurn ? " in turn" : "")}");
@@ -171,11 +173,12 @@ internal sealed class PlannedNode(Pod pod)
 
     private void Resize(IReadOnlyList<Container> containers)
     {
-        Log.Add($"resize [{string.Join(' ', containers.Select(static one => one.Name))}]");
+        Log.Add($"resize [{string.Join(' ', containers.Select(static container => container.Name))}]");
         foreach (Container container in containers)
         {
-            Memory = Memory.With(
-                container.Name, one => one with { Applied = one.Applied! with { Resources = container.Resources } });
+            State = State.With(
+                container.Name,
+                state => state with { Applied = state.Applied! with { Resources = container.Resources } });
         }
     }
 
@@ -183,7 +186,7 @@ internal sealed class PlannedNode(Pod pod)
     {
         Log.Add($"start {start.Name} {start.Attempt}");
         string image = ContainerConfigs.Find(Pod.Spec, start.Name).Image;
-        Memory = Memory.With(start.Name, one => one with { Image = image, Crash = start.Crash });
+        State = State.With(start.Name, state => state with { Image = image, Crash = start.Crash });
         Add(new RuntimeContainer
         {
             Id = $"c{++_lastId}",
@@ -200,7 +203,8 @@ internal sealed class PlannedNode(Pod pod)
 
     private void Stop(Predicate<RuntimeSandbox> which) => Runtime = Runtime with
     {
-        Sandboxes = [.. Runtime.Sandboxes.Select(one => which(one) ? one with { IsReady = false } : one)],
+        Sandboxes =
+            [.. Runtime.Sandboxes.Select(sandbox => which(sandbox) ? sandbox with { IsReady = false } : sandbox)],
     };
 
     private void Add(RuntimeSandbox sandbox) =>
@@ -213,7 +217,8 @@ internal sealed class PlannedNode(Pod pod)
     {
         Containers =
         [
-            .. Runtime.Containers.Select(one => one.Id != container.Id || !one.MayRun ? one : one with
+            .. Runtime.Containers.Select(candidate => candidate.Id != container.Id
+                || !candidate.MayRun ? candidate : candidate with
             {
                 State = ContainerRunState.Exited,
                 ExitCode = exitCode,

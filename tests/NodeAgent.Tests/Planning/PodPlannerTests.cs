@@ -67,7 +67,8 @@ public sealed class PodPlannerTests
             + "'startupProbe':{'exec':{'command':['ask']}}}]"));
         node.Settle();
         Assert.That(node.Log, Is.EqualTo(new[] { "sandbox", "start proxy 0" }));
-        node.Memory = node.Memory.With("proxy", one => one with { Probes = new ProbeVerdicts("c1", true, null, null) });
+        node.State =
+            node.State.With("proxy", state => state with { Probes = new ProbeResults("c1", true, null, null) });
         node.Settle();
         Assert.That(node.Log.Last(), Is.EqualTo("start main 0"));
     }
@@ -146,7 +147,8 @@ public sealed class PodPlannerTests
         var node = new PlannedNode(TestPods.Of(
             "'containers':[{'name':'main','image':'x','livenessProbe':{'exec':{'command':['ask']}}}]"));
         node.Settle();
-        node.Memory = node.Memory.With("main", one => one with { Probes = new ProbeVerdicts("c1", null, null, false) });
+        node.State =
+            node.State.With("main", state => state with { Probes = new ProbeResults("c1", null, null, false) });
         node.Settle();
         Assert.That(node.Log.Skip(2), Is.EqualTo(new[] { "stop main 30", "start main 1" }));
     }

@@ -37,10 +37,10 @@ public sealed class PodStatusTests
         ContainerStatus before = node.Status.ContainerStatuses![0];
         Assert.That((before.Started, before.Ready, before.ContainerID), Is.EqualTo(((bool?)true, false, "test://c1")));
         node.Wait(5.5);
-        node.Memory = node.Memory.With("main", one => one with { Probes = new ProbeVerdicts("c1", null, true, null) });
+        node.State = node.State.With("main", state => state with { Probes = new ProbeResults("c1", null, true, null) });
         node.Settle();
-        PodCondition ready = node.Status.Conditions!.Find(one => one.Type == "Ready")!;
-        PodCondition initialized = node.Status.Conditions!.Find(one => one.Type == "Initialized")!;
+        PodCondition ready = node.Status.Conditions!.Find(condition => condition.Type == "Ready")!;
+        PodCondition initialized = node.Status.Conditions!.Find(condition => condition.Type == "Initialized")!;
         Assert.That((ready.Status, ready.LastTransitionTime), Is.EqualTo(("True", TestPods.Start.AddSeconds(5))));
         Assert.That(initialized.LastTransitionTime, Is.EqualTo(TestPods.Start));
         Assert.That(node.Status.PodIPs![0].Ip, Is.EqualTo("10.0.0.1"));
@@ -80,11 +80,11 @@ public sealed class PodStatusTests
     {
         var node = new PlannedNode(TestPods.Of("'containers':[{'name':'main','image':'x'}]"));
         DateTimeOffset retry = TestPods.Start.AddSeconds(10);
-        node.Memory = node.Memory.With("main", one => one with
+        node.State = node.State.With("main", state => state with
         {
-            Fault = new StartFault("ErrImagePull", "no such image", retry)
+            Error = new StartError("ErrImagePull", "no such image", retry)
             {
-                Later = new StartFault("ImagePullBackOff", "Back-off pulling image \"x\"", retry),
+                Later = new StartError("ImagePullBackOff", "Back-off pulling image \"x\"", retry),
                 LaterFrom = TestPods.Start.AddSeconds(5),
             },
         });
@@ -98,5 +98,6 @@ public sealed class PodStatusTests
     }
 
     private static string[] ConditionsOf(PodStatus status) =>
-        [.. status.Conditions!.Select(one => $"{one.Type} {one.Status} {one.Reason} {one.Message}")];
+        [.. status.Conditions!.Select(
+            condition => $"{condition.Type} {condition.Status} {condition.Reason} {condition.Message}")];
 }

@@ -56,29 +56,29 @@ public sealed class RandomLifeTests
 
     private static void Happen(PlannedNode node, Random random)
     {
-        RuntimeContainer[] running = [.. node.Runtime.Containers.Where(static one => one.IsRunning)];
+        RuntimeContainer[] running = [.. node.Runtime.Containers.Where(static container => container.IsRunning)];
         switch (random.Next(8))
         {
             case 0:
                 node.Restart();
                 break;
             case 1:
-                node.Memory = PodMemory.Empty;
+                node.State = PodWorkerState.Empty;
                 break;
             case 2:
                 node.Wait(random.Next(700));
                 break;
             case 4:
-                node.Change(one => one.Image = $"x:{random.Next(2)}");
+                node.Change(container => container.Image = $"x:{random.Next(2)}");
                 break;
             case 5:
                 node.ClockError = TimeSpan.FromHours(random.Next(-9, 9));
                 break;
             case 3 when running.Length > 0:
                 RuntimeContainer sick = running[random.Next(running.Length)];
-                node.Memory = node.Memory.With(sick.Name, one => one with
+                node.State = node.State.With(sick.Name, state => state with
                 {
-                    Probes = new ProbeVerdicts(sick.Id, null, null, false),
+                    Probes = new ProbeResults(sick.Id, null, null, false),
                 });
                 break;
             default:
@@ -94,10 +94,11 @@ public sealed class RandomLifeTests
     private static void Check(PlannedNode node, string before)
     {
         Require(
-            node.Runtime.Containers.Where(static one => one.IsRunning).GroupBy(static one => one.Name)
+            node.Runtime.Containers.Where(static container => container.IsRunning)
+                .GroupBy(static container => container.Name)
                 .All(static same => same.Count() == 1),
             "a container runs twice");
-        Require(node.Runtime.Sandboxes.Count(static one => one.IsReady) <= 1, "there are two sandboxes");
+        Require(node.Runtime.Sandboxes.Count(static sandbox => sandbox.IsReady) <= 1, "there are two sandboxes");
         Require(before is not ("Succeeded" or "Failed") || node.Status.Phase == before, "a finished pod went on");
     }
 

@@ -19,9 +19,9 @@ public sealed class NetworkProberTests
         using var prober = new NetworkProber(runtime, TimeProvider.System);
         Container container = TestPods.Of(
             "sloop", $"'containers':[{{'name':'main','image':'x','livenessProbe':{{{action}}}}}]").Spec.Containers![0];
-        ProbeAnswer answer = await prober.ProbeAsync(
+        ProbeAnswer response = await prober.ProbeAsync(
             new ProbeTarget(container, "1", Address: ""), container.LivenessProbe!, CancellationToken.None);
-        Assert.That(answer.IsSuccess, Is.False);
+        Assert.That(response.IsSuccess, Is.False);
     }
 
     [Test]

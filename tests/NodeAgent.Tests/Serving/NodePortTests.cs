@@ -22,7 +22,7 @@ public sealed class NodePortTests
     public async Task StartAsync()
     {
         _cluster = await TestCluster.StartAsync();
-        _certificates = NodeCertificates.Create(Name, IPAddress.Loopback, _cluster.NodeAuthority, TimeProvider.System);
+        _certificates = NodeCertificates.Create(Name, IPAddress.Loopback, _cluster.NodeCA, TimeProvider.System);
         var runtime = new SimulatedRuntime(Name, IPNetwork.Parse("10.7.0.0/24"), TimeProvider.System);
         _node = await NodeAgentHost.StartAsync(new NodeAgentOptions
         {
@@ -34,7 +34,7 @@ public sealed class NodePortTests
             Node = MachineDescription.Read(["127.0.0.1"]),
             Server = new NodeServerOptions(new IPEndPoint(IPAddress.Loopback, 0), _certificates.Serve())
             {
-                Identify = one => _certificates.Identify(one) is var (user, groups)
+                Identify = certificate => _certificates.Identify(certificate) is var (user, groups)
                     ? new NodeCaller(user, groups) : null,
                 Fingerprint = _certificates.Fingerprint,
             },

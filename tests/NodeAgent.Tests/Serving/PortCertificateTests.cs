@@ -23,7 +23,7 @@ internal sealed class PortCertificateTests
     public async Task RenewedFile_IsShown_AndNamedInTheNode()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
-        string file = $"{cluster.NodeAuthority}.port";
+        string file = $"{cluster.NodeCA}.port";
         string first = Renew(file);
         using var own = NodeCertificates.Load(file, file, "", TimeProvider.System);
         var runtime = new SimulatedRuntime("pier", IPNetwork.Parse("10.7.0.0/24"), TimeProvider.System);
@@ -53,9 +53,9 @@ internal sealed class PortCertificateTests
     /// <returns>The new certificate's fingerprint.</returns>
     private static string Renew(string file)
     {
-        using var authority = Authority.Create("any", DateTimeOffset.UtcNow);
+        using var ca = Authority.Create("any", DateTimeOffset.UtcNow);
         using X509Certificate2 made =
-            authority.Sign(new("CN=pier"), "", null, DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+            ca.Sign(new("CN=pier"), "", null, DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
         string key = made.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
         PrivateFiles.Write(file, $"{made.ExportCertificatePem()}\n{key}");
         return ServingFingerprint.Of(made);

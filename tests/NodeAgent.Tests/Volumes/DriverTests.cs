@@ -136,12 +136,12 @@ public sealed class DriverTests
     [Test]
     public async Task Driver_ThatHangs_HoldsUpNoOtherPod_AndIsAskedToUndo()
     {
-        _driver.Faults["NodeStageVolume"] = StatusCode.DeadlineExceeded;
+        _driver.Errors["NodeStageVolume"] = StatusCode.DeadlineExceeded;
         await DescribeAsync(NoAttach);
         await BindAsync();
         Pod pod = await _node.RunAsync("data");
         await TestClaims.UntilAsync(() => _driver.CallSequence == "Stage");
-        _driver.Faults.Clear();
+        _driver.Errors.Clear();
         await Cluster.BindAsync("other", $"'csi':{{'driver':'{Driver}','volumeHandle':'8'}}");
         await _node.RunAsync("other");
         await _node.RunningAsync("other");
@@ -155,14 +155,14 @@ public sealed class DriverTests
         await _node.StopAgentAsync();
         _node.DriverTimeout = TimeSpan.FromSeconds(1);
         await _node.StartAgentAsync();
-        _driver.Faults["NodeStageVolume"] = StatusCode.DeadlineExceeded;
-        _driver.Faults["NodePublishVolume"] = StatusCode.InvalidArgument;
+        _driver.Errors["NodeStageVolume"] = StatusCode.DeadlineExceeded;
+        _driver.Errors["NodePublishVolume"] = StatusCode.InvalidArgument;
         await DescribeAsync(NoAttach);
         await BindAsync();
         await _node.RunAsync("data");
         await Cluster.EventAsync("data", "FailedMount", "MountVolume.MountDevice failed for volume \"data\" : "
             + "rpc error: code = DeadlineExceeded desc = context deadline exceeded");
-        _driver.Faults.TryRemove("NodeStageVolume", out _);
+        _driver.Errors.TryRemove("NodeStageVolume", out _);
         await Cluster.EventAsync("data", "FailedMount", "MountVolume.SetUp failed for volume \"data\" : "
             + "rpc error: code = InvalidArgument desc = as the test wants");
     }
@@ -186,14 +186,14 @@ public sealed class DriverTests
         await BindAsync();
         await AttachAsync();
         await _node.RunAsync("data");
-        _driver.Faults["NodeUnstageVolume"] = error;
+        _driver.Errors["NodeUnstageVolume"] = error;
         await _node.DeleteAsync(await _node.RunningAsync("data"));
         await _node.StopAgentAsync();
         await _node.StartAgentAsync();
         Assert.That((await NodeAsync()).Status.VolumesInUse, Has.Count.EqualTo(1));
         string staging = CsiRecord.AllToUnstage(_node.Data).Single().Staging;
         Assert.That(VolumeNode.IsMounted(staging));
-        _driver.Faults.Clear();
+        _driver.Errors.Clear();
         await TestClaims.UntilAsync(async () => (await NodeAsync()).Status.VolumesInUse is null or []);
         Assert.That(staging, Does.Not.Exist);
     }
@@ -201,7 +201,7 @@ public sealed class DriverTests
     [Test]
     public async Task Unstaging_IsGivenUp_ForANewPodOfTheVolume()
     {
-        _driver.Faults["NodeUnstageVolume"] = StatusCode.Internal;
+        _driver.Errors["NodeUnstageVolume"] = StatusCode.Internal;
         await _node.DeleteAsync(await RunAsync());
         await _node.RunAsync("second", "data");
         await _node.RunningAsync("second");
@@ -231,7 +231,8 @@ public sealed class DriverTests
         await _node.RunWithAsync(
             "data", Claim + ",'readOnly':true}},{'name':'w'," + Claim + "}", mount: "},{'name':'w','mountPath':'/w'");
         await _node.RunningAsync("data");
-        Assert.That(_driver.Requests<NodePublishVolumeRequest>().Select(static one => one.Readonly), Has.All.False);
+        Assert.That(
+            _driver.Requests<NodePublishVolumeRequest>().Select(static request => request.Readonly), Has.All.False);
     }
 
     [TestCase(StatusCode.Internal)]
@@ -239,11 +240,11 @@ public sealed class DriverTests
     public async Task Pod_Stays_UntilTheDriverHasLetGo(StatusCode error)
     {
         Pod pod = await RunAsync();
-        _driver.Faults["NodeUnpublishVolume"] = error;
+        _driver.Errors["NodeUnpublishVolume"] = error;
         await Cluster.Client.DeleteAsync(pod);
         await Cluster.EventAsync("data", "FailedUnmount");
         Assert.That(await Cluster.Client.FindAsync<Pod>("default", "data"), Is.Not.Null);
-        _driver.Faults.Clear();
+        _driver.Errors.Clear();
         await Cluster.UntilAsync("data", static pod => pod is null);
     }
 
@@ -268,12 +269,12 @@ public sealed class DriverTests
 
     [TestCase(StatusCode.OK, "2Gi", null)]
     [TestCase(StatusCode.OutOfRange, "1Gi", "NodeResizeInfeasible")]
-    public async Task Volume_Grows_WhenTheResizerHasDoneItsPart(StatusCode answer, string size, string? state)
+    public async Task Volume_Grows_WhenTheResizerHasDoneItsPart(StatusCode response, string size, string? state)
     {
         await RunAsync();
-        if (answer != StatusCode.OK)
+        if (response != StatusCode.OK)
         {
-            _driver.Faults["NodeExpandVolume"] = answer;
+            _driver.Errors["NodeExpandVolume"] = response;
         }
 
         PersistentVolume volume = await Cluster.Client.GetAsync<PersistentVolume>("", "data");

@@ -27,13 +27,13 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
     public string Version { get; init; } = "1.0.0";
 
     /// <summary>By method, what it answers instead of working. With DeadlineExceeded it never answers.</summary>
-    public ConcurrentDictionary<string, StatusCode> Faults { get; } = [];
+    public ConcurrentDictionary<string, StatusCode> Errors { get; } = [];
 
     /// <summary>The calls that change a volume, without "Node" and "Volume".</summary>
-    public string CallSequence => string.Join(' ', _calls.Select(static one => one.Method)
-        .Where(static one => one.EndsWith("Volume")).Select(static one => one[4..^6]));
+    public string CallSequence => string.Join(' ', _calls.Select(static call => call.Method)
+        .Where(static item => item.EndsWith("Volume")).Select(static item => item[4..^6]));
 
-    public T[] Requests<T>() => [.. _calls.Select(static one => one.Request).OfType<T>()];
+    public T[] Requests<T>() => [.. _calls.Select(static call => call.Request).OfType<T>()];
 
     public string FolderOf(string handle) =>
         Directory.CreateDirectory(Path.Combine(data, "..", "disks", handle)).FullName;
@@ -87,18 +87,20 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
         Add(router, Service, "NodeGetCapabilities", NoFields.Parser, _ => new NodeGetCapabilitiesResponse
         {
             Capabilities =
-                { Capabilities.Select(static one => new NodeServiceCapability { Rpc = new() { Type = one } }) },
+                { Capabilities.Select(static call => new NodeServiceCapability { Rpc = new() { Type = call } }) },
         });
-        Add(router, Service, "NodeStageVolume", NodeStageVolumeRequest.Parser, one => one.VolumeCapability.Mount is null
-            ? new NoFields() : Bind(FolderOf(one.VolumeId), one.StagingTargetPath));
-        Add(router, Service, "NodePublishVolume", NodePublishVolumeRequest.Parser, one => Bind(
-            one.VolumeCapability.Mount is null ? one.VolumeId
-                : one.StagingTargetPath.Length > 0 ? Real(one.StagingTargetPath)
-                : FolderOf(one.VolumeId),
-            one.TargetPath));
-        Add(router, Service, "NodeUnpublishVolume", NodeUnpublishVolumeRequest.Parser, one => Unbind(one.TargetPath));
+        Add(router, Service, "NodeStageVolume", NodeStageVolumeRequest.Parser, request => request.VolumeCapability.Mount
+            is null
+            ? new NoFields() : Bind(FolderOf(request.VolumeId), request.StagingTargetPath));
+        Add(router, Service, "NodePublishVolume", NodePublishVolumeRequest.Parser, request => Bind(
+            request.VolumeCapability.Mount is null ? request.VolumeId
+                : request.StagingTargetPath.Length > 0 ? Real(request.StagingTargetPath)
+                : FolderOf(request.VolumeId),
+            request.TargetPath));
+        Add(router, Service, "NodeUnpublishVolume", NodeUnpublishVolumeRequest.Parser, request =>
+            Unbind(request.TargetPath));
         Add(router, Service, "NodeUnstageVolume", NodeUnstageVolumeRequest.Parser,
-            one => Unbind(one.StagingTargetPath));
+            request => Unbind(request.StagingTargetPath));
         Add(router, Service, "NodeExpandVolume", NodeExpandVolumeRequest.Parser, static _ => new NoFields());
     }
 
@@ -131,23 +133,27 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
         return new NoFields();
     }
 
-    private void Add<TRequest, TAnswer>(
-        Router router, string service, string method, MessageParser<TRequest> parser, Func<TRequest, TAnswer> answer)
+    private void Add<TRequest, TResponse>(
+        Router router,
+        string service,
+        string method,
+        MessageParser<TRequest> parser,
+        Func<TRequest, TResponse> response)
         where TRequest : class, IMessage<TRequest>
-        where TAnswer : class, IMessage<TAnswer>
+        where TResponse : class, IMessage<TResponse>
     {
-        async ValueTask<RpcResult<TAnswer>> AnswerAsync(RpcCall call, TRequest request)
+        async ValueTask<RpcResult<TResponse>> RespondAsync(RpcCall call, TRequest request)
         {
-            bool fails = Faults.TryGetValue(method, out StatusCode code);
+            bool fails = Errors.TryGetValue(method, out StatusCode code);
             _calls.Enqueue((method, request));
             if (code == StatusCode.DeadlineExceeded)
             {
                 await Task.Delay(Timeout.Infinite, call.CancellationToken);
             }
 
-            return fails ? new RpcStatus(code, "as the test wants") : answer(request);
+            return fails ? new RpcStatus(code, "as the test wants") : response(request);
         }
 
-        router.AddUnary(service, method, new MessageUnaryHandler<TRequest, TAnswer>(parser, AnswerAsync));
+        router.AddUnary(service, method, new MessageUnaryHandler<TRequest, TResponse>(parser, RespondAsync));
     }
 }

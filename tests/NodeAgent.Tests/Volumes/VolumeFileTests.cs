@@ -28,10 +28,10 @@ public sealed class VolumeFileTests
     public void Path_ThatIsGivenTwice_HasTheLaterContent_AndIsNotWrittenAgain()
     {
         Write(("a", "tea"), ("a", "rum"));
-        string? version = AtomicFolder.CurrentOf(_folder);
+        string? version = AtomicWriter.CurrentOf(_folder);
         Write(("a", "tea"), ("a", "rum"));
         Assert.That(File.ReadAllText($"{_folder}/a"), Is.EqualTo("rum"));
-        Assert.That(AtomicFolder.CurrentOf(_folder), Is.EqualTo(version));
+        Assert.That(AtomicWriter.CurrentOf(_folder), Is.EqualTo(version));
     }
 
     [Test]
@@ -43,16 +43,16 @@ public sealed class VolumeFileTests
         Write(("a", "tea"));
         Assert.That(
             Directory.GetFileSystemEntries(_folder),
-            Is.EquivalentTo([$"{_folder}/a", $"{_folder}/..data", AtomicFolder.CurrentOf(_folder)]));
+            Is.EquivalentTo([$"{_folder}/a", $"{_folder}/..data", AtomicWriter.CurrentOf(_folder)]));
     }
 
     [Test]
     public void MountPoint_OutlastsTheVersions_OrIsRefused()
     {
         Write(("conf/a", "tea"));
-        AtomicFolder.MakeMountPoint(_folder, "certs/key", isFolder: false);
+        AtomicWriter.MakeMountPoint(_folder, "certs/key", isFolder: false);
         Assert.That(
-            () => AtomicFolder.MakeMountPoint(_folder, "conf/b", isFolder: false), Throws.TypeOf<IOException>());
+            () => AtomicWriter.MakeMountPoint(_folder, "conf/b", isFolder: false), Throws.TypeOf<IOException>());
         Write(("conf/a", "rum"));
         Assert.That($"{_folder}/certs/key", Does.Exist);
     }
@@ -71,9 +71,10 @@ public sealed class VolumeFileTests
         await TestShell.RunAsync(_folder, @"test $(stat -c %g . $'caf\351' snapshot | tr -d '\n') = 77770");
     }
 
-    private void Write(params (string Path, string Text)[] files) => AtomicFolder.Write(
+    private void Write(params (string Path, string Text)[] files) => AtomicWriter.Write(
         _folder,
-        [.. files.Select(static one => new VolumeFile(one.Path, Encoding.UTF8.GetBytes(one.Text), FileModes.Readable))],
+        [.. files.Select(
+            static file => new VolumeFile(file.Path, Encoding.UTF8.GetBytes(file.Text), FileModes.Readable))],
         group: null,
         TestPods.Start.AddSeconds(++_writes));
 }

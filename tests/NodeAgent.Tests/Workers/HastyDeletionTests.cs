@@ -43,7 +43,7 @@ public sealed class HastyDeletionTests
             await Task.Delay(20);
         }
 
-        prober.Answer.SetResult();
+        prober.Response.SetResult();
         await cluster.UntilAsync("sloop", static pod => pod is null);
     }
 
@@ -54,14 +54,14 @@ public sealed class HastyDeletionTests
 
         public TaskCompletionSource Stopped { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public async Task<ProbeAnswer> ProbeAsync(ProbeTarget target, Probe probe, CancellationToken cancellation)
         {
             Asked.TrySetResult();
             await using (cancellation.Register(() => Stopped.TrySetResult()))
             {
-                await Answer.Task;
+                await Response.Task;
             }
 
             return new ProbeAnswer(true);

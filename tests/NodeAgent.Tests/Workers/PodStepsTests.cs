@@ -19,7 +19,7 @@ public sealed class PodStepsTests
     private RecordingNode _node = null!;
     private AgentContext _agent = null!;
     private PodSteps _steps = null!;
-    private PodMemory _memory = null!;
+    private PodWorkerState _state = null!;
 
     private string MemoryLimitFile =>
         Path.Combine(_agent.Settings.DataDirectory, "pods-group/besteffort/poduid-sloop/memory.max");
@@ -31,8 +31,8 @@ public sealed class PodStepsTests
         AgentContext agent = _node.NewAgent();
         var machine = new MachineSupport { HasUnifiedCgroups = true };
         _agent = agent with { Cgroups = new PodCgroups("/pods-group", machine, null, agent.Settings.DataDirectory) };
-        _memory = PodMemory.Empty;
-        _steps = new PodSteps(_agent, change => _memory = change(_memory));
+        _state = PodWorkerState.Empty;
+        _steps = new PodSteps(_agent, change => _state = change(_state));
     }
 
     [TearDown]
@@ -60,7 +60,7 @@ public sealed class PodStepsTests
             return filled.Task;
         }
 
-        _steps = new PodSteps(_agent with { WaitForServices = WaitAsync }, change => _memory = change(_memory));
+        _steps = new PodSteps(_agent with { WaitForServices = WaitAsync }, change => _state = change(_state));
         await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
         Task starting = StartContainerAsync(Limited(1000), 0);
         await Task.WhenAny(asked.Task, starting);
@@ -73,11 +73,11 @@ public sealed class PodStepsTests
     public async Task Container_WhosePoliciesAreNotApplied_IsNotCreated_AndSaysWhy()
     {
         AgentContext agent = _agent with { IsolatePod = static (_, _, _) => throw new OperationCanceledException() };
-        _steps = new PodSteps(agent, change => _memory = change(_memory));
+        _steps = new PodSteps(agent, change => _state = change(_state));
         await RunAsync(Limited(1000), new PodStep.RunSandbox(0));
         await RunAsync(Limited(1000), new PodStep.StartContainer("main", 0, default));
         Assert.That(await _agent.Runtime.ListContainersAsync("", default), Is.Empty);
-        Assert.That(_memory["main"].Fault?.Message, Does.Contain("network policies"));
+        Assert.That(_state["main"].Error?.Message, Does.Contain("network policies"));
     }
 
     [Test]
@@ -120,7 +120,7 @@ public sealed class PodStepsTests
         await File.WriteAllTextAsync(process, "");
         await Assert.ThatAsync(
             () => RunAsync(Limited(1000), new PodStep.RemoveVolumes()), Throws.InstanceOf<IOException>());
-        Assert.That(_memory.Volumes?.AreRemoved, Is.Not.True, "or else the next plan is the end");
+        Assert.That(_state.Volumes?.AreRemoved, Is.Not.True, "or else the next plan is the end");
 
         File.Delete(process);
         await RunAsync(Limited(1000), new PodStep.RemoveVolumes());
@@ -133,7 +133,7 @@ public sealed class PodStepsTests
     {
         var time = new VirtualTime();
         (IContainerRuntime runtime, Task<CancellationToken> asked) = StalledRuntime.Over(_agent.Runtime, call);
-        _steps = new PodSteps(_agent with { Runtime = runtime, Time = time }, change => _memory = change(_memory));
+        _steps = new PodSteps(_agent with { Runtime = runtime, Time = time }, change => _state = change(_state));
         using var deletion = new CancellationTokenSource();
         async Task StartPodAsync()
         {
@@ -156,7 +156,7 @@ public sealed class PodStepsTests
     private async Task StartContainerAsync(Pod pod, int attempt)
     {
         await RunAsync(pod, new PodStep.StartContainer("main", attempt, default));
-        Assert.That(_memory["main"].Fault, Is.Null);
+        Assert.That(_state["main"].Error, Is.Null);
     }
 
     private async Task RunAsync(Pod pod, PodStep step, CancellationToken cancellation = default)
@@ -165,7 +165,7 @@ public sealed class PodStepsTests
         {
             Pod = pod,
             Runtime = await RuntimePod.ReadAsync(_agent.Runtime, pod.Metadata.Uid, default),
-            Memory = _memory,
+            State = _state,
             Now = _agent.Clock.Now,
             WallTime = TestPods.Start,
         };

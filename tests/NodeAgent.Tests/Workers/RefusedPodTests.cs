@@ -102,7 +102,8 @@ public sealed class RefusedPodTests
         Pod ended = await _cluster.UntilAsync("raft", static pod => pod?.Status.Phase == "Failed");
         Assert.That((ended.Status.Reason, ended.Status.Message), Is.EqualTo(
             ("Preempting", "Preempted in order to admit critical pod")));
-        Assert.That(ended.Status.Conditions!.Find(one => one.Type == "DisruptionTarget")!.Reason, Is.EqualTo(
+        Assert
+            .That(ended.Status.Conditions!.Find(condition => condition.Type == "DisruptionTarget")!.Reason, Is.EqualTo(
             "TerminationByKubelet"));
         await _cluster.UntilAsync($"lamp-{Name}", static pod => pod?.Status.Phase == "Running");
     }

@@ -27,6 +27,7 @@ public sealed class RegistrationTests
             4, client, cluster.Pods, TimeProvider.System, NullLogger.Instance);
         Node registered = await cluster.Client.GetAsync<Node>("", Name);
         Assert.That(registered.Spec.PodCIDR, Is.EqualTo("10.0.4.0/24"));
-        Assert.That(registered.Status.Conditions!.Find(one => one.Type == "Ready")!.Status, Is.EqualTo("True"));
+        Assert.That(
+            registered.Status.Conditions!.Find(condition => condition.Type == "Ready")!.Status, Is.EqualTo("True"));
     }
 }

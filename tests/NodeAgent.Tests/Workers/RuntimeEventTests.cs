@@ -39,7 +39,8 @@ public sealed class RuntimeEventTests
 
     private static async Task UntilEndedAsync(IContainerRuntime runtime)
     {
-        while ((await runtime.ListContainersAsync("", CancellationToken.None)).Any(static one => one.IsRunning))
+        while ((await runtime.ListContainersAsync("", CancellationToken.None))
+            .Any(static container => container.IsRunning))
         {
             await Task.Delay(20);
         }

@@ -49,7 +49,8 @@ public sealed class SilentRuntimeTests
         for (int round = 0; round < 3; round++, time.Pass(TimeSpan.FromSeconds(20)))
         {
             await reports.RegisterAsync(default);
-            states.Add(agent.Node.Latest.Status.Conditions!.Find(static one => one.Type == "Ready")!.Status);
+            states.Add(
+                agent.Node.Latest.Status.Conditions!.Find(static condition => condition.Type == "Ready")!.Status);
         }
 
         Assert.That(states, Is.EqualTo(["True", "True", "False"]));

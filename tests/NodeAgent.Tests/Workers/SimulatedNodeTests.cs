@@ -38,7 +38,8 @@ public sealed class SimulatedNodeTests
             Assert.That(node.Metadata.Labels![SimulatedNode.Label], Is.EqualTo("true"));
             Assert.That(node.Metadata.Labels!["kubernetes.io/hostname"], Is.EqualTo(Name));
             Assert.That(node.Status.NodeInfo.ContainerRuntimeVersion, Is.EqualTo("simulated://1"));
-            Assert.That(node.Status.Conditions!.Find(one => one.Type == "Ready")!.Status, Is.EqualTo("True"));
+            Assert.That(
+                node.Status.Conditions!.Find(condition => condition.Type == "Ready")!.Status, Is.EqualTo("True"));
             Assert.That(node.Status.Allocatable!["pods"].Value, Is.EqualTo(110));
             Assert.That(lease.Spec.HolderIdentity, Is.EqualTo(Name));
             Assert.That(lease.Metadata.OwnerReferences![0].Uid, Is.EqualTo(node.Metadata.Uid));
@@ -51,7 +52,8 @@ public sealed class SimulatedNodeTests
         await _cluster.RunAsync(Name, "cutter", "'containers':[{'name':'main','image':'x'}]");
         Pod running = await _cluster.UntilAsync("cutter", static pod => pod?.Status.Phase == "Running");
         Assert.That(running.Status.PodIP, Does.StartWith("10.0.3."));
-        Assert.That(running.Status.Conditions!.Find(one => one.Type == "Ready")!.Status, Is.EqualTo("True"));
+        Assert.That(
+            running.Status.Conditions!.Find(condition => condition.Type == "Ready")!.Status, Is.EqualTo("True"));
         await _cluster.Client.DeleteAsync(running);
         await _cluster.UntilAsync("cutter", static pod => pod is null);
     }
@@ -125,10 +127,10 @@ public sealed class SimulatedNodeTests
     public async Task Node_ThatWasDeclaredUnreachable_ContradictsSoon()
     {
         Node node = await _cluster.Client.GetAsync<Node>("", Name);
-        node.Status.Conditions!.Find(static one => one.Type == "Ready")!.Status = "Unknown";
+        node.Status.Conditions!.Find(static condition => condition.Type == "Ready")!.Status = "Unknown";
         await _cluster.Client.UpdateStatusAsync(node);
         async Task<string> ReadyAsync() => (await _cluster.Client.GetAsync<Node>("", Name)).Status.Conditions!
-            .Find(static one => one.Type == "Ready")!.Status;
+            .Find(static condition => condition.Type == "Ready")!.Status;
         Assert.That(ReadyAsync, Is.EqualTo("True").After(40_000, 100));
     }
 
@@ -146,7 +148,7 @@ public sealed class SimulatedNodeTests
         await _cluster.Client.DeleteAsync(pod);
         pod = await _cluster.UntilAsync("drain", static pod => !pod!.Status.ContainerStatuses![0].Ready);
         Assert.That(pod.Status.ContainerStatuses![1].State.Running, Is.Not.Null);
-        Assert.That(pod.Status.Conditions!.Find(one => one.Type == "Ready")!.Status, Is.EqualTo("False"));
+        Assert.That(pod.Status.Conditions!.Find(condition => condition.Type == "Ready")!.Status, Is.EqualTo("False"));
     }
 
     [Test]
@@ -165,13 +167,13 @@ public sealed class SimulatedNodeTests
     [TestCase("claim", "'persistentVolumeClaim':{'claimName':'hold'}", "Unable to attach or mount volumes: ")]
     [TestCase("generic", "'ephemeral':{'volumeClaimTemplate':{'spec':{'accessModes':['ReadWriteOnce'],"
         + "'resources':{'requests':{'storage':'1Gi'}}}}}", "Unable to attach or mount volumes: ")]
-    public async Task Pod_WhoseVolumeLacksItsObject_WaitsIfItMountsIt(string name, string source, string fault)
+    public async Task Pod_WhoseVolumeLacksItsObject_WaitsIfItMountsIt(string name, string source, string error)
     {
         string volumes = $"'volumes':[{{'name':'v',{source}}}],'containers':[{{'name':'main','image':'x'";
         await _cluster.RunAsync(Name, name, volumes + ",'volumeMounts':[{'name':'v','mountPath':'/v'}]}]");
         await _cluster.RunAsync(Name, $"unused-{name}", volumes + "}]");
         await _cluster.UntilAsync($"unused-{name}", static pod => pod?.Status.Phase == "Running");
-        await _cluster.EventAsync(name, "FailedMount", fault);
+        await _cluster.EventAsync(name, "FailedMount", error);
         await _cluster.WaitingAsync(name, "ContainerCreating");
     }
 
@@ -182,7 +184,8 @@ public sealed class SimulatedNodeTests
         Pod other = await _cluster.RunAsync(Name, "tug", Spec);
         await _cluster.RunAsync(Name, "liner", Spec);
         await _cluster.UntilAsync("tug", static pod => pod?.Status.Phase == "Running");
-        static string? Pending(Pod? pod) => pod?.Status.Conditions?.Find(one => one.Type == "PodResizePending")?.Reason;
+        static string? Pending(Pod? pod) =>
+            pod?.Status.Conditions?.Find(condition => condition.Type == "PodResizePending")?.Reason;
 
         await _cluster.ResizeAsync("liner", static resources => resources.Requests!["cpu"] = Quantity.Of(33));
         await _cluster.UntilAsync("liner", static pod => Pending(pod) == "Infeasible");

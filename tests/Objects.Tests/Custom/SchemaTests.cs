@@ -86,7 +86,7 @@ public sealed class SchemaTests
         Schema schema = Compile($"{{'items':{{'default':[{string.Join(',', Enumerable.Repeat("{}", 100_000))}]}}}}");
         var value = new DocumentList([.. Enumerable.Repeat(DocumentScalar.Null, 100_000)]);
         SchemaDefaults.Apply(value, schema);
-        Assert.That(value.Elements.Count(static one => !one.IsNull), Is.InRange(1, 100));
+        Assert.That(value.Elements.Count(static element => !element.IsNull), Is.InRange(1, 100));
     }
 
     [Test]
@@ -102,10 +102,10 @@ public sealed class SchemaTests
             "{'properties':{'a':{}}}", "{'properties':{'b':{}}}", "{'items':{}}", "{'additionalProperties':{}}",
             "{'anyOf':[{}]}", "{'oneOf':[{}]}", "{'nullable':true}", Keyed,
         ];
-        Schema[] first = [.. different.Select(one => Compile(one, compiler))];
+        Schema[] first = [.. different.Select(item => Compile(item, compiler))];
         Assert.That(first.Distinct().Count(), Is.EqualTo(different.Length));
         Assert.That(
-            different.Select(one => Compile($"{{'description':'Told.',{one[1..]}", compiler)).Zip(
+            different.Select(item => Compile($"{{'description':'Told.',{item[1..]}", compiler)).Zip(
                 first, ReferenceEquals),
             Has.All.True);
     }
@@ -139,10 +139,10 @@ public sealed class SchemaTests
     private static string[] Check(string schema, string value, string? before = null)
     {
         static DocumentNode Read(string json) => SchemaReader.Read(Json($"{{'v':{json}}}"), Schema.Anything);
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         ValueRules.Check(
             Read(value), before is null ? null : Read(before), Compile(
-                $"{{'properties':{{'v':{schema}}}}}"), null, faults);
-        return [.. faults.All.Select(static fault => fault.Message)];
+                $"{{'properties':{{'v':{schema}}}}}"), null, errors);
+        return [.. errors.All.Select(static error => error.Message)];
     }
 }

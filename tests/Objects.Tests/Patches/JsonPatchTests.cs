@@ -66,7 +66,7 @@ public sealed class JsonPatchTests
     public void Apply_WhatDoesNotFit_SaysWhy(string patch, string message) => Assert.That(
         () => Apply("""{"a":1,"l":[1,2],"o":{}}""", patch),
         Throws.TypeOf<PatchException>().With.Message.EqualTo(message)
-            .And.Property(nameof(PatchException.Fault)).EqualTo(PatchFault.Inapplicable));
+            .And.Property(nameof(PatchException.Error)).EqualTo(PatchError.Inapplicable));
 
     [TestCase("{}", "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp")]
     [TestCase("[1]", "error decoding patch: json: cannot unmarshal number into Go value of type handlers.jsonPatchOp")]
@@ -75,7 +75,7 @@ public sealed class JsonPatchTests
     public void Read_NoPatch_SaysWhy(string patch, string message) => Assert.That(
         () => JsonPatch.Read(Documents.Parse(patch)),
         Throws.TypeOf<PatchException>().With.Message.EqualTo(message)
-            .And.Property(nameof(PatchException.Fault)).EqualTo(PatchFault.Malformed));
+            .And.Property(nameof(PatchException.Error)).EqualTo(PatchError.Malformed));
 
     [Test]
     public void Read_UnknownFields_AreNoted() => Assert.That(

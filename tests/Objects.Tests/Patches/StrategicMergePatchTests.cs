@@ -31,17 +31,17 @@ public sealed partial class StrategicMergePatchTests
     }
 
     // The error's type determines the server's response.
-    [TestCase("""{"$retainKeys":"name"}""", PatchFault.Malformed)]
-    [TestCase("""{"$deleteFromPrimitiveList":["a"]}""", PatchFault.Malformed)]
-    [TestCase("""{"$setElementOrder":["a"]}""", PatchFault.Malformed)]
-    [TestCase("""{"metadata":{"finalizers":[["a"]]}}""", PatchFault.Inapplicable)]
-    [TestCase("""{"$patch":"merge"}""", PatchFault.Unnamed)]
+    [TestCase("""{"$retainKeys":"name"}""", PatchError.Malformed)]
+    [TestCase("""{"$deleteFromPrimitiveList":["a"]}""", PatchError.Malformed)]
+    [TestCase("""{"$setElementOrder":["a"]}""", PatchError.Malformed)]
+    [TestCase("""{"metadata":{"finalizers":[["a"]]}}""", PatchError.Inapplicable)]
+    [TestCase("""{"$patch":"merge"}""", PatchError.Unnamed)]
     public void Apply_Wrong_IsAFaultOfItsKind(string patch, object fault)
     {
         var current = (DocumentObject)Documents.Parse("""{"metadata":{"finalizers":[]}}""");
         Assert.That(
             () => StrategicMergePatch.Apply(current, (DocumentObject)Documents.Parse(patch), Pod.Table),
-            Throws.TypeOf<PatchException>().With.Property(nameof(PatchException.Fault)).EqualTo(fault));
+            Throws.TypeOf<PatchException>().With.Property(nameof(PatchException.Error)).EqualTo(fault));
     }
 
     /// <summary>Merging must not be quadratic in the lengths of the lists.</summary>

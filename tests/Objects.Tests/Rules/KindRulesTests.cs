@@ -17,7 +17,7 @@ public sealed class KindRulesTests
                 int number = 0;
                 foreach (RuleExample example in RuleTable.Read(reader.ReadToEnd()))
                 {
-                    string title = example.Faults is [var first, ..] ? first : "accepted";
+                    string title = example.Errors is [var first, ..] ? first : "accepted";
                     yield return new TestCaseData(example).SetArgDisplayNames($"{name} {++number}: {title}");
                 }
             }
@@ -28,7 +28,7 @@ public sealed class KindRulesTests
     public void Check_Example_TellsTheseFaults(object example)
     {
         var expected = (RuleExample)example;
-        Assert.That(expected.Check(), Is.EqualTo(expected.Faults));
+        Assert.That(expected.Check(), Is.EqualTo(expected.Errors));
     }
 
     /// <summary>Errors are not compared here; other tests do that with the same objects.</summary>

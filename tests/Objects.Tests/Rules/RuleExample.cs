@@ -10,9 +10,9 @@ namespace Keelson.Objects.Tests.Rules;
 /// <param name="Value">The object.</param>
 /// <param name="Before">The object that it replaces; null for a creation.</param>
 /// <param name="Part">The subresource that is updated; null for the whole object.</param>
-/// <param name="Faults">Each in the form <c>field: message</c>.</param>
+/// <param name="Errors">Each in the form <c>field: message</c>.</param>
 internal sealed record RuleExample(
-    KindDescription Kind, JsonNode Value, JsonNode? Before, string? Part, IReadOnlyList<string> Faults)
+    KindDescription Kind, JsonNode Value, JsonNode? Before, string? Part, IReadOnlyList<string> Errors)
 {
     public KubernetesObject Object => Read(Value);
 
@@ -20,13 +20,13 @@ internal sealed record RuleExample(
     {
         KubernetesObject value = Object;
         KubernetesObject? before = Before is null ? null : Read(Before);
-        IReadOnlyList<FieldFault> faults = Part switch
+        IReadOnlyList<FieldFault> errors = Part switch
         {
             "status" => KindRules.CheckStatus(value, before!),
             "ephemeralcontainers" => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before!),
             _ => KindRules.Check(value, before, Names.FaultsOfSubdomain),
         };
-        return [.. faults.Select(fault => $"{fault.Field}: {fault.Message.TrimEnd()}")];
+        return [.. errors.Select(error => $"{error.Field}: {error.Message.TrimEnd()}")];
     }
 
     private KubernetesObject Read(JsonNode json) =>

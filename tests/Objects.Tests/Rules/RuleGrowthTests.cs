@@ -30,11 +30,11 @@ public sealed class RuleGrowthTests
         KubernetesObject many = Repeat(kindName, json, list, Many);
         _ = Measure(few, out _);
         long costOfFew = Measure(few, out _);
-        long costOfMany = Measure(many, out IReadOnlyList<FieldFault> faults);
+        long costOfMany = Measure(many, out IReadOnlyList<FieldFault> errors);
         Assert.Multiple(() =>
         {
             Assert.That(costOfMany, Is.LessThan(20 * costOfFew));
-            Assert.That(faults.Sum(fault => fault.Field.Length + fault.Message.Length), Is.LessThan(LengthMax));
+            Assert.That(errors.Sum(error => error.Field.Length + error.Message.Length), Is.LessThan(LengthMax));
         });
     }
 
@@ -67,10 +67,10 @@ public sealed class RuleGrowthTests
         return (KubernetesObject)ObjectJson.Read(kind, Encoding.UTF8.GetBytes(root.ToJsonString()));
     }
 
-    private static long Measure(KubernetesObject value, out IReadOnlyList<FieldFault> faults)
+    private static long Measure(KubernetesObject value, out IReadOnlyList<FieldFault> errors)
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
-        faults = KindRules.Check(value, before: null, Names.FaultsOfSubdomain);
+        errors = KindRules.Check(value, before: null, Names.FaultsOfSubdomain);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 }

@@ -19,7 +19,7 @@ internal static partial class RuleTable
 {
     private const string Update = "update";
     private const string Was = "was ";
-    private const string Fault = "- ";
+    private const string Error = "- ";
 
     private static readonly string[] Parts = ["status", "ephemeralcontainers"];
 
@@ -36,17 +36,17 @@ internal static partial class RuleTable
     {
         JsonNode before = JsonNode.Parse(valid)!;
         JsonNode value = JsonNode.Parse(valid)!;
-        List<string> faults = [];
+        List<string> errors = [];
         foreach (string line in lines.Where(line => line.Length > 0 && line[0] != '#'))
         {
-            if (line.StartsWith(Fault, StringComparison.Ordinal))
+            if (line.StartsWith(Error, StringComparison.Ordinal))
             {
-                faults.Add(line[Fault.Length..]);
+                errors.Add(line[Error.Length..]);
             }
             else if (line.StartsWith(' '))
             {
                 // A continuation of the message.
-                faults[^1] += $"\n{line.Trim()}";
+                errors[^1] += $"\n{line.Trim()}";
             }
             else if (line.StartsWith(Was, StringComparison.Ordinal))
             {
@@ -60,7 +60,7 @@ internal static partial class RuleTable
         }
 
         string? part = Parts.FirstOrDefault(lines.Contains);
-        return new RuleExample(kind, value, part is null && !lines.Contains(Update) ? null : before, part, faults);
+        return new RuleExample(kind, value, part is null && !lines.Contains(Update) ? null : before, part, errors);
     }
 
     /// <summary>Parses <c>spec.ports[0].name = "http"</c>.</summary>

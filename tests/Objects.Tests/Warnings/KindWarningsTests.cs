@@ -30,6 +30,6 @@ public sealed class KindWarningsTests
     {
         var expected = (RuleExample)example;
         KubernetesObject value = expected.Object;
-        Assert.That(value is Pod pod ? PodWarnings.Of(pod) : KindWarnings.Of(value), Is.EqualTo(expected.Faults));
+        Assert.That(value is Pod pod ? PodWarnings.Of(pod) : KindWarnings.Of(value), Is.EqualTo(expected.Errors));
     }
 }

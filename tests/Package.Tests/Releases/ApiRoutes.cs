@@ -35,9 +35,9 @@ internal static class ApiRoutes
         List<string> lines = [];
         foreach (string page in Pages)
         {
-            using HttpResponseMessage answer =
+            using HttpResponseMessage response =
                 await client.GetAsync(new Uri(page, UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
-            if (answer.StatusCode != HttpStatusCode.NotFound)
+            if (response.StatusCode != HttpStatusCode.NotFound)
             {
                 lines.Add($"apiserver GET {page}");
             }

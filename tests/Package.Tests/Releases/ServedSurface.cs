@@ -25,8 +25,8 @@ internal static partial class ServedSurface
 
     private static async Task<IEnumerable<string>> ReadMetricsAsync(string server, HttpClient client)
     {
-        using HttpResponseMessage answer = await client.GetAsync(new Uri("/metrics", UriKind.Relative));
-        string page = answer.IsSuccessStatusCode ? await answer.Content.ReadAsStringAsync() : "";
+        using HttpResponseMessage response = await client.GetAsync(new Uri("/metrics", UriKind.Relative));
+        string page = response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync() : "";
         IEnumerable<string> types = Types().Matches(page).Select(type => $"{server} {type.Groups["type"].Value}");
         return types.Concat(
             from sample in Samples().Matches(page)

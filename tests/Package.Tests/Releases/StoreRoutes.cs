@@ -60,8 +60,8 @@ internal static partial class StoreRoutes
             Content = new ByteArrayContent([0, 0, 0, 0, 1, 0xff]),
         };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/grpc");
-        using HttpResponseMessage answer = await client.SendAsync(request);
-        return answer.Headers.Concat(answer.TrailingHeaders)
+        using HttpResponseMessage response = await client.SendAsync(request);
+        return response.Headers.Concat(response.TrailingHeaders)
             .Any(static header => header.Key == "grpc-status" && header.Value.Single() != Unimplemented);
     }
 
@@ -71,8 +71,8 @@ internal static partial class StoreRoutes
         // A watch is silent until it has something to follow.
         string body = path.EndsWith("/watch", StringComparison.Ordinal) ? """{"create_request":{"key":"YQ=="}}""" : "?";
         request.Content = method == HttpMethod.Post ? new StringContent(body) : null;
-        using HttpResponseMessage answer = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        return answer.StatusCode is not (HttpStatusCode.NotFound or HttpStatusCode.NotImplemented);
+        using HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        return response.StatusCode is not (HttpStatusCode.NotFound or HttpStatusCode.NotImplemented);
     }
 
     [GeneratedRegex("""\["(?<path>[^"]+)"\] = "(?<call>/[^"]+)",""")]

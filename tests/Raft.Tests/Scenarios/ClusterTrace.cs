@@ -10,12 +10,12 @@ internal sealed class ClusterTrace
     private readonly TestCluster _cluster;
     private readonly HashSet<Message> _messages = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<MemberId, Seen> _seen = [];
-    private readonly List<string> _answers = [];
+    private readonly List<string> _responses = [];
 
     public ClusterTrace(TestCluster cluster)
     {
         _cluster = cluster;
-        _cluster.Answered = (member, permit) => _answers.Add(permit.Index is { } index
+        _cluster.Answered = (member, permit) => _responses.Add(permit.Index is { } index
             ? $"{member} may read what is applied up to {index}"
             : $"{member} has to ask again before it reads");
         Take();
@@ -38,8 +38,8 @@ internal sealed class ClusterTrace
             _seen[member.Id] = now;
         }
 
-        lines.AddRange(_answers);
-        _answers.Clear();
+        lines.AddRange(_responses);
+        _responses.Clear();
         lines.AddRange(_cluster.Network.Where(_messages.Add).Select(ScenarioText.Of));
         return lines;
     }

@@ -25,9 +25,9 @@ public sealed class BriefCallTests : IDisposable
     [Test]
     public async Task Ping_BesideACallThatHangs_IsAcknowledged()
     {
-        var answer = new TaskCompletionSource<RpcStatus>();
+        var response = new TaskCompletionSource<RpcStatus>();
         await using TestServer server = await ConnectAsync(router => router.AddUnary(
-            TestServer.Service, "Brief", new UnaryFunction((_, _, _) => new(answer.Task)) { IsBrief = true }));
+            TestServer.Service, "Brief", new UnaryFunction((_, _, _) => new(response.Task)) { IsBrief = true }));
 
         for (int stream = 1; stream <= 3; stream += 2)
         {
@@ -35,7 +35,7 @@ public sealed class BriefCallTests : IDisposable
             await ReadUntilAsync(FrameType.Ping);
         }
 
-        answer.SetResult(RpcStatus.OK);
+        response.SetResult(RpcStatus.OK);
         await ReadUntilAsync(FrameType.Data);
     }
 

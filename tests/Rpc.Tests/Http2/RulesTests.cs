@@ -106,8 +106,8 @@ public sealed class RulesTests
     {
         using TcpClient client = await ConnectAsync(
             Frame.Call(1, Echo), Frame.Write(FrameType.ResetStream, 5, 8), Message(1), Frame.Call(7, Echo), Message(7));
-        Frame[] answers = [await FindAsync(client, FrameType.Data), await FindAsync(client, FrameType.Data)];
-        Assert.That(answers.Select(static answer => answer.Stream), Is.EquivalentTo([1, 7]));
+        Frame[] responses = [await FindAsync(client, FrameType.Data), await FindAsync(client, FrameType.Data)];
+        Assert.That(responses.Select(static response => response.Stream), Is.EquivalentTo([1, 7]));
     }
 
     /// <summary>Its client has given it up meanwhile, and may send it again.</summary>
@@ -132,12 +132,12 @@ public sealed class RulesTests
                 Headers(3, $"{headers} grpc-timeout=900m"), Frame.Write(FrameType.Data, Frame.EndStream, 3, body),
                 Headers(5, headers), Frame.Write(FrameType.Data, Frame.EndStream, 5, body),
             ]);
-        Frame answer;
+        Frame response;
         do
         {
-            answer = await FindAsync(client, FrameType.Headers);
+            response = await FindAsync(client, FrameType.Headers);
         }
-        while (answer.Stream != 5);
+        while (response.Stream != 5);
 
         Assert.That(made, Is.EqualTo(2));
     }

@@ -23,7 +23,7 @@ internal sealed class CallHistory(SimulatedWorld? world = null)
         return call;
     }
 
-    public void Answer(Call call, OperationResult result)
+    public void Respond(Call call, OperationResult result)
     {
         call.Result = result;
         End(call, CallOutcome.Answered);

@@ -56,9 +56,9 @@ internal sealed class LogOrder
                 return $"entry {batch.Index} holds call {number}, which nobody made";
             }
 
-            if (Linearize(_calls[(int)number - 1], batch) is { } complaint)
+            if (Linearize(_calls[(int)number - 1], batch) is { } error)
             {
-                return complaint;
+                return error;
             }
         }
 

@@ -12,9 +12,9 @@ public sealed class LogOrderTests
     [SetUp]
     public void SetUp()
     {
-        Answer(new Operation.LeaseGrant(7, 10), new OperationResult { Revision = 1, LeaseId = 7, TtlSeconds = 10 });
-        Answer(new Operation.Put("a", "one") { Lease = 7 }, new OperationResult { Revision = 2 });
-        Answer(new Operation.Put("b", "two"), new OperationResult { Revision = 3 });
+        Respond(new Operation.LeaseGrant(7, 10), new OperationResult { Revision = 1, LeaseId = 7, TtlSeconds = 10 });
+        Respond(new Operation.Put("a", "one") { Lease = 7 }, new OperationResult { Revision = 2 });
+        Respond(new Operation.Put("b", "two"), new OperationResult { Revision = 3 });
     }
 
     [Test]
@@ -45,15 +45,15 @@ public sealed class LogOrderTests
     [Test]
     public void Of_AnotherAnswer_Complains()
     {
-        Answer(new Operation.Put("c", "three"), new OperationResult { Revision = 5 });
+        Respond(new Operation.Put("c", "three"), new OperationResult { Revision = 5 });
         Complains("should be answered");
     }
 
     [Test]
     public void Of_OrderAgainstTime_Complains()
     {
-        Answer(new Operation.LeaseKeepAlive(9), new OperationResult { Revision = 3, LeaseId = 9 });
-        Answer(new Operation.LeaseKeepAlive(8), new OperationResult { Revision = 3, LeaseId = 8 });
+        Respond(new Operation.LeaseKeepAlive(9), new OperationResult { Revision = 3, LeaseId = 9 });
+        Respond(new Operation.LeaseKeepAlive(8), new OperationResult { Revision = 3, LeaseId = 8 });
         (_log[3], _log[4]) = (_log[4], _log[3]);
         Complains("before what was finished");
     }
@@ -83,10 +83,10 @@ public sealed class LogOrderTests
         Assert.That(call.PlacedRevision, Is.EqualTo(4));
     }
 
-    private void Answer(Operation request, OperationResult result)
+    private void Respond(Operation request, OperationResult result)
     {
         Call call = _history.Invoke(1, request);
-        _history.Answer(call, result);
+        _history.Respond(call, result);
         _log.Add(new LoggedBatch(_log.Count + 1, 0, [call.Number]));
     }
 

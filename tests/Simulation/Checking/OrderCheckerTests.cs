@@ -26,12 +26,12 @@ public sealed class OrderCheckerTests
         {
             var history = new SmallHistory(seed, CallCount, losesAnswers: false);
             string spoiled = history.Corrupt();
-            string? complaint = RevisionOrder.Check(history.Calls);
-            refused += complaint is null ? 0 : 1;
+            string? error = RevisionOrder.Check(history.Calls);
+            refused += error is null ? 0 : 1;
             Assert.That(
-                complaint is null,
+                error is null,
                 Is.EqualTo(IsFound(history)),
-                () => $"{Describe(seed, history)}\n{spoiled}\n{complaint}");
+                () => $"{Describe(seed, history)}\n{spoiled}\n{error}");
         }
 
         // The random histories include enough invalid ones.
@@ -95,9 +95,9 @@ public sealed class OrderCheckerTests
         Put(history, "one", 2);
         Put(history, "two", 3);
         Call compact = history.Invoke(1, new Operation.Compact(3));
-        history.Answer(compact, new OperationResult { Revision = 3 });
+        history.Respond(compact, new OperationResult { Revision = 3 });
         Call read = history.Invoke(2, new Operation.Range("a", "") { Revision = 2 });
-        history.Answer(read, ReadResult("one", header: 3, mod: 2));
+        history.Respond(read, ReadResult("one", header: 3, mod: 2));
         Refuse(history);
     }
 
@@ -109,11 +109,11 @@ public sealed class OrderCheckerTests
     {
         var history = new CallHistory();
         Call put = history.Invoke(1, new Operation.Put("a", "one") { Lease = 2 });
-        history.Answer(put, new OperationResult { Revision = 2 });
+        history.Respond(put, new OperationResult { Revision = 2 });
         Call without = history.Invoke(1, new Operation.LeaseRevoke(1));
         Call with = history.Invoke(2, new Operation.LeaseRevoke(2));
-        history.Answer(with, new OperationResult { Revision = 3 });
-        history.Answer(without, new OperationResult { Revision = 3 });
+        history.Respond(with, new OperationResult { Revision = 3 });
+        history.Respond(without, new OperationResult { Revision = 3 });
         Assert.That(RevisionOrder.Check(history.Calls), Is.Null);
     }
 
@@ -124,10 +124,10 @@ public sealed class OrderCheckerTests
         Put(history, "one", 2);
         Put(history, "two", 3);
         var serializable = new Operation.Range("a", "") { Serializable = true };
-        history.Answer(history.Invoke(2, serializable), ReadResult("one", header: 2, mod: 2));
+        history.Respond(history.Invoke(2, serializable), ReadResult("one", header: 2, mod: 2));
         Assert.That(RevisionOrder.Check(history.Calls), Is.Null);
 
-        history.Answer(history.Invoke(2, serializable), ReadResult("three", header: 4, mod: 4));
+        history.Respond(history.Invoke(2, serializable), ReadResult("three", header: 4, mod: 4));
         Put(history, "three", 4);
         Assert.That(RevisionOrder.Check(history.Calls), Is.Not.Null);
     }
@@ -135,13 +135,13 @@ public sealed class OrderCheckerTests
     private static void Put(CallHistory history, string value, long revision)
     {
         Call put = history.Invoke(1, new Operation.Put("a", value));
-        history.Answer(put, new OperationResult { Revision = revision });
+        history.Respond(put, new OperationResult { Revision = revision });
     }
 
     private static void Read(CallHistory history, string value, long header, long mod)
     {
         Call read = history.Invoke(2, new Operation.Range("a", ""));
-        history.Answer(read, ReadResult(value, header, mod));
+        history.Respond(read, ReadResult(value, header, mod));
     }
 
     private static OperationResult ReadResult(string value, long header, long mod) => new()

@@ -11,12 +11,12 @@ internal sealed class RevisionFloor
     /// <summary>Describes a decrease; null if there is none.</summary>
     public string? Observe(long revision, long compactRevision)
     {
-        string? complaint = revision < _revision || compactRevision < _compactRevision
+        string? error = revision < _revision || compactRevision < _compactRevision
             ? $"revision {revision}, compacted {compactRevision}: before it was {_revision}, {_compactRevision}"
             : compactRevision > revision
                 ? $"compacted {compactRevision} is ahead of revision {revision}"
                 : null;
         (_revision, _compactRevision) = (revision, compactRevision);
-        return complaint;
+        return error;
     }
 }

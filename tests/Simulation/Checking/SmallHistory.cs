@@ -54,16 +54,16 @@ internal sealed class SmallHistory
                 Calls[other] = Moved(Calls[other], call);
                 return $"{call} and {Calls[other]} change their times";
             case 1 when call.Succeeded:
-                Answer(position, call.Result! with { Revision = call.Result.Revision + _random.Below(3) - 1 });
+                Respond(position, call.Result! with { Revision = call.Result.Revision + _random.Below(3) - 1 });
                 return $"{call} has another revision";
             case 2 when call.Outcome == CallOutcome.Answered:
                 // The result in another state: a stale read or a lost update.
                 EtcdModel state = _states[_random.Below(_states.Count)].Clone();
-                Answer(position, state.Apply(call.Request));
+                Respond(position, state.Apply(call.Request));
                 return $"{call} happens at another moment";
             case 3 when call.Succeeded && call.Result!.KeyValues.Count > 0:
                 KeyValue wrong = call.Result.KeyValues[0] with { Value = "wrong" };
-                Answer(position, call.Result with { KeyValues = [wrong, .. call.Result.KeyValues.Skip(1)] });
+                Respond(position, call.Result with { KeyValues = [wrong, .. call.Result.KeyValues.Skip(1)] });
                 return $"{call} tells a wrong value";
             default:
                 return "nothing";
@@ -72,7 +72,7 @@ internal sealed class SmallHistory
 
     private static Call Moved(Call call, Call to) => call with { Invoked = to.Invoked, Returned = to.Returned };
 
-    private void Answer(int position, OperationResult result) => Calls[position] = Calls[position] with
+    private void Respond(int position, OperationResult result) => Calls[position] = Calls[position] with
     {
         Result = result,
     };
@@ -106,7 +106,7 @@ internal sealed class SmallHistory
         if (!isLost)
         {
             call.PlacedRevision = 0;
-            _history.Answer(call, result);
+            _history.Respond(call, result);
         }
     }
 

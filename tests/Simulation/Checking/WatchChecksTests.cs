@@ -163,9 +163,9 @@ public sealed class WatchChecksTests
 
     private void Passes() => Assert.That(WatchChecks.Check(_log, _truth, _all), Is.Null);
 
-    private void Fails(string? complaint)
+    private void Fails(string? error)
     {
-        Assert.That(complaint, Is.Not.Null);
-        Assert.That(WatchChecks.Check(_log, _truth, _all) is not null || complaint is not null);
+        Assert.That(error, Is.Not.Null);
+        Assert.That(WatchChecks.Check(_log, _truth, _all) is not null || error is not null);
     }
 }

@@ -28,9 +28,9 @@ internal sealed class ClusterChecker(ClusterStage stage, IReadOnlyList<ClusterNo
             HasRot = false,
             HasTimelyExpiry = stage.HasTimelyExpiry,
         };
-        string? complaint = verdict.Check(stage.World.Now);
+        string? error = verdict.Check(stage.World.Now);
         ExpiredLeases = verdict.ExpiredLeases;
-        return complaint ?? CheckHistories();
+        return error ?? CheckHistories();
     }
 
     /// <summary>How far cluster time can be behind: a new leader continues at the last entry's time.</summary>

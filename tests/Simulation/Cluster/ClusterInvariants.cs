@@ -86,11 +86,11 @@ internal sealed class ClusterInvariants(VoterTracker voters)
         Require(seen[index.Value].Equals(value), $"{node.Id} has another state at entry {index}");
     }
 
-    private static void Require(bool holds, string complaint)
+    private static void Require(bool holds, string error)
     {
         if (!holds)
         {
-            throw new InvalidOperationException(complaint);
+            throw new InvalidOperationException(error);
         }
     }
 }

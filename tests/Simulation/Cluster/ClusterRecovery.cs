@@ -60,9 +60,9 @@ internal sealed class ClusterRecovery(ClusterStage stage)
             return $"a disk has room again and its member does not see it\n{Describe()}";
         }
 
-        if (Core.Select(CallAll).FirstOrDefault(each => each is not null) is { } complaint)
+        if (Core.Select(CallAll).FirstOrDefault(each => each is not null) is { } error)
         {
-            return complaint;
+            return error;
         }
 
         // Waits until leases have expired, compactions are complete and watches have all events.

@@ -15,32 +15,32 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
     /// <summary>Runs the seed.</summary>
     public SeedReport Run()
     {
-        string? complaint;
+        string? error;
         int expired = 0;
         try
         {
             _stage.RunUntil(_stage.Load.SafetyMicroseconds, static () => false);
             var recovery = new ClusterRecovery(_stage);
-            complaint = recovery.Run();
-            if (complaint is null)
+            error = recovery.Run();
+            if (error is null)
             {
                 var verdict = new ClusterChecker(_stage, recovery.Core);
-                complaint = verdict.Check();
+                error = verdict.Check();
                 expired = verdict.ExpiredLeases;
             }
         }
         catch (Exception exception)
         {
-            complaint = $"{exception}";
+            error = $"{exception}";
         }
 
         _stage.Nodes.ForEach(node => node.Crash(losesPower: false));
-        return Report(complaint, expired);
+        return Report(error, expired);
     }
 
-    private SeedReport Report(string? complaint, int expired) => new(seed, $"{_stage.Settings}\n{_stage.Load}")
+    private SeedReport Report(string? error, int expired) => new(seed, $"{_stage.Settings}\n{_stage.Load}")
     {
-        Violation = complaint,
+        Violation = error,
         Journal = _stage.World.Journal,
         TraceHash = _stage.World.Trace.Value,
         Events = _stage.World.Count,

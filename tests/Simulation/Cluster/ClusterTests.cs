@@ -36,9 +36,9 @@ public sealed class ClusterTests
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
         {
-            if (new ClusterRun(seed, canary).Run().Violation is { } complaint)
+            if (new ClusterRun(seed, canary).Run().Violation is { } error)
             {
-                TestContext.Out.WriteLine($"found with seed {seed}: {complaint}");
+                TestContext.Out.WriteLine($"found with seed {seed}: {error}");
                 return;
             }
         }

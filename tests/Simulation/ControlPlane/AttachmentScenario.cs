@@ -56,7 +56,8 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
         IEnumerable<string> found =
         [
             .. (await user.Client.ListAsync<Pod>(NamespaceName)).Items.Select(static pod => pod.Spec.NodeName),
-            .. (await user.Client.ListAsync<VolumeAttachment>()).Items.Select(static one => one.Spec.NodeName),
+            .. (await user.Client.ListAsync<VolumeAttachment>()).Items.Select(
+                static attachment => attachment.Spec.NodeName),
             .. (await user.Client.ListAsync<Node>()).Items.Where(static node => node.Status.VolumesAttached is [_])
                 .Select(static node => node.Metadata.Name),
         ];
@@ -85,18 +86,18 @@ internal sealed class AttachmentScenario(ClusterUser user, Verdict verdict) : IS
         while (true)
         {
             await Task.Delay(TimeSpan.FromSeconds(1 + user.Random.Below(8)), user.Time);
-            foreach (VolumeAttachment one in (await user.Client.ListAsync<VolumeAttachment>()).Items)
+            foreach (VolumeAttachment attachment in (await user.Client.ListAsync<VolumeAttachment>()).Items)
             {
-                bool isLeaving = one.Metadata.DeletionTimestamp is not null;
-                if (isLeaving || one.Metadata.Finalizers is not [_])
+                bool isLeaving = attachment.Metadata.DeletionTimestamp is not null;
+                if (isLeaving || attachment.Metadata.Finalizers is not [_])
                 {
-                    one.Metadata.Finalizers = isLeaving ? null : [Finalizer];
-                    await user.Client.UpdateAsync(one);
+                    attachment.Metadata.Finalizers = isLeaving ? null : [Finalizer];
+                    await user.Client.UpdateAsync(attachment);
                 }
-                else if (!one.Status.Attached)
+                else if (!attachment.Status.Attached)
                 {
-                    one.Status.Attached = true;
-                    await user.Client.UpdateStatusAsync(one);
+                    attachment.Status.Attached = true;
+                    await user.Client.UpdateStatusAsync(attachment);
                 }
             }
         }

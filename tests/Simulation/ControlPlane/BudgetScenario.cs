@@ -32,7 +32,7 @@ internal sealed class BudgetScenario(ClusterUser user, Verdict verdict) : IScena
         for (int round = 0; round < Rounds; round++)
         {
             await AddAsync();
-            await _pods.UntilAsync<PodDisruptionBudget>("all", static one => one.Status.DisruptionsAllowed > 0);
+            await _pods.UntilAsync<PodDisruptionBudget>("all", static budget => budget.Status.DisruptionsAllowed > 0);
             await EvictAsync(await AddAsync());
             for (int wave = 0; wave < Waves; wave++)
             {

@@ -64,7 +64,7 @@ internal sealed class ChangeJournal(TimeProvider time)
     private static string Describe(Job job) =>
         $"wants {job.Spec.Completions}, {job.Spec.Parallelism} at a time: {job.Status.Active} active, "
         + $"{job.Status.Succeeded} succeeded, {job.Status.Failed} failed; "
-        + string.Join(' ', job.Status.Conditions?.Select(static one => one.Type) ?? []);
+        + string.Join(' ', job.Status.Conditions?.Select(static condition => condition.Type) ?? []);
 
     private static string Describe(ReplicaSet set) =>
         $"{set.Spec.Template.Spec.Containers![0].Image} wants {set.Spec.Replicas}, has {set.Status.Replicas}, "

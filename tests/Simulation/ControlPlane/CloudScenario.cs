@@ -58,11 +58,11 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
     {
         IReadOnlyList<Node> nodes = (await user.Client.ListAsync<Node>()).Items;
         List<Service> all = [.. (await user.Client.ListAsync<Service>(NamespaceName)).Items];
-        string services = string.Join(' ', all.Select(static one =>
-            $"{one.Metadata.Name}:{one.Status.LoadBalancer.Ingress?.Count ?? 0}:"
-                + $"{one.Metadata.Finalizers?.Count ?? 0}"));
-        string balancers = string.Join(' ', _balancers.Select(static one => $"{one.Key}:{one.Value}"));
-        string routes = string.Join(' ', _routes.Select(static one => $"{one.Node}:{one.Pods}").Order());
+        string services = string.Join(' ', all.Select(static service =>
+            $"{service.Metadata.Name}:{service.Status.LoadBalancer.Ingress?.Count ?? 0}:"
+                + $"{service.Metadata.Finalizers?.Count ?? 0}"));
+        string balancers = string.Join(' ', _balancers.Select(static pair => $"{pair.Key}:{pair.Value}"));
+        string routes = string.Join(' ', _routes.Select(static route => $"{route.Node}:{route.Pods}").Order());
         return services != "s0:1:1 s2:0:0 s3:1:1 s5:0:0" ? $"services, their addresses and finalizers are {services}"
             : balancers != $"s0:{nodes.Count} s3:{nodes.Count}" ? $"balancers and their nodes are {balancers}"
             : routes != $"pier-0:{nodes[0].Spec.PodCIDR} pier-2:{nodes[1].Spec.PodCIDR}" ? $"the routes are {routes}"

@@ -21,7 +21,7 @@ internal sealed record ClusterUser(ApiClient Client, TimeProvider Time, SeededRa
         var template = new PodTemplateSpec();
         template.Metadata.Labels = new Dictionary<string, string> { [label[0]] = label[1] };
         template.Metadata.Annotations = behaviour.ToDictionary(
-            static one => $"simulated.keelson/{one.Name}", static one => one.Value);
+            static entry => $"simulated.keelson/{entry.Name}", static entry => entry.Value);
         template.Spec.Containers = [new Container { Name = "main", Image = "main:0" }];
         return template;
     }

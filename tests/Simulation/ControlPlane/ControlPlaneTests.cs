@@ -55,9 +55,9 @@ public sealed class ControlPlaneTests
         IEnumerable<ulong> all = Enumerable.Range(1, SeedsMax).Select(static seed => (ulong)seed);
         foreach (ulong seed in likeliest.Union(TellingSeeds).Union(all))
         {
-            if (create(seed).Run().Violation is { } complaint)
+            if (create(seed).Run().Violation is { } error)
             {
-                TestContext.Out.WriteLine($"seed {seed}: {complaint}");
+                TestContext.Out.WriteLine($"seed {seed}: {error}");
                 return;
             }
         }

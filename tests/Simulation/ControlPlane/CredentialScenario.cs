@@ -71,9 +71,9 @@ internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IS
     public async Task<string?> FindUnfinishedAsync()
     {
         int signed = (await user.Client.ListAsync<CertificateSigningRequest>()).Items
-            .Count(static one => one.Status.Certificate is { Length: > 0 });
+            .Count(static request => request.Status.Certificate is { Length: > 0 });
         string tokens = string.Join(' ', (await user.Client.ListAsync<Secret>()).Items
-            .Select(static one => $"{one.Metadata.Name}:{TokenIn(one) is not null}"));
+            .Select(static secret => $"{secret.Metadata.Name}:{TokenIn(secret) is not null}"));
         return signed != Rounds ? $"{signed} of {Rounds} nodes have a certificate"
             : tokens != "a0:True a2:True" ? $"the secrets with and without tokens are {tokens}"
             : null;
@@ -86,10 +86,10 @@ internal sealed class CredentialScenario(ClusterUser user, Verdict verdict) : IS
 
     private static SigningAuthorities CreateSigners()
     {
-        X509Certificate2 authority =
+        X509Certificate2 ca =
             new CertificateRequest("CN=signer", ECDsa.Create(ECCurve.NamedCurves.nistP256), HashAlgorithmName.SHA256)
                 .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
-        return new SigningAuthorities { NodeClients = authority, ApiServerClients = authority };
+        return new SigningAuthorities { NodeClients = ca, ApiServerClients = ca };
     }
 
     private static CertificateSigningRequest RequestOf(string name, string signer) => new()

@@ -24,15 +24,15 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
             request = request with { Body = status, Term = null };
         }
 
-        ApiDocument answer = await connection.SendAsync(request, cancellation);
+        ApiDocument response = await connection.SendAsync(request, cancellation);
         if (fault == ControllerFault.OwnWritesIgnored
-            && request.Verb != ApiVerb.Get && answer is KubernetesObject written)
+            && request.Verb != ApiVerb.Get && response is KubernetesObject written)
         {
             // Every cache is already past this version, so the controller does not wait.
             written.Metadata.ResourceVersion = "1";
         }
 
-        return answer;
+        return response;
     }
 
     public async Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation)

@@ -25,7 +25,7 @@ internal sealed class JobRecord(Job job)
     {
         JobStatus before = Job.Status;
         Job = job;
-        if (job.Status.Conditions?.Exists(static one => one.Type == "FailureTarget") == true)
+        if (job.Status.Conditions?.Exists(static condition => condition.Type == "FailureTarget") == true)
         {
             // A job that fails counts the pods that it sees running as failed, however they end.
             _deleted.UnionWith((job.Status.UncountedTerminatedPods?.Failed ?? [])
@@ -49,7 +49,7 @@ internal sealed class JobRecord(Job job)
             _deleted.Add(pod.Metadata.Uid);
         }
 
-        Pod[] active = [.. _pods.Values.Where(static one => !HasEnded(one) && one.Metadata.DeletionTimestamp is null)];
+        Pod[] active = [.. _pods.Values.Where(static pod => !HasEnded(pod) && pod.Metadata.DeletionTimestamp is null)];
         bool isTwice = IsIndexed && active.Select(IndexOf).Distinct().Count() < active.Length;
         return fault
             ?? (active.Length > Job.Spec.Parallelism ? $"{name} is one of {active.Length} at the same time" : null)
@@ -83,7 +83,7 @@ internal sealed class JobRecord(Job job)
     private bool IsIndexed => Job.Spec.CompletionMode == "Indexed";
 
     private static bool HasEnded(JobStatus status) => status.Conditions?.Exists(
-        static one => one is { Type: "Complete" or "Failed", Status: "True" }) == true;
+        static condition => condition is { Type: "Complete" or "Failed", Status: "True" }) == true;
 
     /// <summary>The totals of successes and failures.</summary>
     private static int[] TotalsOf(JobStatus status) =>

@@ -35,11 +35,11 @@ internal sealed class MemoryStore : IKeyValueStore
                 && (Last(compare.Keys.Key) is not null || compare.Number == 0)
             : throw new NotSupportedException($"comparison of {compare.Target}"));
         IReadOnlyList<TxnOperation> chosen = holds ? command.Success : command.Failure;
-        bool writes = chosen.Any(static one => one is not TxnOperation.Range);
+        bool writes = chosen.Any(static operation => operation is not TxnOperation.Range);
         long before = _revision;
         _revision += writes ? 1 : 0;
         var events = new List<WatchEvent>();
-        TxnOutcome[] outcomes = [.. chosen.Select(one => Execute(one, events))];
+        TxnOutcome[] outcomes = [.. chosen.Select(operation => Execute(operation, events))];
         _revision = events.Count == 0 ? before : _revision;
         Notify(events);
         return new(new TxnReply(Header, holds, outcomes));
@@ -49,7 +49,7 @@ internal sealed class MemoryStore : IKeyValueStore
         WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         long next = command.Start.Value > 0 ? command.Start.Value : _revision + 1;
-        int read = _events.FindIndex(one => one.Current.ModRevision.Value >= next);
+        int read = _events.FindIndex(candidate => candidate.Current.ModRevision.Value >= next);
         read = read < 0 ? _events.Count : read;
         yield return new WatchReply(Header, []);
         while (true)
@@ -58,11 +58,12 @@ internal sealed class MemoryStore : IKeyValueStore
             {
                 // A revision's events arrive together.
                 Revision revision = _events[read].Current.ModRevision;
-                WatchEvent[] batch = [.. _events.Skip(read).TakeWhile(one => one.Current.ModRevision == revision)];
+                WatchEvent[] batch =
+                    [.. _events.Skip(read).TakeWhile(candidate => candidate.Current.ModRevision == revision)];
                 read += batch.Length;
                 yield return new WatchReply(
                     Header with { Revision = revision },
-                    [.. batch.Where(one => Contains(command.Keys, one.Current.Key.Span))]);
+                    [.. batch.Where(candidate => Contains(command.Keys, candidate.Current.Key.Span))]);
             }
 
             var news = new Waiter<bool>();

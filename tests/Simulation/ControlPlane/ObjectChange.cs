@@ -18,7 +18,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// <param name="After">Null if the object is gone, or of a kind that no check needs.</param>
 internal sealed record ObjectChange(string Key, KubernetesObject? Before, KubernetesObject? After)
 {
-    private static readonly Dictionary<string, StoredForm> Forms = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, StorageCodec> Codecs = new(StringComparer.Ordinal)
     {
         ["certificatesigningrequests"] = new(CertificateSigningRequest.Definition),
         ["deployments"] = new(Deployment.Definition),
@@ -43,9 +43,9 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
     public static ObjectChange Of(WatchEvent change)
     {
         string key = Encoding.UTF8.GetString(change.Current.Key.Span);
-        StoredForm? form = Forms.GetValueOrDefault(key.Split('/')[2]);
-        KubernetesObject? after = change.IsDelete ? null : Decode(form, change.Current);
-        return new ObjectChange(key, Decode(form, change.Previous), after) { IsDelete = change.IsDelete };
+        StorageCodec? codec = Codecs.GetValueOrDefault(key.Split('/')[2]);
+        KubernetesObject? after = change.IsDelete ? null : Decode(codec, change.Current);
+        return new ObjectChange(key, Decode(codec, change.Previous), after) { IsDelete = change.IsDelete };
     }
 
     /// <summary>
@@ -53,6 +53,6 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
     /// </summary>
     public static bool Shows(OwnerReference owner) => owner.Kind is "Deployment" or "Job" or "ReplicaSet";
 
-    private static KubernetesObject? Decode(StoredForm? form, StoredValue? value) =>
-        value is null ? null : form?.Decode(value.Value.Span, value.ModRevision);
+    private static KubernetesObject? Decode(StorageCodec? codec, StoredValue? value) =>
+        value is null ? null : codec?.Decode(value.Value.Span, value.ModRevision);
 }

@@ -24,8 +24,8 @@ internal sealed class OwnerCheck : IScenario
     public Task<string?> FindUnfinishedAsync()
     {
         HashSet<string> uids = [.. _objects.Values.Select(static value => value.Metadata.Uid)];
-        string? left = _objects.FirstOrDefault(one =>
-            one.Value.Metadata.OwnerReferences is { Count: > 0 } owners
+        string? left = _objects.FirstOrDefault(pair =>
+            pair.Value.Metadata.OwnerReferences is { Count: > 0 } owners
             && owners.TrueForAll(owner => ObjectChange.Shows(owner) && !uids.Contains(owner.Uid))).Key;
         return Task.FromResult(left is null ? null : $"{left} has outlived its owner");
     }

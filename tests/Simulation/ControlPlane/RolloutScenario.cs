@@ -66,8 +66,8 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
             _pods.Remove(change.Key);
         }
 
-        int wanted = _pods.Values.Count(static one =>
-            one.Metadata.DeletionTimestamp is null && one.Status.Phase is not ("Succeeded" or "Failed"));
+        int wanted = _pods.Values.Count(static pod =>
+            pod.Metadata.DeletionTimestamp is null && pod.Status.Phase is not ("Succeeded" or "Failed"));
         int ready = _pods.Values.Count(IsUp);
         _isUp = !outages.AreRecent && (_isUp || ready == Replicas);
         verdict.Require(wanted <= Replicas + Quarter, $"{wanted} pods at once");
@@ -87,16 +87,17 @@ internal sealed class RolloutScenario(ClusterUser user, Verdict verdict, NodeOut
     }
 
     private static bool IsUp(Pod pod) => pod.Metadata.DeletionTimestamp is null
-        && pod.Status.Conditions?.Exists(static one => one is { Type: "Ready", Status: "True" }) == true;
+        && pod.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     private async Task<string?> FindWrongEndpointsAsync()
     {
         string expected = Join(_pods.Values.Where(IsUp).Select(static pod => pod.Status.PodIP));
         IReadOnlyList<EndpointSlice> slices = (await user.Client.ListAsync<EndpointSlice>(NamespaceName)).Items;
         string inSlices = Join(slices.SelectMany(static slice => slice.Endpoints ?? [])
-            .Where(static one => one.Conditions.Ready == true).SelectMany(static one => one.Addresses!));
+            .Where(static endpoint => endpoint.Conditions.Ready == true)
+            .SelectMany(static endpoint => endpoint.Addresses!));
         string inEndpoints = Join(((await user.Client.FindAsync<Endpoints>(NamespaceName, "web"))?.Subsets ?? [])
-            .SelectMany(static subset => subset.Addresses ?? []).Select(static one => one.Ip));
+            .SelectMany(static subset => subset.Addresses ?? []).Select(static address => address.Ip));
         return inSlices != expected ? $"slices lead to {inSlices}, and the ready pods are {expected}"
             : inEndpoints != expected ? $"endpoints lead to {inEndpoints}, and the ready pods are {expected}"
             : null;

@@ -140,7 +140,8 @@ internal sealed class SetScenario(ClusterUser user, Verdict verdict) : IScenario
             _unfinished.Add(name);
         }
 
-        if (change.IsDelete || job.Status.Conditions?.Exists(static one => one.Type is "Complete" or "Failed") == true)
+        if (change.IsDelete
+            || job.Status.Conditions?.Exists(static condition => condition.Type is "Complete" or "Failed") == true)
         {
             _unfinished.Remove(name);
         }

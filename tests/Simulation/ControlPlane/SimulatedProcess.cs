@@ -49,7 +49,7 @@ internal sealed class SimulatedProcess : IApiConnection
 
         await TravelAsync(cancellation);
         // A request that has reached the server takes effect, even if nobody waits for the answer any more.
-        ApiDocument answer = await _connection.SendAsync(request, CancellationToken.None);
+        ApiDocument response = await _connection.SendAsync(request, CancellationToken.None);
         if (request.Verb != ApiVerb.Get && _faults.KillsAfterWrite())
         {
             _leaving.Cancel();
@@ -57,15 +57,15 @@ internal sealed class SimulatedProcess : IApiConnection
         }
 
         await TravelAsync(cancellation);
-        return answer;
+        return response;
     }
 
     public async Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation)
     {
         await TravelAsync(cancellation);
-        ObjectList<KubernetesObject> answer = await _connection.ListAsync(request, CancellationToken.None);
+        ObjectList<KubernetesObject> response = await _connection.ListAsync(request, CancellationToken.None);
         await TravelAsync(cancellation);
-        return answer;
+        return response;
     }
 
     public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(

@@ -83,9 +83,9 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
                 _removed.Contains(NodeDirectories.RemovalPrefix + gone.Metadata.Name),
                 $"{gone.Metadata.Name} has gone before its data");
         }
-        else if (change.After is Node { Metadata.Annotations: { } answers })
+        else if (change.After is Node { Metadata.Annotations: { } responses })
         {
-            _removed.UnionWith(answers.Keys.Where(key => answers[key] == NodeDirectories.Done));
+            _removed.UnionWith(responses.Keys.Where(key => responses[key] == NodeDirectories.Done));
         }
     }
 
@@ -146,8 +146,8 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
         set.Spec.PersistentVolumeClaimRetentionPolicy = new() { WhenScaled = "Delete", WhenDeleted = "Delete" };
         set.Spec.VolumeClaimTemplates =
         [
-            .. classes.Select(static one =>
-                new PersistentVolumeClaim { Metadata = { Name = one ?? "data" }, Spec = SpecOf(one) }),
+            .. classes.Select(static item =>
+                new PersistentVolumeClaim { Metadata = { Name = item ?? "data" }, Spec = SpecOf(item) }),
         ];
         set.Spec.Template.Spec.Volumes = !classes.Contains(null) ? null
             : [new() { Name = "scratch", Ephemeral = new() { VolumeClaimTemplate = new() { Spec = SpecOf(null) } } }];
@@ -169,5 +169,5 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
     private IEnumerable<T> All<T>() => _objects.Values.OfType<T>();
 
     private T? Find<T>(string name)
-        where T : KubernetesObject => All<T>().FirstOrDefault(one => one.Metadata.Name == name);
+        where T : KubernetesObject => All<T>().FirstOrDefault(item => item.Metadata.Name == name);
 }

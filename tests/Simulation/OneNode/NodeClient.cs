@@ -193,7 +193,7 @@ internal class NodeClient
             _waiting = null;
             if (result is not null)
             {
-                History.Answer(call, result);
+                History.Respond(call, result);
             }
 
             PlanNext();
@@ -229,7 +229,7 @@ internal class NodeClient
                 History.Refuse(call);
                 break;
             default:
-                History.Answer(
+                History.Respond(
                     call, EngineCalls.ResultOf(call.Request, outcome.Error, _response, outcome.Revision));
                 break;
         }

@@ -53,12 +53,12 @@ internal class OneNodeRun
     /// <summary>Runs the seed.</summary>
     public SeedReport Run()
     {
-        string? complaint;
+        string? error;
         RunChecker? verdict = null;
         try
         {
             RunUntil(_settings.SafetyMicroseconds, () => false);
-            complaint = Recover();
+            error = Recover();
             if (!_isIntact || _faults.HasRot)
             {
                 // A read of damaged data never succeeds.
@@ -74,20 +74,20 @@ internal class OneNodeRun
                 HasRot = _faults.HasRot,
                 HasTimelyExpiry = _settings.Disk.SlowIntervalMean == 0,
             };
-            complaint ??= verdict.Check(_world.Now);
+            error ??= verdict.Check(_world.Now);
         }
         catch (Exception exception)
         {
-            complaint = $"{exception}";
+            error = $"{exception}";
         }
 
         _node.Crash(losesPower: false);
-        return Report(complaint, verdict);
+        return Report(error, verdict);
     }
 
-    private SeedReport Report(string? complaint, RunChecker? verdict) => new(_world.Seed, $"{_settings}")
+    private SeedReport Report(string? error, RunChecker? verdict) => new(_world.Seed, $"{_settings}")
     {
-        Violation = complaint,
+        Violation = error,
         Journal = _world.Journal,
         TraceHash = _world.Trace.Value,
         Events = _world.Count,
@@ -173,9 +173,9 @@ internal class OneNodeRun
         if (_node.Engine is { } engine)
         {
             StoreState state = engine.State;
-            if (_floor.Observe(state.Revision.Value, state.CompactRevision) is { } complaint)
+            if (_floor.Observe(state.Revision.Value, state.CompactRevision) is { } error)
             {
-                throw new InvalidOperationException(complaint);
+                throw new InvalidOperationException(error);
             }
         }
     }

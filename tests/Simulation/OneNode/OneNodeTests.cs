@@ -36,9 +36,9 @@ public sealed class OneNodeTests
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
         {
-            if (new OneNodeRun(seed, canary).Run().Violation is { } complaint)
+            if (new OneNodeRun(seed, canary).Run().Violation is { } error)
             {
-                TestContext.Out.WriteLine($"found with seed {seed}: {complaint}");
+                TestContext.Out.WriteLine($"found with seed {seed}: {error}");
                 return;
             }
         }

@@ -34,11 +34,11 @@ internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int num
         RpcStatus? status = await stage.CallAsync(
             _random, member => member.PutAsync(UsersStage.Names[_user], request));
         bool? isPermitted = status?.IsOK == true ? true : status == EtcdErrors.PermissionDenied ? false : null;
-        if (isPermitted is { } answer)
+        if (isPermitted is { } response)
         {
-            Permitted += answer ? 1 : 0;
-            Refused += answer ? 0 : 1;
-            stage.Violation ??= stage.Rights.Check(_user, sent, world.Count, answer);
+            Permitted += response ? 1 : 0;
+            Refused += response ? 0 : 1;
+            stage.Violation ??= stage.Rights.Check(_user, sent, world.Count, response);
         }
 
         return isPermitted;

@@ -33,24 +33,24 @@ internal sealed class UsersRun
 
     public SeedReport Run()
     {
-        string? complaint;
+        string? error;
         try
         {
             Task living = Begin(LiveAsync);
             _stage.RunUntil(_stage.Load.SafetyMicroseconds, () => _users.Violation is not null || living.IsFaulted);
             EndFaults();
-            complaint = Finish(living, "what was under way does not end")
+            error = Finish(living, "what was under way does not end")
                 ?? Finish(Begin(SettleAsync), "nobody answers")
                 ?? CheckMembers("")
                 ?? CheckRestart();
         }
         catch (Exception exception)
         {
-            complaint = $"{exception}";
+            error = $"{exception}";
         }
 
         _stage.Nodes.ForEach(node => node.Crash(losesPower: false));
-        return Report(_users.Violation ?? complaint);
+        return Report(_users.Violation ?? error);
     }
 
     private async Task LiveAsync()
@@ -147,9 +147,9 @@ internal sealed class UsersRun
         .Settings(AuthSettings.Prefix)
         .Select(static setting => $"{Convert.ToHexString(setting.Name)} {Convert.ToHexString(setting.Value)}"));
 
-    private SeedReport Report(string? complaint) => new(_seed, $"{_stage.Settings}\n{_stage.Load}")
+    private SeedReport Report(string? error) => new(_seed, $"{_stage.Settings}\n{_stage.Load}")
     {
-        Violation = complaint,
+        Violation = error,
         Journal = _stage.World.Journal,
         TraceHash = _stage.World.Trace.Value,
         Events = _stage.World.Count,

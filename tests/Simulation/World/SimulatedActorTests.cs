@@ -74,9 +74,9 @@ public sealed class SimulatedActorTests
     }
 
     [Test]
-    public void Wake_WhileAsleep_IsFollowedByAStepSoon([Values] bool hasPatience)
+    public void Wake_WhileAsleep_IsFollowedByAStepSoon([Values] bool hasTimeout)
     {
-        _sleeps.Enqueue(hasPatience ? TimeSpan.FromSeconds(1) : Timeout.InfiniteTimeSpan);
+        _sleeps.Enqueue(hasTimeout ? TimeSpan.FromSeconds(1) : Timeout.InfiniteTimeSpan);
         _actor.Start();
         _world.At(10_000, "wake", () =>
         {

@@ -25,8 +25,8 @@ public sealed class HistoryChainTests
         Batch(1, first, 2);
         Batch(2, first, 3, 4);
         Batch(3, second, 5);
-        HistoryChain chain = Run(out List<string> faults);
-        Assert.That(faults, Is.Empty);
+        HistoryChain chain = Run(out List<string> errors);
+        Assert.That(errors, Is.Empty);
         Assert.That((chain.Checked, chain.Skipped), Is.EqualTo((2, 1)));
     }
 
@@ -37,8 +37,8 @@ public sealed class HistoryChainTests
         Batch(1, segment, 2);
         Batch(2, segment, 3, 4);
         _frames.RemoveAt(2);
-        Run(out List<string> faults);
-        Assert.That(faults, Has.Count.EqualTo(1).And.Some.Contains("entry 2").And.Some.Contains("chain hash"));
+        Run(out List<string> errors);
+        Assert.That(errors, Has.Count.EqualTo(1).And.Some.Contains("entry 2").And.Some.Contains("chain hash"));
     }
 
     [Test]
@@ -49,8 +49,8 @@ public sealed class HistoryChainTests
         Batch(2, segment, 3);
         Batch(3, segment, 4);
         _frames.RemoveRange(2, 2);
-        Run(out List<string> faults);
-        Assert.That(faults, Has.Count.EqualTo(1).And.Some.Contains("expected the end of entry 2, found that of 3"));
+        Run(out List<string> errors);
+        Assert.That(errors, Has.Count.EqualTo(1).And.Some.Contains("expected the end of entry 2, found that of 3"));
     }
 
     // Reclaim at compact revision 4 removes a dead change at 3, and keeps the batch end at 4, which is the last
@@ -63,8 +63,8 @@ public sealed class HistoryChainTests
         Batch(1, first, 2);
         Batch(2, copy, 3, 4);
         _frames.RemoveAt(2);
-        HistoryChain chain = Run(out List<string> faults);
-        Assert.That(faults, Is.Empty);
+        HistoryChain chain = Run(out List<string> errors);
+        Assert.That(errors, Is.Empty);
         Assert.That((chain.Checked, chain.Skipped), Is.EqualTo((0, 2)));
     }
 
@@ -101,15 +101,15 @@ public sealed class HistoryChainTests
         return frame;
     }
 
-    private HistoryChain Run(out List<string> faults)
+    private HistoryChain Run(out List<string> errors)
     {
         var chain = new HistoryChain();
-        faults = [];
+        errors = [];
         foreach ((byte[] frame, HistorySegment segment) in _frames)
         {
-            if (chain.Add(new HistoryFrame(frame), segment) is { } fault)
+            if (chain.Add(new HistoryFrame(frame), segment) is { } error)
             {
-                faults.Add(fault);
+                errors.Add(error);
             }
         }
 

@@ -178,7 +178,7 @@ internal sealed class CrashRun(CrashWorkload workload, IDisk disk, ulong seed)
         {
             try
             {
-                CheckAnswer(position, response, await outcome.WaitAsync(Deadline));
+                CheckResponse(position, response, await outcome.WaitAsync(Deadline));
             }
             catch (Exception exception) when (exception is DiskException or StoreException)
             {
@@ -187,7 +187,7 @@ internal sealed class CrashRun(CrashWorkload workload, IDisk disk, ulong seed)
         }
     }
 
-    private void CheckAnswer(int position, ProtoBuffer response, RequestOutcome outcome)
+    private void CheckResponse(int position, ProtoBuffer response, RequestOutcome outcome)
     {
         Model.Operation operation = workload.Operations[position];
         if (outcome.Error == StoreError.Stopped)

@@ -190,10 +190,10 @@ internal sealed class DiskReserveTests
                 return deleting.IsCompleted;
             },
             "the log has room again");
-        StoreError[] answers = await deleting;
+        StoreError[] responses = await deleting;
         Assert.Multiple(() =>
         {
-            Assert.That(answers, Is.All.EqualTo(StoreError.None));
+            Assert.That(responses, Is.All.EqualTo(StoreError.None));
             Assert.That(store.Failure, Is.Null);
         });
     }

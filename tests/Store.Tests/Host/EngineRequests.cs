@@ -56,6 +56,6 @@ internal static class EngineRequests
         StoreError error = engine.Range(RangeRequest.Parse(request.Written), response, out Revision current);
         Assert.That(error, Is.EqualTo(StoreError.None));
         return ResponseDecoder.Range(response.Written, current).KeyValues
-            .ToDictionary(one => one.Key.ToString(), one => one.Value.ToString());
+            .ToDictionary(candidate => candidate.Key.ToString(), candidate => candidate.Value.ToString());
     }
 }

@@ -13,7 +13,7 @@ public sealed class LoopThreadTests
     public async Task StepHere_BesideWakeUps_IsAlwaysFollowedByAStep()
     {
         const int Rounds = 2_000;
-        using var loop = new LoopThread("test", Answer, static error => Assert.Fail(error.Message));
+        using var loop = new LoopThread("test", Respond, static error => Assert.Fail(error.Message));
         loop.Start();
         await Parallel.ForAsync(0, Rounds, async (round, _) =>
         {
@@ -181,7 +181,7 @@ public sealed class LoopThreadTests
         Assert.That(steps, Is.EqualTo(2));
     }
 
-    private TimeSpan Answer()
+    private TimeSpan Respond()
     {
         Assert.That(Interlocked.Increment(ref _inside), Is.EqualTo(1), "two steps at once");
         int asked = Volatile.Read(ref _asked);

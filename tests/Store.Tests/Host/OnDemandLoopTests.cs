@@ -14,7 +14,7 @@ public sealed class OnDemandLoopTests
     public async Task Wake_FromManyThreads_IsAlwaysFollowedByAStep()
     {
         const int Rounds = 2_000;
-        using var loop = new OnDemandLoop(Answer, static error => Assert.Fail(error.Message));
+        using var loop = new OnDemandLoop(Respond, static error => Assert.Fail(error.Message));
         loop.Start();
         await Parallel.ForAsync(0, Rounds, async (_, _) =>
         {
@@ -151,7 +151,7 @@ public sealed class OnDemandLoopTests
         loop.Dispose();
     }
 
-    private TimeSpan Answer()
+    private TimeSpan Respond()
     {
         Assert.That(Interlocked.Increment(ref _inside), Is.EqualTo(1), "two steps at once");
         Volatile.Write(ref _answered, Volatile.Read(ref _asked));

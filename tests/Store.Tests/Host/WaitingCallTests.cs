@@ -41,9 +41,9 @@ public sealed class WaitingCallTests
         Array.ForEach(threads, static thread => thread.Start());
         Array.ForEach(threads, static thread => Assert.That(thread.Join(TimeSpan.FromMinutes(1)), "a put hangs"));
         Assert.That(revisions, Is.Unique);
-        foreach (KeyValue one in store.Range(KeyRange.All).KeyValues)
+        foreach (KeyValue candidate in store.Range(KeyRange.All).KeyValues)
         {
-            Assert.That(one.ModRevision.Value, Is.EqualTo(revisions[int.Parse(one.Key.ToString(), null)]));
+            Assert.That(candidate.ModRevision.Value, Is.EqualTo(revisions[int.Parse(candidate.Key.ToString(), null)]));
         }
     }
 

@@ -204,11 +204,11 @@ internal sealed class DirectEngine : IDisposable
     }
 
     /// <summary>The faults in the tree of versions and in the auxiliary trees.</summary>
-    public IReadOnlyList<TreeFault> Verify()
+    public IReadOnlyList<TreeError> Verify()
     {
         using EpochPin pin = _pages.Epochs.Enter();
         TreeRoot[] roots = [State.Keys, State.Leases, State.LeaseKeys, State.LeaseDeadlines, State.Settings];
-        return roots.SelectMany(root => TreeVerifier.Verify(_pages, root).Faults).ToList();
+        return roots.SelectMany(root => TreeVerifier.Verify(_pages, root).Errors).ToList();
     }
 
     private Model.OperationResult ReadKeys(Model.Operation operation)

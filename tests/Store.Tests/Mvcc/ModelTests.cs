@@ -14,12 +14,12 @@ public sealed class ModelTests
     // The first test uses the same sequences each time, and the second one new ones. FsCheck prints the seed of a
     // failure.
     [Test]
-    public void Results_OfFixedSequences_EqualTheModels([Range(1, 8)] int seed) => CompareAnswers((ulong)seed);
+    public void Results_OfFixedSequences_EqualTheModels([Range(1, 8)] int seed) => CompareResponses((ulong)seed);
 
     [FsCheck.NUnit.Property(MaxTest = 10)]
-    public void Results_OfRandomSequences_EqualTheModels(ulong seed) => CompareAnswers(seed);
+    public void Results_OfRandomSequences_EqualTheModels(ulong seed) => CompareResponses(seed);
 
-    private static void CompareAnswers(ulong seed)
+    private static void CompareResponses(ulong seed)
     {
         using var run = new ModelRun(seed);
         for (int count = 0; count < OperationsPerRun; count++)

@@ -295,7 +295,7 @@ public sealed class EditableTreeTests
         }
 
         TreeReport report = TreeVerifier.Verify(bench.Pages, bench.Tree.Root);
-        Assert.That(report.Faults, Is.Empty);
+        Assert.That(report.Errors, Is.Empty);
         Assert.That(report.LeafBodyBytes / (4096.0 * report.LeafPages), Is.GreaterThan(0.9));
     }
 }

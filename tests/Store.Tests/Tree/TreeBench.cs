@@ -114,7 +114,7 @@ internal sealed class TreeBench : IDisposable
     {
         using EpochPin pin = Epochs.Enter();
         TreeReport report = TreeVerifier.Verify(Pages, root);
-        Assert.That(report.Faults, Is.Empty);
+        Assert.That(report.Errors, Is.Empty);
         Assert.That(root.EntryCount, Is.EqualTo(model.Count));
         Assert.That(root.LiveCount, Is.EqualTo(model.Entries.Count(entry => entry.Value.Live)));
         var cursor = new TreeCursor(Pages);

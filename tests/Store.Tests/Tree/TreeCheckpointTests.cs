@@ -239,7 +239,7 @@ public sealed class TreeCheckpointTests
                 page[script.Draw(page.Length)] ^= (byte)(1 << script.Draw(8));
             }
 
-            if (PageCheck.Find(page, Frame.LevelUnknown) == PageFault.None)
+            if (PageCheck.Find(page, Frame.LevelUnknown) == PageError.None)
             {
                 ReadAll(page);
             }
@@ -353,7 +353,7 @@ public sealed class TreeCheckpointTests
                 file.Read(at, header);
                 var page = new byte[PageLayout.Length(header)];
                 file.Read(at, page);
-                Assert.That(PageCheck.Find(page, Frame.LevelUnknown), Is.EqualTo(PageFault.None));
+                Assert.That(PageCheck.Find(page, Frame.LevelUnknown), Is.EqualTo(PageError.None));
                 pages.Add(page);
                 at += page.Length;
             }

@@ -162,7 +162,7 @@ public sealed class TreeMemoryTests
         using TreeBench next = CheckpointHost.Restart(bench, CheckpointHost.Write(bench), residentBytesMax: 1);
         for (int pass = 0; pass < 3; pass++)
         {
-            Assert.That(TreeVerifier.Verify(next.Pages, next.Tree.Root).Faults, Is.Empty);
+            Assert.That(TreeVerifier.Verify(next.Pages, next.Tree.Root).Errors, Is.Empty);
         }
     }
 
@@ -239,7 +239,7 @@ public sealed class TreeMemoryTests
         {
             Pages.Freeze();
             Pages.Freeze();
-            Assert.That(TreeVerifier.Verify(Pages, root).Faults, Is.Empty);
+            Assert.That(TreeVerifier.Verify(Pages, root).Errors, Is.Empty);
             Assert.That(Pages.ResidentBytes, Is.LessThanOrEqualTo(1.25 * Used(root.Frame)));
         }
 

@@ -96,7 +96,7 @@ public sealed class TreeStressTests
 
         // Loading a page may evict the one in use, which would be freed without a pin.
         using EpochPin pin = bench.Epochs.Enter();
-        Assert.That(TreeVerifier.Verify(bench.Pages, bench.Tree.Root).Faults, Is.Empty);
+        Assert.That(TreeVerifier.Verify(bench.Pages, bench.Tree.Root).Errors, Is.Empty);
     }
 
     private static void EditBatch(TreeBench bench, SeededRandom random, int batch)

@@ -89,8 +89,8 @@ internal sealed class HttpUserTests
     {
         using HttpResponseMessage response = await RequestAsync(
             "/v3/auth/authenticate", $$"""{"name": "{{name}}", "password": "{{password}}"}""", null);
-        using var answer = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
-        return answer.RootElement.GetProperty("token").GetString()!;
+        using var reply = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
+        return reply.RootElement.GetProperty("token").GetString()!;
     }
 
     private async Task<HttpResponseMessage> RequestAsync(string path, string body, string? token)

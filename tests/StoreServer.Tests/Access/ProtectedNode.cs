@@ -120,8 +120,8 @@ internal sealed class ProtectedNode : IAsyncDisposable
         await stream.CompleteSendingAsync();
         if (request is WatchRequest)
         {
-            ReadOnlyMemory<byte>? answer = await stream.ReadAsync();
-            WatchResponse created = WatchResponse.Parser.ParseFrom(answer!.Value.Span);
+            ReadOnlyMemory<byte>? response = await stream.ReadAsync();
+            WatchResponse created = WatchResponse.Parser.ParseFrom(response!.Value.Span);
             return created.Canceled ? new RpcStatus(StatusCode.Canceled, created.CancelReason) : RpcStatus.OK;
         }
 

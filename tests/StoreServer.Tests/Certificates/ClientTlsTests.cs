@@ -57,14 +57,14 @@ public sealed class ClientTlsTests
     [TestCase("for servers", "not made for this use")]
     [TestCase("revoked", "revoked")]
     [TestCase("other host", "it has no host name that is allowed")]
-    public async Task Client_WithABadCertificate_IsRefusedAndTheLogSaysWhy(string fault, string reason)
+    public async Task Client_WithABadCertificate_IsRefusedAndTheLogSaysWhy(string error, string reason)
     {
         using var others = new CertificateFolder();
-        using X509Certificate2 bad = (fault == "other authority" ? others : _files).Add(
+        using X509Certificate2 bad = (error == "other authority" ? others : _files).Add(
             "mallory",
-            fault == "for servers" ? Authority.ServerAuthentication : Authority.ClientAuthentication,
-            fault == "other host" ? "10.0.0.1" : "127.0.0.1",
-            fault == "expired" ? TimeSpan.FromMinutes(-1) : null);
+            error == "for servers" ? Authority.ServerAuthentication : Authority.ClientAuthentication,
+            error == "other host" ? "10.0.0.1" : "127.0.0.1",
+            error == "expired" ? TimeSpan.FromMinutes(-1) : null);
         using X509Certificate2 good = _files.Add("alice");
         await using SecureNode node = await SecureNode.StartAsync(
             [.. Mutual, "--client-crl-file", _files.Revoke(bad), "--client-cert-allowed-hostname", "x,127.0.0.1"]);
@@ -296,7 +296,7 @@ public sealed class ClientTlsTests
         };
         try
         {
-            using HttpResponseMessage answer = await client.GetAsync($"https://127.0.0.1:{port}/health");
+            using HttpResponseMessage response = await client.GetAsync($"https://127.0.0.1:{port}/health");
             return true;
         }
         catch (HttpRequestException)

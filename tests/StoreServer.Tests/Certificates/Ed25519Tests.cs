@@ -51,8 +51,8 @@ internal sealed class Ed25519Tests
         var signer = new Signer(name);
         var request = new CertificateRequest(
             new X500DistinguishedName($"CN={name}"), signer.PublicKey, HashAlgorithmName.SHA256);
-        bool isAuthority = name is "root" or "middle";
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
+        bool isCA = name is "root" or "middle";
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isCA, false, 0, true));
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(System.Net.IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());

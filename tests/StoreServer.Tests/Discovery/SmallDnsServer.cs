@@ -19,21 +19,21 @@ internal sealed class SmallDnsServer : IDisposable
     {
         _name = name;
         _targets = targets;
-        _ = AnswerAsync();
+        _ = RespondAsync();
     }
 
     public IPEndPoint EndPoint => (IPEndPoint)_socket.Client.LocalEndPoint!;
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task AnswerAsync()
+    private async Task RespondAsync()
     {
         try
         {
             while (true)
             {
                 UdpReceiveResult question = await _socket.ReceiveAsync();
-                await _socket.SendAsync(Answer(question.Buffer), question.RemoteEndPoint);
+                await _socket.SendAsync(Respond(question.Buffer), question.RemoteEndPoint);
             }
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
@@ -42,7 +42,7 @@ internal sealed class SmallDnsServer : IDisposable
         }
     }
 
-    private byte[] Answer(byte[] question)
+    private byte[] Respond(byte[] question)
     {
         int end = HeaderBytes;
         var labels = new List<string>();
@@ -52,20 +52,20 @@ internal sealed class SmallDnsServer : IDisposable
         }
 
         bool isKnown = string.Join('.', labels) == _name;
-        var answer = new List<byte>(question[..(end + 5)]);
-        answer[2] = 0x84;
-        answer[3] = (byte)(isKnown ? 0 : 3);
-        answer[7] = (byte)(isKnown ? _targets.Length : 0);
+        var response = new List<byte>(question[..(end + 5)]);
+        response[2] = 0x84;
+        response[3] = (byte)(isKnown ? 0 : 3);
+        response[7] = (byte)(isKnown ? _targets.Length : 0);
         // The question may have announced further records.
-        answer[9] = answer[11] = 0;
+        response[9] = response[11] = 0;
         foreach ((string host, int port) in isKnown ? _targets : [])
         {
             byte[] target = [.. host.Split('.').SelectMany(Label), 0];
-            answer.AddRange([0xC0, HeaderBytes, .. Number(Srv), .. Number(1), 0, 0, 0, 1]);
-            answer.AddRange([.. Number((ushort)(6 + target.Length)), 0, 0, 0, 0, .. Number((ushort)port), .. target]);
+            response.AddRange([0xC0, HeaderBytes, .. Number(Srv), .. Number(1), 0, 0, 0, 1]);
+            response.AddRange([.. Number((ushort)(6 + target.Length)), 0, 0, 0, 0, .. Number((ushort)port), .. target]);
         }
 
-        return [.. answer];
+        return [.. response];
     }
 
     private static byte[] Label(string text) => [(byte)text.Length, .. Encoding.ASCII.GetBytes(text)];

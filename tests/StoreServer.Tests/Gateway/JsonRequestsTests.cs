@@ -63,7 +63,7 @@ public sealed class JsonRequestsTests
         var requests = new JsonRequests(
             PipeReader.Create(new ReadOnlySequence<byte>(body)), Put, MessageBytesMax);
         Assert.That(await requests.ReadAsync(), Is.Null);
-        Assert.That(requests.Fault.Code, Is.EqualTo(StatusCode.ResourceExhausted));
+        Assert.That(requests.Error.Code, Is.EqualTo(StatusCode.ResourceExhausted));
     }
 
     [Test]
@@ -83,7 +83,7 @@ public sealed class JsonRequestsTests
 
         await pipe.Reader.CompleteAsync();
         await writing;
-        return (messages, requests.Fault);
+        return (messages, requests.Error);
     }
 
     private static async Task WriteAsync(PipeWriter writer, byte[] body, int pieceBytes)

@@ -35,7 +35,7 @@ internal sealed class WatchHandlerTests
             Assert.That(created.Header.Revision, Is.EqualTo(3));
             Assert.That(created.Header.ClusterId, Is.Not.Zero);
             Assert.That(created.Header.RaftTerm, Is.EqualTo(1));
-            Assert.That(events.Events.Select(one => one.Kv.ModRevision), Is.EqualTo(new[] { 2L, 3L }));
+            Assert.That(events.Events.Select(candidate => candidate.Kv.ModRevision), Is.EqualTo(new[] { 2L, 3L }));
             Assert.That(events.Events[1].PrevKv.Value.ToStringUtf8(), Is.EqualTo("1"));
         });
     }

@@ -54,9 +54,9 @@ internal sealed class DebugPagesTests
     public async Task Profile_IsOneOfPprof(string name, string type)
     {
         await using TestNode node = await TestNode.StartAsync("--enable-pprof");
-        await using Stream answer = await node.Http.GetStreamAsync(new Uri(node.Uri, $"/debug/pprof/{name}"));
+        await using Stream response = await node.Http.GetStreamAsync(new Uri(node.Uri, $"/debug/pprof/{name}"));
         using var plain = new MemoryStream();
-        await new GZipStream(answer, CompressionMode.Decompress).CopyToAsync(plain);
+        await new GZipStream(response, CompressionMode.Decompress).CopyToAsync(plain);
         (List<string> texts, int samples, int functions) = Read(plain.ToArray());
         Assert.That(texts[..2], Is.EqualTo(["", type]));
         Assert.That(samples, Is.Positive.And.EqualTo(functions).And.EqualTo(texts.Count - 3));

@@ -102,12 +102,12 @@ internal sealed class HttpSurfaceTests
     [TestCase("/config/local/log", "level", 400, "{\"message\":\"Invalid json body\"}")]
     [TestCase("/config/local/quota", "{\"Bytes\":\"much\"}", 400, "{\"message\":\"expected {")]
     [TestCase("/config/local/quota", "{\"bytes\":0}", 204, "")]
-    public async Task Put_OfASetting_Answers(string path, string body, int status, string answer)
+    public async Task Put_OfASetting_Answers(string path, string body, int status, string reply)
     {
         using var content = new StringContent(body);
         using HttpResponseMessage response = await _http.PutAsync(new Uri(_node.Uri, path), content);
         Assert.That(((int)response.StatusCode, System.Text.RegularExpressions.Regex.Unescape(
-            await response.Content.ReadAsStringAsync())), Is.EqualTo((status, answer)).Using<(int, string)>(
+            await response.Content.ReadAsStringAsync())), Is.EqualTo((status, reply)).Using<(int, string)>(
             static (left, right) => left.Item1 == right.Item1
                 && left.Item2.StartsWith(right.Item2, StringComparison.Ordinal)));
     }
@@ -201,8 +201,8 @@ internal sealed class HttpSurfaceTests
         Assert.That(refused.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
         Assert.That(await _http.GetStringAsync(new Uri(url, "/health")), Does.Contain("true"));
         using var question = new HttpRequestMessage(HttpMethod.Options, new Uri(url, "/health"));
-        using HttpResponseMessage answer = await _http.SendAsync(question);
-        Assert.That(answer.StatusCode, Is.EqualTo(HttpStatusCode.OK), "load balancers ask so, too");
+        using HttpResponseMessage response = await _http.SendAsync(question);
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.OK), "load balancers ask so, too");
         Assert.That(await _http.GetStringAsync(new Uri(node.Uri, "/v2/keys/")), Does.Not.Contain("nodes"));
     }
 

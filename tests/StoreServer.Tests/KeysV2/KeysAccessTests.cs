@@ -7,7 +7,7 @@ namespace Keelson.StoreServer.Tests.KeysV2;
 /// <summary>While there are users, the v2 API is for root alone.</summary>
 internal sealed class KeysAccessTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly HttpClient _http = new();
     private ProtectedNode _node = null!;
@@ -45,7 +45,7 @@ internal sealed class KeysAccessTests
         await node.CallAsync(
             "/etcdserverpb.Auth/UserAdd", new AuthUserAddRequest { Name = "root", Password = "root" },
             AuthUserAddResponse.Parser);
-        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(Patience), Is.Empty);
+        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(WaitTimeout), Is.Empty);
     }
 
     private async Task<int> SendAsync(string method, string path, string token)

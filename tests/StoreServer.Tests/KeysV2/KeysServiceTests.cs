@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Tests.KeysV2;
 /// <summary>The v2 API over HTTP, where it has no counterpart in a real etcd.</summary>
 internal sealed class KeysServiceTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly HttpClient _http = new();
     private TestNode _node = null!;
@@ -55,9 +55,10 @@ internal sealed class KeysServiceTests
     [Test]
     public async Task Put_ByManyAtOnce_GivesEachAnIndexOfItsOwn()
     {
-        string[] answers = await Task.WhenAll(
+        string[] responses = await Task.WhenAll(
             Enumerable.Range(0, 300).Select(number => PutAsync($"/many/{number}", $"value={number}")));
-        string[] indexes = [.. answers.Select(static answer => answer.Split("\"modifiedIndex\":")[1].Split(',')[0])];
+        string[] indexes =
+            [.. responses.Select(static response => response.Split("\"modifiedIndex\":")[1].Split(',')[0])];
         Assert.That(indexes, Is.Unique);
         string listed = Names(await GetAsync("/many"));
         Assert.That(
@@ -82,9 +83,9 @@ internal sealed class KeysServiceTests
     {
         await using TestNode node = await TestNode.StartAsync("--enable-v2", "--max-request-bytes", "200000");
         string below = string.Concat(Enumerable.Repeat("/a", 3500));
-        string[] answers = await Task.WhenAll(
+        string[] responses = await Task.WhenAll(
             Enumerable.Range(0, 8).Select(number => PutAsync($"/{number}{below}", "value=1", node)));
-        Assert.That(answers, Has.All.Contains("\"action\":\"set\""));
+        Assert.That(responses, Has.All.Contains("\"action\":\"set\""));
     }
 
     [Test]
@@ -96,7 +97,7 @@ internal sealed class KeysServiceTests
         await PutAsync("/wait/_hidden", "value=1");
         await PutAsync("/wait/shown", "value=1");
         Assert.That(
-            await waiting.Content.ReadAsStringAsync().WaitAsync(Patience),
+            await waiting.Content.ReadAsStringAsync().WaitAsync(WaitTimeout),
             Does.StartWith("{\"action\":\"set\",\"node\":{\"key\":\"/wait/shown\""));
     }
 
@@ -106,8 +107,8 @@ internal sealed class KeysServiceTests
         TestNode node = await TestNode.StartAsync("--enable-v2");
         using HttpResponseMessage waiting = await _http.GetAsync(
             new Uri(node.Uri, "/v2/keys/a?wait=true"), HttpCompletionOption.ResponseHeadersRead);
-        await node.Node.StopAsync("test").WaitAsync(Patience);
-        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(Patience), Is.Empty);
+        await node.Node.StopAsync("test").WaitAsync(WaitTimeout);
+        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(WaitTimeout), Is.Empty);
         await node.DisposeAsync();
     }
 
@@ -131,25 +132,26 @@ internal sealed class KeysServiceTests
         using HttpResponseMessage waiting = await _http.GetAsync(
             new Uri(second.Uri, "/v2/keys/a/c?wait=true"), HttpCompletionOption.ResponseHeadersRead);
         await PutAsync("/a/c", "value=3", second);
-        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(Patience), Does.Contain("\"value\":\"3\""));
+        Assert.That(await waiting.Content.ReadAsStringAsync().WaitAsync(WaitTimeout), Does.Contain("\"value\":\"3\""));
     }
 
     [Test]
     public async Task Put_AboveTheQuota_IsRefusedAndDeletionIsNot()
     {
         await using TestNode node = await TestNode.StartAsync("--enable-v2", "--quota-backend-bytes", "4000000");
-        string answer = "";
-        for (int number = 0; number < 200 && !answer.Contains("errorCode", StringComparison.Ordinal); number++)
+        string response = "";
+        for (int number = 0; number < 200 && !response.Contains("errorCode", StringComparison.Ordinal); number++)
         {
-            answer = await PutAsync($"/fill/{number}", $"value={new string('x', 500_000)}&noValueOnSuccess=true", node);
+            response =
+                await PutAsync($"/fill/{number}", $"value={new string('x', 500_000)}&noValueOnSuccess=true", node);
         }
 
-        Assert.That(answer, Does.Contain("\"cause\":\"etcdserver: mvcc: database space exceeded\""));
+        Assert.That(response, Does.Contain("\"cause\":\"etcdserver: mvcc: database space exceeded\""));
         using HttpResponseMessage deleted = await _http.DeleteAsync(new Uri(node.Uri, "/v2/keys/fill?recursive=true"));
         Assert.That(deleted.StatusCode, Is.EqualTo(HttpStatusCode.OK));
     }
 
-    private static string Names(string answer) => string.Join(' ', answer.Split("\"key\":\"").Skip(1)
+    private static string Names(string response) => string.Join(' ', response.Split("\"key\":\"").Skip(1)
         .Select(static part => part.Split('"')[0]));
 
     private Uri UriOf(string path) => new(_node.Uri, "/v2/keys" + path);

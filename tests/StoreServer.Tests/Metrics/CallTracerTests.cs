@@ -54,12 +54,13 @@ internal sealed class CallTracerTests
         Span span = await WaitAsync();
         Assert.Multiple(() =>
         {
-            Assert.That(_received.First().Resource.Attributes.Select(static one => one.Value.StringValue),
+            Assert.That(_received.First().Resource.Attributes.Select(static attribute => attribute.Value.StringValue),
                 Is.EqualTo(["etcd", "one"]));
             Assert.That(span.Name, Is.EqualTo("etcdserverpb.KV/Range"));
             Assert.That((span.TraceId.Length, span.SpanId.Length, span.ParentSpanId.Length), Is.EqualTo((16, 8, 0)));
             Assert.That(span.EndTimeUnixNano, Is.GreaterThanOrEqualTo(span.StartTimeUnixNano));
-            Assert.That(span.Attributes.Single(static one => one.Key == "rpc.grpc.status_code").Value.IntValue,
+            Assert.That(span.Attributes.Single(
+                static attribute => attribute.Key == "rpc.grpc.status_code").Value.IntValue,
                 Is.EqualTo((long)StatusCode.InvalidArgument));
             Assert.That(span.Status.Code, Is.EqualTo(SpanStatus.Types.SpanStatusCode.Error));
         });
@@ -74,8 +75,8 @@ internal sealed class CallTracerTests
         Span span = await WaitAsync();
         Assert.That(Convert.ToHexStringLower(span.TraceId.Span), Is.EqualTo(Trace));
         Assert.That(Convert.ToHexStringLower(span.ParentSpanId.Span), Is.EqualTo(Caller));
-        IEnumerable<ScopeSpans> all = _received.SelectMany(static one => one.ScopeSpans);
-        Assert.That(all.Sum(static one => one.Spans.Count), Is.EqualTo(1));
+        IEnumerable<ScopeSpans> all = _received.SelectMany(static spans => spans.ScopeSpans);
+        Assert.That(all.Sum(static spans => spans.Spans.Count), Is.EqualTo(1));
     }
 
     [TestCase($"00-{Trace}-{Caller}-01", true)]

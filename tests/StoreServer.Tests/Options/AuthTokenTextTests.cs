@@ -30,9 +30,9 @@ internal sealed class AuthTokenTextTests
     [TestCase("jwt,sign-method=RS256,ttl=soon", "auth: invalid auth options")]
     [TestCase("jwt,sign-method", "auth: invalid auth options")]
     [TestCase("jwt,a=b=c", "auth: invalid auth options")]
-    public void Text_WithAFault_IsRefusedInEtcdsWords(string text, string fault)
+    public void Text_WithAFault_IsRefusedInEtcdsWords(string text, string error)
     {
         Assert.That(AuthTokenText.Parse(text, out string found), Is.Null);
-        Assert.That(found, Does.StartWith(fault));
+        Assert.That(found, Does.StartWith(error));
     }
 }

@@ -113,8 +113,8 @@ internal sealed class ConfigurationFileTests
     [TestCase("name: [a]", "expected a text: a")]
     [TestCase("auto-compaction-retention: 1", "put it in quotes, \"1\"")]
     [TestCase("listen-client-urls: [http://127.0.0.1:1, http://127.0.0.1:2]", "http://127.0.0.1:1,http://127.0.0.1:2")]
-    public void File_WithAWrongType_SuggestsTheRightOne(string text, string fault) =>
-        Assert.That(((OptionsReading.Refuse)Read(text)).Faults, Has.One.Contains(fault));
+    public void File_WithAWrongType_SuggestsTheRightOne(string text, string error) =>
+        Assert.That(((OptionsReading.Refuse)Read(text)).Faults, Has.One.Contains(error));
 
     [TestCase("heartbeat-interval: 1e2")]
     [TestCase("heartbeat-interval: 100.0")]
@@ -194,11 +194,11 @@ internal sealed class ConfigurationFileTests
     public void Retention_WithoutAMode_CompactsNothingAndWarns()
     {
         OptionsReading.Serve serve = Serve("auto-compaction-retention: '5'");
-        string? fault = CompactionPolicy.Parse(
+        string? error = CompactionPolicy.Parse(
             serve.Options.AutoCompactionMode, serve.Options.AutoCompactionRetention, out CompactionPolicy policy);
         Assert.Multiple(() =>
         {
-            Assert.That(fault, Is.Null);
+            Assert.That(error, Is.Null);
             Assert.That(policy.IsOn, Is.False);
             Assert.That(serve.Warnings, Has.One.Contains("without auto-compaction-mode"));
         });

@@ -45,12 +45,12 @@ internal sealed class OptionsReaderTests
     [TestCase("--pre-vote false", "'false' is not a valid flag", false)]
     [TestCase("-- foo", "'foo' is not a valid flag", false)]
     [TestCase("--corrupt-check-time 20", "invalid value \"20\" for flag -corrupt-check-time: parse error", true)]
-    public void CommandLine_WithFault_IsRefusedWithGosMessage(string line, string fault, bool showsUsage)
+    public void CommandLine_WithFault_IsRefusedWithGosMessage(string line, string error, bool showsUsage)
     {
         OptionsReading.Refuse refuse = Refuse(line);
         Assert.Multiple(() =>
         {
-            Assert.That(refuse.Faults.Single(), Does.StartWith(fault));
+            Assert.That(refuse.Faults.Single(), Does.StartWith(error));
             Assert.That(refuse.ShowUsage, Is.EqualTo(showsUsage));
         });
     }
@@ -92,8 +92,8 @@ internal sealed class OptionsReaderTests
     [TestCase("http://a:99999", "URL address does not have the form \"host:port\": http://a:99999")]
     [TestCase("http://::1:5", "URL address does not have the form \"host:port\": http://::1:5")]
     [TestCase("http://1.2.3.4:1/x", "URL must not contain a path: http://1.2.3.4:1/x")]
-    public void ListenUrl_Invalid_IsRefused(string url, string fault) =>
-        Assert.That(Refuse($"--listen-client-urls {url}").Faults[0], Does.EndWith(fault));
+    public void ListenUrl_Invalid_IsRefused(string url, string error) =>
+        Assert.That(Refuse($"--listen-client-urls {url}").Faults[0], Does.EndWith(error));
 
     [TestCase("--listen-client-urls http://0.0.0.0:2379", "--advertise-client-urls is required when --listen-client")]
     [TestCase("--listen-metrics-urls http://example.com:1", "expected IP in URL for binding (http://example.com:1)")]
@@ -142,8 +142,8 @@ internal sealed class OptionsReaderTests
     [TestCase(
         "--experimental-compact-hash-check-enabled --compact-hash-check-enabled",
         "both --experimental-compact-hash-check-enabled and --compact-hash-check-enabled flags are set")]
-    public void Options_Invalid_AreRefused(string line, string fault) =>
-        Assert.That(Refuse(line).Faults, Has.Some.Contains(fault));
+    public void Options_Invalid_AreRefused(string line, string error) =>
+        Assert.That(Refuse(line).Faults, Has.Some.Contains(error));
 
     [Test]
     public void Faults_Several_AreReportedAtOnce() =>
@@ -248,8 +248,8 @@ internal sealed class OptionsReaderTests
         foreach (Flag flag in FlagTable.All.Where(flag => flag.Kind is FlagKind.Unsigned or FlagKind.Signed))
         {
             OptionsReading.Refuse refuse = AsRefuse(Read("", new() { [flag.EnvironmentName] = "x" }));
-            string fault = $"invalid value \"x\" for {flag.EnvironmentName}: parse error";
-            Assert.That(refuse.Faults, Has.One.StartsWith(fault));
+            string error = $"invalid value \"x\" for {flag.EnvironmentName}: parse error";
+            Assert.That(refuse.Faults, Has.One.StartsWith(error));
         }
     }
 

@@ -61,8 +61,8 @@ public sealed class TlsFlagTests
     [TestCase(
         "--tls-min-version TLS1.3 --cipher-suites TLS_AES_128_GCM_SHA256",
         "cipher suites cannot be configured when only TLS1.3 is enabled")]
-    public void Flags_ThatEtcdRefuses_AreRefused(string line, string fault) =>
-        Assert.That(((OptionsReading.Refuse)Read(line)).Faults, Has.Some.StartsWith(fault));
+    public void Flags_ThatEtcdRefuses_AreRefused(string line, string error) =>
+        Assert.That(((OptionsReading.Refuse)Read(line)).Faults, Has.Some.StartsWith(error));
 
     [TestCase(Pair, "ignoring key and cert files")]
     [TestCase("--client-cert-auth", "ignoring client cert auth for this URL")]

@@ -17,7 +17,7 @@ public sealed class PeerDocumentTests
 
     [TestCase("frame", "", PeerFrameLayout.HeaderBytes)]
     [TestCase("hello", "Hello", PeerFrameLayout.HelloBytes)]
-    [TestCase("answer", "Answer", PeerFrameLayout.AnswerBytes)]
+    [TestCase("answer", "Answer", PeerFrameLayout.ReplyBytes)]
     [TestCase("ping", "Ping", PeerFrameLayout.PingBytes)]
     [TestCase("request", "Request", PeerFrameLayout.RequestBytes)]
     [TestCase("response", "Response", PeerFrameLayout.ResponseBytes)]

@@ -24,15 +24,15 @@ public sealed class PeerListenerTests
     {
         await using PeerNode node = PeerNode.Start(1);
         using RawPeer raw = await RawPeer.ConnectAsync(node);
-        HelloResponse answer = await raw.SendHelloAsync(new PeerHello(
+        HelloResponse response = await raw.SendHelloAsync(new PeerHello(
             (ushort)version, (PeerLane)lane, new ClusterId((ulong)cluster), Id(from), Id(to)));
-        Assert.That((answer.Version, answer.Cluster, answer.Member), Is.EqualTo((1, new ClusterId(0xC1), Id(1))));
-        if (answer.Refusal != PeerRefusal.None)
+        Assert.That((response.Version, response.Cluster, response.Member), Is.EqualTo((1, new ClusterId(0xC1), Id(1))));
+        if (response.Refusal != PeerRefusal.None)
         {
             await raw.WaitUntilClosedAsync();
         }
 
-        return (int)answer.Refusal;
+        return (int)response.Refusal;
     }
 
     /// <summary>

@@ -49,20 +49,20 @@ public sealed class PeerTlsTests
     [TestCase("name", "this common name is not allowed")]
     [TestCase("revoked", "revoked")]
     [TestCase("expired", "certificate has expired")]
-    public async Task Member_WithABadCertificate_IsRefusedByTheListener(string fault, string reason)
+    public async Task Member_WithABadCertificate_IsRefusedByTheListener(string error, string reason)
     {
         using var others = new CertificateFolder();
-        using X509Certificate2 bad = (fault == "other authority" ? others : _files).Add(
+        using X509Certificate2 bad = (error == "other authority" ? others : _files).Add(
             "mallory",
-            fault == "only for servers" ? Authority.ServerAuthentication : "",
-            fault == "other address" ? "10.0.0.1" : "127.0.0.1",
-            fault == "expired" ? TimeSpan.FromMinutes(-1) : null);
+            error == "only for servers" ? Authority.ServerAuthentication : "",
+            error == "other address" ? "10.0.0.1" : "127.0.0.1",
+            error == "expired" ? TimeSpan.FromMinutes(-1) : null);
         await using PeerNode good = PeerNode.StartSecure(1, Load("a", usual => usual with
         {
-            AllowedCommonNames = fault == "name" ? ["a", "b"] : [],
-            RevocationListFile = fault == "revoked" ? _files.Revoke(bad) : "",
+            AllowedCommonNames = error == "name" ? ["a", "b"] : [],
+            RevocationListFile = error == "revoked" ? _files.Revoke(bad) : "",
         }));
-        TransportSecurity settings = Settings(fault == "other authority" ? others : _files, "mallory");
+        TransportSecurity settings = Settings(error == "other authority" ? others : _files, "mallory");
         await using PeerNode mallory = PeerNode.StartSecure(
             2, Open(settings with { TrustedAuthorityFile = _files.AuthorityFile }));
         mallory.SetPeersTo(good);

@@ -36,8 +36,8 @@ internal sealed class RawPeer : IDisposable
     public static async Task<RawPeer> ConnectAcceptedAsync(PeerNode node, PeerLane lane = PeerLane.Urgent)
     {
         RawPeer raw = await ConnectAsync(node);
-        HelloResponse answer = await raw.SendHelloAsync(HelloTo(node, lane));
-        Assert.That(answer.Refusal, Is.EqualTo(PeerRefusal.None));
+        HelloResponse response = await raw.SendHelloAsync(HelloTo(node, lane));
+        Assert.That(response.Refusal, Is.EqualTo(PeerRefusal.None));
         return raw;
     }
 
@@ -45,9 +45,9 @@ internal sealed class RawPeer : IDisposable
     {
         await SendAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()));
         PeerFrame? frame = await ReadAsync();
-        HelloResponse answer = default;
-        Assert.That(frame is { } there && HelloResponse.TryRead(there, out answer), Is.True);
-        return answer;
+        HelloResponse response = default;
+        Assert.That(frame is { } there && HelloResponse.TryRead(there, out response), Is.True);
+        return response;
     }
 
     /// <summary>Accepts the handshake of a connecting member, and returns its hello.</summary>
@@ -56,9 +56,9 @@ internal sealed class RawPeer : IDisposable
         PeerFrame? frame = await ReadAsync();
         PeerHello hello = default;
         Assert.That(frame is { } there && PeerHello.TryRead(there, out hello), Is.True);
-        var answer = new HelloResponse(
+        var response = new HelloResponse(
             PeerFrameLayout.ProtocolVersion, PeerRefusal.None, hello.Cluster, self);
-        await SendAsync(answer.Encode());
+        await SendAsync(response.Encode());
         return hello;
     }
 

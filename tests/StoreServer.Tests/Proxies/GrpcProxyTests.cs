@@ -121,14 +121,14 @@ internal sealed class GrpcProxyTests
     {
         var order = new ReadOrder();
         byte[] request = new RangeRequest { Key = Text("a"), Serializable = true }.ToByteArray();
-        await order.CallAsync("/etcdserverpb.KV/Put", [], static _ => AnswerAt(9));
-        RpcResult<byte[]> answer = await order.CallAsync(
+        await order.CallAsync("/etcdserverpb.KV/Put", [], static _ => RespondAt(9));
+        RpcResult<byte[]> response = await order.CallAsync(
             "/etcdserverpb.KV/Range",
             request,
-            static sent => AnswerAt(RangeRequest.Parser.ParseFrom(sent).Serializable ? 8 : 10));
-        Assert.That(RangeResponse.Parser.ParseFrom(answer.Value).Header.Revision, Is.EqualTo(10));
+            static sent => RespondAt(RangeRequest.Parser.ParseFrom(sent).Serializable ? 8 : 10));
+        Assert.That(RangeResponse.Parser.ParseFrom(response.Value).Header.Revision, Is.EqualTo(10));
 
-        static ValueTask<RpcResult<byte[]>> AnswerAt(long revision) =>
+        static ValueTask<RpcResult<byte[]>> RespondAt(long revision) =>
             new(new RangeResponse { Header = new() { Revision = revision } }.ToByteArray());
     }
 

@@ -83,17 +83,17 @@ public sealed class ConfigurationChangesTests
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         await JoinAsync(first, cluster.Members[1]);
-        var answers = new ConcurrentQueue<bool>();
+        var responses = new ConcurrentQueue<bool>();
         first.StatusChanged = status =>
         {
             // Reported as soon as the entry is in the log, before it is durable or applied.
             if (status.IsAlone)
             {
-                answers.Enqueue(first.IsCurrent);
+                responses.Enqueue(first.IsCurrent);
             }
         };
         await ChangeUntilDoneAsync(first, new MemberChange(ChangeKind.Remove, cluster.Members[1].Id));
-        Assert.That(answers, Is.Not.Empty.And.All.False);
+        Assert.That(responses, Is.Not.Empty.And.All.False);
         Assert.That(await first.GetAsync("a"), Is.EqualTo("1"));
         Assert.That(first.IsCurrent, Is.True);
     }

@@ -53,7 +53,7 @@ public sealed class CorruptionCheckTests
         members[1].Apply(11, 9);
         Compare(members);
         members[2].Apply(11, 10);
-        members[2].Agreement.Answer();
+        members[2].Agreement.Respond();
         Deliver(members);
         Assert.That(members[2].Agreement.IsOutvoted);
     }

@@ -132,7 +132,7 @@ internal sealed class ReplicaMember(
         var response = new ProtoBuffer();
         StoreError error = Engine.Range(RangeRequest.Parse(request.Written), response, out _);
         Assert.That(error, Is.EqualTo(StoreError.None));
-        var answer = Keelson.Etcd.RangeResponse.Parser.ParseFrom(response.Written);
-        return answer.Kvs.Count == 0 ? null : answer.Kvs[0].Value.ToStringUtf8();
+        var reply = Keelson.Etcd.RangeResponse.Parser.ParseFrom(response.Written);
+        return reply.Kvs.Count == 0 ? null : reply.Kvs[0].Value.ToStringUtf8();
     }
 }

@@ -65,7 +65,7 @@ internal sealed class AutoCompactorTests
             Identity = identity,
             Access = new AccessGuard(_member, new NoTokens(), trustsCertificates: false),
             Cluster = new ClusterMember(options, start, tls, _meter, NullLogger.Instance),
-            Faults = new ReadFaults(_member, identity.Member, options.RequestTimeoutMilliseconds, NullLogger.Instance),
+            Errors = new ReadErrors(_member, identity.Member, options.RequestTimeoutMilliseconds, NullLogger.Instance),
             Stopping = CancellationToken.None,
         };
     }

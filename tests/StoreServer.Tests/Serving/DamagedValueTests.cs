@@ -43,9 +43,9 @@ internal sealed class DamagedValueTests
             default:
                 using (var body = new StringContent($"{{\"key\":\"{Key.ToBase64()}\"}}"))
                 {
-                    using HttpResponseMessage answer =
+                    using HttpResponseMessage response =
                         await node.Http.PostAsync(new Uri(node.Uri, "/v3/kv/range"), body);
-                    return await answer.Content.ReadAsStringAsync();
+                    return await response.Content.ReadAsStringAsync();
                 }
         }
     }

@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Tests.Serving;
 internal sealed class StoppingTests
 {
     private const int Callers = 16;
-    private const int AnswersBefore = 200;
+    private const int ResponsesBefore = 200;
     private const int LargeBytes = 512 << 10;
 
     private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
@@ -22,7 +22,7 @@ internal sealed class StoppingTests
     private string _directory = null!;
     private TestNode _node = null!;
     private TaskCompletionSource _enough = null!;
-    private int _answers;
+    private int _responses;
 
     [SetUp]
     public async Task SetUp()
@@ -30,7 +30,7 @@ internal sealed class StoppingTests
         _directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
         _node = await TestNode.StartInAsync(_directory);
         _enough = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _answers = 0;
+        _responses = 0;
     }
 
     [TearDown]
@@ -135,7 +135,7 @@ internal sealed class StoppingTests
                 return refusal;
             }
 
-            if (Interlocked.Increment(ref _answers) == AnswersBefore)
+            if (Interlocked.Increment(ref _responses) == ResponsesBefore)
             {
                 _enough.SetResult();
             }

@@ -77,9 +77,9 @@ internal sealed class FirstFormatTests : IDisposable
 
     private static async Task AssertHashAsync(TestNode node, long revision, uint hash)
     {
-        HashKVResponse answer = await node.CallAsync(
+        HashKVResponse response = await node.CallAsync(
             "/etcdserverpb.Maintenance/HashKV", new HashKVRequest { Revision = revision }, HashKVResponse.Parser);
-        Assert.That((answer.Hash, answer.CompactRevision), Is.EqualTo((hash, 100)), $"revision {revision}");
+        Assert.That((response.Hash, response.CompactRevision), Is.EqualTo((hash, 100)), $"revision {revision}");
     }
 
     /// <summary>A watch from the oldest revision that is left tells each change since.</summary>

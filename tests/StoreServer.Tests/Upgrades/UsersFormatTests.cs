@@ -38,10 +38,10 @@ internal sealed class UsersFormatTests
 
     private static async Task<uint> ReadHashAsync(ProtectedNode node)
     {
-        RpcResult<HashKVResponse> answer = await node.Node.Channel.CallAsync(
+        RpcResult<HashKVResponse> response = await node.Node.Channel.CallAsync(
             "/etcdserverpb.Maintenance/HashKV", new HashKVRequest { Revision = 7 }, HashKVResponse.Parser,
             new EtcdCallOptions { Metadata = [new("token", node.Root)] });
-        Assert.That(answer.Status, Is.EqualTo(RpcStatus.OK));
-        return answer.Value!.Hash;
+        Assert.That(response.Status, Is.EqualTo(RpcStatus.OK));
+        return response.Value!.Hash;
     }
 }

@@ -27,23 +27,23 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
     {
         var results = new CelValue[expressions.Count];
         CelBindings? bindings = null;
-        AuthorizerAnswers? answers = null;
+        AuthorizerDecisions? responses = null;
         for (int index = 0; index < results.Length; index++)
         {
             AdmissionExpression? expression = expressions[index];
             CelResult? found = expression?.Program?.Evaluate(
-                bindings ??= Bind(answers = new(Services.Authorizer, Versioned.Submission.Write), budget), budget);
+                bindings ??= Bind(responses = new(Services.Authorizer, Versioned.Attributes.Write), budget), budget);
             // Authorizer calls cost so much of the budget that an expression makes only a few.
-            while (found?.Question is { } question)
+            while (found?.Query is { } request)
             {
-                await answers!.AskAsync(question);
+                await responses!.AskAsync(request);
                 found = expression!.Program!.Evaluate(bindings!, budget);
             }
 
             results[index] = expression is null ? CelNull.Instance
                 : found switch
                 {
-                    null => new CelError($"compilation error: {expression.Fault}"),
+                    null => new CelError($"compilation error: {expression.Error}"),
                     { Error: { } error } =>
                         new CelError($"expression '{expression.Source}' resulted in error: {error}"),
                     { } result => result.Value,
@@ -63,7 +63,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
     /// </summary>
     /// <param name="conditions">Compiled.</param>
     /// <param name="labels">Name, kind and type of their owner, for metrics.</param>
-    public async ValueTask<(bool Holds, string? Fault)> TestAsync(
+    public async ValueTask<(bool Holds, string? Error)> TestAsync(
         AdmissionExpression[] conditions, params string[] labels)
     {
         if (await EvaluateAsync(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
@@ -77,17 +77,17 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
         {
             Services.Series.Count(
                 isExcluded ? AdmissionMetric.ConditionExclusions : AdmissionMetric.ConditionErrors,
-                [.. labels, Versioned.Submission.Operation]);
+                [.. labels, Versioned.Attributes.Operation]);
         }
 
         return isExcluded || errors.Length == 0 ? (!isExcluded, null)
             : (false, errors.Length == 1 ? errors[0] : $"[{string.Join(", ", errors)}]");
     }
 
-    private CelBindings Bind(AuthorizerAnswers answers, CelBudget budget)
+    private CelBindings Bind(AuthorizerDecisions responses, CelBudget budget)
     {
-        Submission submission = Versioned.Submission;
-        var authorizer = CelAuthorizer.Of(answers.Find);
+        AdmissionAttributes attributes = Versioned.Attributes;
+        var authorizer = CelAuthorizer.Of(responses.Find);
         CelBindings bindings = new CelBindings()
             .Set("object", () => Versioned.CelObject)
             .Set("oldObject", () => Versioned.CelOldObject)
@@ -95,13 +95,13 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
             .Set("params", Params)
             .Set("namespaceObject", NamespaceObject)
             .Set("authorizer", authorizer)
-            .Set("authorizer.requestResource", () => authorizer.ForResource(new AccessQuestion
+            .Set("authorizer.requestResource", () => authorizer.ForResource(new AuthorizationQuery
             {
-                Group = submission.Path.Kind.Description.Group,
-                Resource = submission.Path.Kind.Description.Plural,
-                Subresource = submission.Path.Subresource,
-                Namespace = submission.NamespaceName,
-                Name = submission.Name,
+                Group = attributes.Path.Kind.Description.Group,
+                Resource = attributes.Path.Kind.Description.Plural,
+                Subresource = attributes.Path.Subresource,
+                Namespace = attributes.NamespaceName,
+                Name = attributes.Name,
             }));
         return Variables is null ? bindings : bindings.Set("variables", new CelVariables(Variables, bindings, budget));
     }

@@ -8,33 +8,33 @@ namespace Keelson.ApiServer.Admission.Matching;
 /// <summary>
 /// One pass of webhooks or policies over a request. It reads and converts only what one of them needs, and that once.
 /// </summary>
-internal sealed class Inspection(Submission submission, MatchServices services)
+internal sealed class Inspection(AdmissionAttributes attributes, MatchServices services)
 {
-    private readonly ServedKind[] _others = services.Index.OthersOf(submission.Path.Kind.Description);
+    private readonly ServedKind[] _others = services.Index.OthersOf(attributes.Path.Kind.Description);
     private Dictionary<ServedKind, VersionedRequest>? _versioned;
 
-    public Submission Submission => submission;
+    public AdmissionAttributes Attributes => attributes;
 
     /// <summary>
     /// The group and version in which the filter matches the request; both results are null if it does not match.
     /// </summary>
     public ValueTask<(ServedKind? Form, StatusError? Error)> MatchAsync(RequestFilter filter) =>
-        filter.FindForm(submission, _others) is not { } form ? default
-        : filter.NamespaceSelector is null || (submission.Write.Namespace.Length == 0 && !submission.IsForNamespaces)
+        filter.FindForm(attributes, _others) is not { } form ? default
+        : filter.NamespaceSelector is null || (attributes.Write.Namespace.Length == 0 && !attributes.IsForNamespaces)
             ? new((form, null))
         : MatchNamespaceAsync(filter, form);
 
     /// <summary>The request's namespace as the store has it now.</summary>
     public async ValueTask<ApiResult<Namespace>> ReadNamespaceAsync()
     {
-        if (submission.Notes.NamespaceObject is { } known)
+        if (attributes.Notes.NamespaceObject is { } known)
         {
             return known;
         }
 
         ApiResult<KubernetesObject> read = await new ObjectReader(services.Storage)
-            .ReadAsync(Namespace.Definition, "", submission.NamespaceName, submission.Write.Cancellation);
-        return read.IsOK ? submission.Notes.NamespaceObject = (Namespace)read.Value : read.Error;
+            .ReadAsync(Namespace.Definition, "", attributes.NamespaceName, attributes.Write.Cancellation);
+        return read.IsOK ? attributes.Notes.NamespaceObject = (Namespace)read.Value : read.Error;
     }
 
     public async ValueTask<ApiResult<VersionedRequest>> ToVersionAsync(ServedKind form)
@@ -44,9 +44,9 @@ internal sealed class Inspection(Submission submission, MatchServices services)
             return known;
         }
 
-        (ApiDocument? value, StatusError? error) = await ConvertAsync(submission.Value, form);
-        (ApiDocument? before, error) = error is null ? await ConvertAsync(submission.Before, form) : (null, error);
-        return error is null ? _versioned[form] = new VersionedRequest(submission, form, value, before) : error;
+        (ApiDocument? value, StatusError? error) = await ConvertAsync(attributes.Value, form);
+        (ApiDocument? before, error) = error is null ? await ConvertAsync(attributes.Before, form) : (null, error);
+        return error is null ? _versioned[form] = new VersionedRequest(attributes, form, value, before) : error;
     }
 
     /// <summary>Makes what a webhook has changed the request's value.</summary>
@@ -54,14 +54,14 @@ internal sealed class Inspection(Submission submission, MatchServices services)
     {
         _versioned = null;
         ObjectDefaults.Apply(changed);
-        if (submission.Attempt is not { Write: var write } attempt)
+        if (attributes.Attempt is not { Write: var write } attempt)
         {
-            submission.Value = changed;
+            attributes.Value = changed;
             return null;
         }
 
         var sent = (KubernetesObject)changed;
-        ObjectView? view = form.ViewOf(submission.Path.Subresource);
+        ObjectView? view = form.ViewOf(attributes.Path.Subresource);
         ApiResult<KubernetesObject> taken = view is not null
                 ? view.ToStored(sent, view is ScaleView ? attempt.Value : attempt.Before)
             : form == write.Kind ? sent
@@ -69,7 +69,7 @@ internal sealed class Inspection(Submission submission, MatchServices services)
         if (taken.IsOK)
         {
             ObjectDefaults.Apply(taken.Value);
-            submission.Value = attempt.Value = taken.Value;
+            attributes.Value = attempt.Value = taken.Value;
         }
 
         return taken.Error;
@@ -79,8 +79,8 @@ internal sealed class Inspection(Submission submission, MatchServices services)
         RequestFilter filter, ServedKind form)
     {
         // A namespace that is being written is matched by its new labels.
-        ApiResult<Namespace> ns = submission is { Value: Namespace sent, Path.Subresource: "" } ? sent
-            : submission.Before is Namespace stored ? stored
+        ApiResult<Namespace> ns = attributes is { Value: Namespace sent, Path.Subresource: "" } ? sent
+            : attributes.Before is Namespace stored ? stored
             : await ReadNamespaceAsync();
         return (ns.IsOK && LabelSelectors.Matches(filter.NamespaceSelector, ns.Value.Metadata.Labels) ? form : null,
             ns.Error);
@@ -88,12 +88,12 @@ internal sealed class Inspection(Submission submission, MatchServices services)
 
     private async ValueTask<(ApiDocument? Value, StatusError? Error)> ConvertAsync(ApiDocument? value, ServedKind form)
     {
-        if (submission.Attempt is not { Write: var write } || value is not KubernetesObject own)
+        if (attributes.Attempt is not { Write: var write } || value is not KubernetesObject own)
         {
             return (value, null);
         }
 
-        ApiResult<KubernetesObject> shown = form.ViewOf(submission.Path.Subresource) is { } view ? view.FromStored(own)
+        ApiResult<KubernetesObject> shown = form.ViewOf(attributes.Path.Subresource) is { } view ? view.FromStored(own)
             : form == write.Kind ? own
             : await write.Kind.ConvertAsync(own, form, write.Cancellation);
         return (shown.Value, shown.Error);

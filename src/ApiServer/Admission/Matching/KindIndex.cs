@@ -31,11 +31,13 @@ internal sealed class KindIndex
     /// A rule that names a custom version keeps matching when that version is no longer served
     /// (apiextensions-apiserver, pkg/apiserver/customresource_handler.go).
     /// </summary>
-    private static IEnumerable<ServedKind> UnservedOf(ServedKind[] served) => served[0].Form is not CustomForm custom
+    private static IEnumerable<ServedKind> UnservedOf(ServedKind[] served) => served[0].Codec
+        is not CustomStorageCodec custom
         ? []
         : from version in custom.Versions.All.Values
           where Array.TrueForAll(served, kind => kind.Description.Version != version.Version)
-          select new ServedKind(version, served[0].Strategy) { Form = new CustomForm(version, custom.Versions) };
+          select new ServedKind(version, served[0].Strategy) { Codec =
+              new CustomStorageCodec(version, custom.Versions) };
 
     private static (string Group, string Plural) ResourceOf(ServedKind kind)
     {

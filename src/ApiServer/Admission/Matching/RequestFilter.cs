@@ -53,12 +53,12 @@ internal sealed class RequestFilter
     /// The group and version in which the filter matches the request; null if it does not. The namespace selector is
     /// not checked.
     /// </summary>
-    /// <param name="submission">The request.</param>
+    /// <param name="attributes">The request.</param>
     /// <param name="others">The same resource in its other groups and versions.</param>
-    public ServedKind? FindForm(Submission submission, ServedKind[] others) =>
-        (_rules is null ? submission.Path.Kind : FindIn(_rules, submission, others)) is { } form
-        && FindIn(_excluded, submission, others) is null
-        && (_objects is null || HasLabels(submission, submission.Value) || HasLabels(submission, submission.Before))
+    public ServedKind? FindForm(AdmissionAttributes attributes, ServedKind[] others) =>
+        (_rules is null ? attributes.Path.Kind : FindIn(_rules, attributes, others)) is { } form
+        && FindIn(_excluded, attributes, others) is null
+        && (_objects is null || HasLabels(attributes, attributes.Value) || HasLabels(attributes, attributes.Before))
             ? form
             : null;
 
@@ -68,13 +68,13 @@ internal sealed class RequestFilter
     private static bool Has(List<string>? all, string wanted) =>
         all is not null && (all.Contains(wanted) || all.Contains("*"));
 
-    private static bool Fits(NamedRuleWithOperations rule, Submission submission, KindDescription kind) =>
+    private static bool Fits(NamedRuleWithOperations rule, AdmissionAttributes attributes, KindDescription kind) =>
         Has(rule.ApiGroups, kind.Group)
-        && HasResource(rule.Resources, kind.Plural, submission.Path.Subresource)
-        && Has(rule.Operations, submission.Operation)
+        && HasResource(rule.Resources, kind.Plural, attributes.Path.Subresource)
+        && Has(rule.Operations, attributes.Operation)
         && Has(rule.ApiVersions, kind.Version)
         && (rule.Scope is null or "*" || rule.Scope == (kind.IsNamespaced ? "Namespaced" : "Cluster"))
-        && (rule.ResourceNames is null or [] || rule.ResourceNames.Contains(submission.Name));
+        && (rule.ResourceNames is null or [] || rule.ResourceNames.Contains(attributes.Name));
 
     private static bool HasResource(List<string>? patterns, string plural, string subresource)
     {
@@ -93,23 +93,24 @@ internal sealed class RequestFilter
     }
 
     /// <summary>A Scale lacks its object's labels, and the options of a connection have no metadata.</summary>
-    private bool HasLabels(Submission submission, ApiDocument? value) => value is KubernetesObject { Metadata: var own }
-        && LabelSelectors.Matches(_objects, submission.Path.Subresource == "scale" ? null : own.Labels);
+    private bool HasLabels(AdmissionAttributes attributes, ApiDocument? value) => value
+        is KubernetesObject { Metadata: var own }
+        && LabelSelectors.Matches(_objects, attributes.Path.Subresource == "scale" ? null : own.Labels);
 
-    private ServedKind? FindIn(List<NamedRuleWithOperations> rules, Submission submission, ServedKind[] others)
+    private ServedKind? FindIn(List<NamedRuleWithOperations> rules, AdmissionAttributes attributes, ServedKind[] others)
     {
         ServedKind? equivalent = null;
         foreach (NamedRuleWithOperations rule in rules)
         {
-            if (Fits(rule, submission, submission.Path.Kind.Description))
+            if (Fits(rule, attributes, attributes.Path.Kind.Description))
             {
-                return submission.Path.Kind;
+                return attributes.Path.Kind;
             }
 
             for (int index = 0; !_isExact && equivalent is null && index < others.Length; index++)
             {
                 ServedKind other = others[index];
-                equivalent = other.Has(submission.Path.Subresource) && Fits(rule, submission, other.Description)
+                equivalent = other.Has(attributes.Path.Subresource) && Fits(rule, attributes, other.Description)
                     ? other
                     : null;
             }

@@ -13,14 +13,15 @@ namespace Keelson.ApiServer.Admission.Matching;
 /// A request in the group and version in which a webhook or a policy wants it (apiserver,
 /// pkg/admission/plugin/webhook/request/admissionreview.go).
 /// </summary>
-internal sealed class VersionedRequest(Submission submission, ServedKind form, ApiDocument? value, ApiDocument? before)
+internal sealed class VersionedRequest(
+    AdmissionAttributes attributes, ServedKind form, ApiDocument? value, ApiDocument? before)
 {
     /// <summary>Options are a kind of every group; a review names them by this one.</summary>
     private const string OptionsVersion = "meta.k8s.io/v1";
 
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public Submission Submission => submission;
+    public AdmissionAttributes Attributes => attributes;
 
     public ServedKind Form => form;
 
@@ -142,7 +143,7 @@ internal sealed class VersionedRequest(Submission submission, ServedKind form, A
 
     private void WriteRequest(Utf8JsonWriter json, string uid)
     {
-        (ServedKind asked, string subresource) = submission.Path;
+        (ServedKind asked, string subresource) = attributes.Path;
         KindDescription kind = (value ?? before)!.Kind;
         json.WriteString("uid", uid);
         WriteNames(json, "kind", kind, isResource: false);
@@ -151,11 +152,11 @@ internal sealed class VersionedRequest(Submission submission, ServedKind form, A
         WriteNames(json, "requestKind", kind == form.Description ? asked.Description : kind, isResource: false);
         WriteNames(json, "requestResource", asked.Description, isResource: true);
         WriteUnlessEmpty(json, "requestSubResource", subresource);
-        WriteUnlessEmpty(json, "name", submission.Name);
-        WriteUnlessEmpty(json, "namespace", submission.NamespaceName);
-        json.WriteString("operation", submission.Operation);
-        WriteUser(json, submission.Write.User);
-        json.WriteBoolean("dryRun", submission.Write.IsDryRun);
-        WriteRaw(json, "options", JsonOf(submission.Options, OptionsVersion));
+        WriteUnlessEmpty(json, "name", attributes.Name);
+        WriteUnlessEmpty(json, "namespace", attributes.NamespaceName);
+        json.WriteString("operation", attributes.Operation);
+        WriteUser(json, attributes.Write.User);
+        json.WriteBoolean("dryRun", attributes.Write.IsDryRun);
+        WriteRaw(json, "options", JsonOf(attributes.Options, OptionsVersion));
     }
 }

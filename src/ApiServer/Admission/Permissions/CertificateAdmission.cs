@@ -21,18 +21,18 @@ internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPl
             return null;
         }
 
-        string? fault = (request.Before, request.Write.Subresource) switch
+        string? error = (request.Before, request.Write.Subresource) switch
         {
-            (null, _) when value.Spec.SignerName == ClientSigner => FindFault(SigningRequest.Read(value.Spec.Request)),
+            (null, _) when value.Spec.SignerName == ClientSigner => FindError(SigningRequest.Read(value.Spec.Request)),
             (CertificateSigningRequest before, "approval") => await AuthorizeAsync(request.Write, "approve", before),
             (CertificateSigningRequest before, "status") when !value.Status.DeepEquals(before.Status) =>
                 await AuthorizeAsync(request.Write, "sign", before),
             _ => null,
         };
-        return fault is null ? null : request.Forbid(fault);
+        return error is null ? null : request.Forbid(error);
     }
 
-    private static string? FindFault(SigningRequest? request) =>
+    private static string? FindError(SigningRequest? request) =>
         request is null ? "failed to parse CSR: spec.request is no certificate request in PEM form"
         : request.Organizations.Contains(UserInfo.Masters)
             ? $"use of {ClientSigner} signer with {UserInfo.Masters} group is not allowed"
@@ -42,15 +42,15 @@ internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPl
     private async ValueTask<string?> AuthorizeAsync(WriteRequest write, string verb, CertificateSigningRequest request)
     {
         string signer = request.Spec.SignerName;
-        var question = new AccessRequest(write.User, verb)
+        var attributes = new AccessRequest(write.User, verb)
         {
             IsResource = true,
             Group = request.Kind.Group,
             Resource = "signers",
             Name = signer,
         };
-        AccessRequest forDomain = question with { Name = $"{signer.Split('/')[0]}/*" };
-        return (await authorizer.DecideAsync(question, write.Cancellation)).IsAllowed
+        AccessRequest forDomain = attributes with { Name = $"{signer.Split('/')[0]}/*" };
+        return (await authorizer.DecideAsync(attributes, write.Cancellation)).IsAllowed
             || (await authorizer.DecideAsync(forDomain, write.Cancellation)).IsAllowed
             ? null
             : $"user not permitted to {verb} requests with signerName \"{signer}\"";

@@ -19,7 +19,7 @@ internal sealed class CreateOnUpdate(Authorizer authorizer) : IAdmissionPlugin
             return null;
         }
 
-        var question = new AccessRequest(write.User, "create")
+        var attributes = new AccessRequest(write.User, "create")
         {
             IsResource = true,
             Group = write.PathKind.Group,
@@ -28,6 +28,6 @@ internal sealed class CreateOnUpdate(Authorizer authorizer) : IAdmissionPlugin
             Namespace = write.Namespace,
             Name = write.Name,
         };
-        return question.FindRefusal(await authorizer.DecideAsync(question, write.Cancellation));
+        return attributes.FindRefusal(await authorizer.DecideAsync(attributes, write.Cancellation));
     }
 }

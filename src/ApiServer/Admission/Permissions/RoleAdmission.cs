@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Admission.Permissions;
 /// No user grants rights that they do not have: to write a role, a user must hold all its rules or be allowed to
 /// "escalate" it; to bind one, hold its rules or be allowed to "bind" it (kubernetes, pkg/registry/rbac: policybased).
 /// </summary>
-internal sealed class RoleAdmission(PolicyView policy, Authorizer authorizer) : IAdmissionPlugin
+internal sealed class RoleAdmission(RbacCache rbac, Authorizer authorizer) : IAdmissionPlugin
 {
     private const string Group = "rbac.authorization.k8s.io";
 
@@ -81,13 +81,13 @@ internal sealed class RoleAdmission(PolicyView policy, Authorizer authorizer) : 
     {
         string plural = role.Kind == "ClusterRole" ? ClusterRole.Definition.Plural : Role.Definition.Plural;
         return await IsAllowedAsync(request, "bind", plural, role.Name) ? null
-            : policy.Current.Roles.Find(role, request.Namespace) is { } rules ? CheckHeld(binding, rules, request)
+            : rbac.Current.Roles.Find(role, request.Namespace) is { } rules ? CheckHeld(binding, rules, request)
             : StatusErrors.NotFound(binding.Kind, role.Name);
     }
 
     private async ValueTask<bool> IsAllowedAsync(WriteRequest request, string verb, string resource, string name)
     {
-        var question = new AccessRequest(request.User, verb)
+        var attributes = new AccessRequest(request.User, verb)
         {
             IsResource = true,
             Group = Group,
@@ -95,13 +95,13 @@ internal sealed class RoleAdmission(PolicyView policy, Authorizer authorizer) : 
             Namespace = request.Namespace,
             Name = name,
         };
-        return (await authorizer.DecideAsync(question, request.Cancellation)).IsAllowed;
+        return (await authorizer.DecideAsync(attributes, request.Cancellation)).IsAllowed;
     }
 
     private StatusError? CheckHeld(KubernetesObject value, IReadOnlyList<PolicyRule> rules, WriteRequest request)
     {
         UserInfo user = request.User;
-        IReadOnlyList<PolicyRule> held = policy.Current.RulesOf(user, request.Namespace, out string faults);
+        IReadOnlyList<PolicyRule> held = rbac.Current.RulesOf(user, request.Namespace, out string errors);
         List<PolicyRule> missing = [.. RuleMatching.FindMissing(held, rules).Take(MissingMax)];
         if (missing.Count == 0)
         {
@@ -111,7 +111,7 @@ internal sealed class RoleAdmission(PolicyView policy, Authorizer authorizer) : 
         IEnumerable<string> texts =
             RuleText.Join(missing).Select(RuleText.Of).Distinct().Order(StringComparer.Ordinal);
         string more = missing.Count < MissingMax ? "" : "\nand more";
-        more += faults.Length == 0 ? "" : $"; resolution errors: [{faults}]";
+        more += errors.Length == 0 ? "" : $"; resolution errors: [{errors}]";
         return Refuse(
             value,
             $"user \"{user.Name}\" (groups={RuleText.Quote(user.Groups)}) is attempting to grant RBAC permissions not "

@@ -15,7 +15,7 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
     private const string OldAnnotation = "kubernetes.io/ingress.class";
     private const string DefaultAnnotation = "ingressclass.kubernetes.io/is-default-class";
 
-    private static readonly StoredForm Form = new(IngressClass.Definition);
+    private static readonly StorageCodec Codec = new(IngressClass.Definition);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request is { IsCreate: true, Value: Ingress { Spec.IngressClassName: null } ingress }
@@ -34,10 +34,10 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
 
         // They are sorted by name, which breaks ties between classes of the same age.
         using RangeReply found = read.Value;
-        ingress.Spec.IngressClassName = Form.DecodeReadable<IngressClass>(found.Values)
-            .Select(static one => one.Metadata)
-            .Where(static one => one.Annotations?.GetValueOrDefault(DefaultAnnotation) == "true")
-            .MaxBy(static one => one.CreationTimestamp)?.Name;
+        ingress.Spec.IngressClassName = Codec.DecodeReadable<IngressClass>(found.Values)
+            .Select(static candidate => candidate.Metadata)
+            .Where(static metadata => metadata.Annotations?.GetValueOrDefault(DefaultAnnotation) == "true")
+            .MaxBy(static metadata => metadata.CreationTimestamp)?.Name;
         return null;
     }
 }

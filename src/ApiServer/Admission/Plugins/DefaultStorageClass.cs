@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// </summary>
 internal sealed class DefaultStorageClass(ObjectStorage storage) : IAdmissionPlugin
 {
-    private static readonly StoredForm Form = new(StorageClass.Definition);
+    private static readonly StorageCodec Codec = new(StorageClass.Definition);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request is { IsCreate: true, Value: PersistentVolumeClaim claim } && VolumeMatching.ClassOf(claim) is null
@@ -32,7 +32,7 @@ internal sealed class DefaultStorageClass(ObjectStorage storage) : IAdmissionPlu
 
         using RangeReply found = read.Value;
         claim.Spec.StorageClassName =
-            VolumeMatching.DefaultOf(Form.DecodeReadable<StorageClass>(found.Values))?.Metadata.Name;
+            VolumeMatching.DefaultOf(Codec.DecodeReadable<StorageClass>(found.Values))?.Metadata.Name;
         return null;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class DeviceAdminAccess(ObjectStorage storage) : IAdmissionPlugi
     private const string Label = "resource.kubernetes.io/admin-access";
 
     private static readonly KindDescription Kind = Objects.CoreV1.Namespace.Definition;
-    private static readonly StoredForm Form = new(Kind);
+    private static readonly StorageCodec Codec = new(Kind);
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
     {
@@ -38,7 +38,7 @@ internal sealed class DeviceAdminAccess(ObjectStorage storage) : IAdmissionPlugi
         }
 
         bool isOpen = read.Value.Stored is { } stored
-            && Form.Decode(stored.Value.Span, stored.ModRevision).Metadata.Labels?.GetValueOrDefault(Label) == "true";
+            && Codec.Decode(stored.Value.Span, stored.ModRevision).Metadata.Labels?.GetValueOrDefault(Label) == "true";
         return isOpen ? null : StatusErrors.Invalid(
             value.Kind,
             value.Metadata.Name,

@@ -10,25 +10,26 @@ namespace Keelson.ApiServer.Admission.Plugins;
 internal static class MirrorPodRules
 {
     /// <summary>Null if the node may create the pod.</summary>
-    public static string? FaultOf(string node, Pod pod) =>
+    public static string? Validate(string node, Pod pod) =>
         pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) != true
-            ? $"pod does not have \"{WellKnown.MirrorAnnotation}\" annotation, node \"{node}\" can only create mirror pods"
+            ? $"pod does not have \"{WellKnown.MirrorAnnotation}\" annotation, "
+                + $"node \"{node}\" can only create mirror pods"
         : pod.Spec.NodeName != node
             ? $"node \"{node}\" can only create pods with spec.nodeName set to itself"
-        : FaultOfOwner(node, pod.Metadata.OwnerReferences ?? [])
+        : ValidateOwner(node, pod.Metadata.OwnerReferences ?? [])
             ?? (PodObjects.FirstResourceOf(pod) is { Length: > 0 } resource
                 ? $"node \"{node}\" can not create pods that reference {resource}"
-                : FaultOfProjections(pod));
+                : ValidateProjections(pod));
 
     /// <summary>A source of a disabled feature, such as a trust bundle, has been emptied by now.</summary>
-    private static string? FaultOfProjections(Pod pod) =>
-        pod.Spec.Volumes?.Find(static one => one.Projected?.Sources?.Exists(IsUnknown) == true) is { } volume
+    private static string? ValidateProjections(Pod pod) =>
+        pod.Spec.Volumes?.Find(static volume => volume.Projected?.Sources?.Exists(IsUnknown) == true) is { } volume
             ? $"error checking mirror pod for API references: unknown source for projected volume \"{volume.Name}\""
             : null;
 
     private static bool IsUnknown(VolumeProjection source) => source.DownwardAPI is null;
 
-    private static string? FaultOfOwner(string node, List<OwnerReference> owners)
+    private static string? ValidateOwner(string node, List<OwnerReference> owners)
     {
         string only = $"node \"{node}\" can only create pods with";
         return owners switch

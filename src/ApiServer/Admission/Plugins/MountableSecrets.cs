@@ -19,7 +19,8 @@ internal static class MountableSecrets
         ? null
         : FindUnlisted(
             (spec.EphemeralContainers ?? [])
-                .SelectMany(static one => InVariables($"ephemeral container {one.Name}", one.Env, one.EnvFrom)),
+                .SelectMany(static container =>
+                    InVariables($"ephemeral container {container.Name}", container.Env, container.EnvFrom)),
             account);
 
     /// <summary>Go's spellings of true.</summary>
@@ -61,7 +62,8 @@ internal static class MountableSecrets
     ];
 
     private static IEnumerable<(string Place, string Name)> InVariables(List<Container>? containers, string role) =>
-        (containers ?? []).SelectMany(one => InVariables($"{role} {one.Name}", one.Env, one.EnvFrom));
+        (containers ?? [])
+            .SelectMany(container => InVariables($"{role} {container.Name}", container.Env, container.EnvFrom));
 
     private static IEnumerable<(string Place, string Name)> InVariables(
         string container, List<EnvVar>? variables, List<EnvFromSource>? sources) =>

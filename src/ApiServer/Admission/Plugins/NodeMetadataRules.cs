@@ -22,7 +22,7 @@ internal static class NodeMetadataRules
     private static readonly string[] KubeletLabelNamespaces = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 
     /// <summary>Null if the node may write the object.</summary>
-    public static string? FaultOf(string node, Node value, Node? before)
+    public static string? Validate(string node, Node value, Node? before)
     {
         if (value.Metadata.Name != node)
         {
@@ -36,11 +36,11 @@ internal static class NodeMetadataRules
             : labels.Length > 0
                 ? $"node \"{node}\" is not allowed to set the following labels: {string.Join(", ", labels)}"
             : null
-            : FaultOfChange(node, value, before)
+            : ValidateChange(node, value, before)
                 ?? (labels.Length > 0 ? $"is not allowed to modify labels: {string.Join(", ", labels)}" : null);
     }
 
-    private static string? FaultOfChange(string node, Node value, Node before)
+    private static string? ValidateChange(string node, Node value, Node before)
     {
         Node source = new() { Spec = { ConfigSource = value.Spec.ConfigSource } };
         Node taints = new() { Spec = { Taints = value.Spec.Taints is { Count: > 0 } some ? some : null } };

@@ -19,7 +19,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
     private const string LeaseNamespace = "kube-node-lease";
 
-    private static readonly StoredForm NodeForm = new(Node.Definition);
+    private static readonly StorageCodec NodeCodec = new(Node.Definition);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
@@ -28,10 +28,10 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             return default;
         }
 
-        string? fault = node.Length == 0
+        string? error = node.Length == 0
             ? $"could not determine node from user \"{request.Write.User.Name}\""
-            : FaultOf(node, request);
-        return fault is not null ? new(Refuse(request.Value, fault))
+            : Validate(node, request);
+        return error is not null ? new(Refuse(request.Value, error))
             : request is { IsCreate: true, Value: Pod pod } ? CheckOwnerAsync(node, pod, request)
             : default;
     }
@@ -53,11 +53,11 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
     }
 
     /// <summary>Null if the node may write the object.</summary>
-    private static string? FaultOf(string node, AdmissionRequest request) => request.Value switch
+    private static string? Validate(string node, AdmissionRequest request) => request.Value switch
     {
-        Pod pod => FaultOfPod(node, pod, request),
-        Node value => NodeMetadataRules.FaultOf(node, value, (Node?)request.Before),
-        PersistentVolumeClaim claim => FaultOfClaim(node, claim, request),
+        Pod pod => ValidatePod(node, pod, request),
+        Node value => NodeMetadataRules.Validate(node, value, (Node?)request.Before),
+        PersistentVolumeClaim claim => ValidateClaim(node, claim, request),
         Lease lease => lease.Metadata.Namespace != LeaseNamespace
                 ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
             : lease.Metadata.Name != node
@@ -68,34 +68,34 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         ResourceSlice slice when request.IsCreate || request.IsDelete => slice.Spec.NodeName == node ? null
             : $"can only {(request.IsDelete ? "delete" : "create")} ResourceSlice with the same NodeName as the "
                 + "requesting node",
-        CertificateSigningRequest value when request.IsCreate => FaultOfCertificate(node, value.Spec),
+        CertificateSigningRequest value when request.IsCreate => ValidateCertificate(node, value.Spec),
         _ => null,
     };
 
-    private static string? FaultOfCertificate(string node, CertificateSigningRequestSpec spec) =>
+    private static string? ValidateCertificate(string node, CertificateSigningRequestSpec spec) =>
         spec.SignerName is not ("kubernetes.io/kubelet-serving" or "kubernetes.io/kube-apiserver-client-kubelet") ? null
         : SigningRequest.Read(spec.Request) is not { } request
             ? "unable to parse csr: PEM block type must be CERTIFICATE REQUEST"
         : request.CommonName != $"system:node:{node}" ? $"can only create a node CSR with CN=system:node:{node}"
         : null;
 
-    private static string? FaultOfPod(string node, Pod pod, AdmissionRequest request)
+    private static string? ValidatePod(string node, Pod pod, AdmissionRequest request)
     {
         bool isOwn = pod.Spec.NodeName == node;
         return request.Write.Subresource switch
         {
             "" when request.IsDelete => isOwn ? null
                 : $"node \"{node}\" can only delete pods with spec.nodeName set to itself",
-            "" when request.IsCreate => MirrorPodRules.FaultOf(node, pod),
+            "" when request.IsCreate => MirrorPodRules.Validate(node, pod),
             "" => $"unexpected operation \"UPDATE\", node \"{node}\" can only create and delete mirror pods",
-            "status" => FaultOfStatus(node, pod, (Pod)request.Before!),
+            "status" => ValidateStatus(node, pod, (Pod)request.Before!),
             // The eviction has already checked that the pod is the node's.
             "eviction" => null,
             var part => $"unexpected pod subresource \"{part}\", only 'status' and 'eviction' are allowed",
         };
     }
 
-    private static string? FaultOfStatus(string node, Pod pod, Pod before) =>
+    private static string? ValidateStatus(string node, Pod pod, Pod before) =>
         !new ObjectMeta { Labels = pod.Metadata.Labels }.DeepEquals(new ObjectMeta { Labels = before.Metadata.Labels })
             ? $"node \"{node}\" cannot update labels through pod status"
         : !new PodStatus { ResourceClaimStatuses = pod.Status.ResourceClaimStatuses }.DeepEquals(
@@ -107,7 +107,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         : null;
 
     /// <summary>Only sizes and conditions, which the node learns when it grows a volume.</summary>
-    private static string? FaultOfClaim(string node, PersistentVolumeClaim claim, AdmissionRequest request)
+    private static string? ValidateClaim(string node, PersistentVolumeClaim claim, AdmissionRequest request)
     {
         if (request.Write.Subresource != "status" || request.Before is not PersistentVolumeClaim before)
         {
@@ -140,7 +140,7 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             return StatusErrors.NotFound(Node.Definition, node);
         }
 
-        string expected = NodeForm.Decode(stored.Value.Span, stored.ModRevision).Metadata.Uid;
+        string expected = NodeCodec.Decode(stored.Value.Span, stored.ModRevision).Metadata.Uid;
         string found = pod.Metadata.OwnerReferences![0].Uid;
         return found == expected ? null
             : Refuse(pod, $"node {node} UID mismatch: expected {found} got {expected}");

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Admission.Plugins;
 internal static class NodeTokenRules
 {
     /// <summary>Null if the request names a pod.</summary>
-    public static string? FaultOf(TokenRequest request) => request.Spec.BoundObjectRef switch
+    public static string? Validate(TokenRequest request) => request.Spec.BoundObjectRef switch
     {
         not { ApiVersion: "v1", Kind: "Pod", Name.Length: > 0 } => "node requested token not bound to a pod",
         { Uid: "" } => "node requested token with a pod binding without a uid",
@@ -21,7 +21,7 @@ internal static class NodeTokenRules
     /// <param name="node">The node that asks.</param>
     /// <param name="request">It names the pod.</param>
     /// <param name="pod">The pod of that name.</param>
-    public static string? FaultOf(string node, TokenRequest request, Pod pod)
+    public static string? Validate(string node, TokenRequest request, Pod pod)
     {
         string uid = request.Spec.BoundObjectRef!.Uid;
         return uid != pod.Metadata.Uid

@@ -17,7 +17,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time)
     /// <summary>Another server may have made a class the default.</summary>
     private static readonly TimeSpan DefaultAgeMax = TimeSpan.FromSeconds(1);
 
-    private static readonly StoredForm Form = new(PriorityClass.Definition);
+    private static readonly StorageCodec Codec = new(PriorityClass.Definition);
 
     private static readonly PriorityClass None = new() { PreemptionPolicy = "PreemptLowerPriority" };
 
@@ -139,7 +139,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time)
         }
 
         using RangeReply found = read.Value;
-        return Form.DecodeReadable<PriorityClass>(found.Values)
-            .Where(static one => one.GlobalDefault).MinBy(static one => one.Value) ?? None;
+        return Codec.DecodeReadable<PriorityClass>(found.Values)
+            .Where(static candidate => candidate.GlobalDefault).MinBy(static candidate => candidate.Value) ?? None;
     }
 }

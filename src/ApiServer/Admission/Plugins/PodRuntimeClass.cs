@@ -38,7 +38,7 @@ internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin
 
         bool isAnother = pod.Spec.Overhead is { Count: > 0 } own
             && (own.Count != overhead.Count
-                || own.Any(one => !overhead.TryGetValue(one.Key, out Quantity amount) || amount != one.Value));
+                || own.Any(pair => !overhead.TryGetValue(pair.Key, out Quantity amount) || amount != pair.Value));
         if (isAnother)
         {
             return Refuse(pod, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
@@ -64,7 +64,8 @@ internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin
 
         if (scheduling is not null)
         {
-            IEnumerable<Toleration> added = (scheduling.Tolerations ?? []).Select(static one => one.Clone());
+            IEnumerable<Toleration> added =
+                (scheduling.Tolerations ?? []).Select(static toleration => toleration.Clone());
             pod.Spec.Tolerations = Widest([.. pod.Spec.Tolerations ?? [], .. added]);
         }
 

@@ -53,10 +53,10 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
 
         if (spec.ImagePullSecrets is not { Count: > 0 })
         {
-            spec.ImagePullSecrets = account.ImagePullSecrets?.ConvertAll(static one => one.Clone());
+            spec.ImagePullSecrets = account.ImagePullSecrets?.ConvertAll(static reference => reference.Clone());
         }
 
-        return MountableSecrets.Check(spec, account) is { } fault ? Refuse(pod, fault) : null;
+        return MountableSecrets.Check(spec, account) is { } error ? Refuse(pod, error) : null;
     }
 
     private static StatusError? CheckMirror(Pod pod) =>
@@ -85,7 +85,7 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
     {
         ApiResult<ServiceAccount> found = await FindAsync(pod, request);
         return !found.IsOK ? found.Error
-            : MountableSecrets.CheckEphemeral(pod.Spec, found.Value) is { } fault ? Refuse(pod, fault)
+            : MountableSecrets.CheckEphemeral(pod.Spec, found.Value) is { } error ? Refuse(pod, error)
             : null;
     }
 

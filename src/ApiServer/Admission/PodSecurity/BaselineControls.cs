@@ -22,7 +22,7 @@ internal static class BaselineControls
             isRestricted && minor >= 22 ? null : pod.Find(
                 "non-default capabilities",
                 ofPod: null,
-                static one => one?.Capabilities?.Add?.Except(DefaultCapabilities) ?? [],
+                static context => context?.Capabilities?.Add?.Except(DefaultCapabilities) ?? [],
                 static values => $"must not include {values} in securityContext.capabilities.add"),
             HostNamespaces(pod.Spec),
             isRestricted ? null : HostPaths(pod.Spec),
@@ -31,12 +31,12 @@ internal static class BaselineControls
             pod.Find(
                 "privileged",
                 false,
-                static one => one?.Privileged == true,
+                static context => context?.Privileged == true,
                 "must not set securityContext.privileged=true"),
             pod.Find(
                 "procMount",
                 ofPod: null,
-                static one => [one?.ProcMount is "Default" ? null : one?.ProcMount],
+                static context => [context?.ProcMount is "Default" ? null : context?.ProcMount],
                 static values => $"must not set securityContext.procMount to {values}"),
             SELinux(pod, minor),
             minor < 19 ? SeccompAnnotations(pod) : isRestricted ? null : Seccomp(pod),
@@ -44,7 +44,7 @@ internal static class BaselineControls
             pod.Find(
                 "hostProcess",
                 pod.PodContext.WindowsOptions?.HostProcess == true,
-                static one => one?.WindowsOptions?.HostProcess == true,
+                static context => context?.WindowsOptions?.HostProcess == true,
                 "must not set securityContext.windowsOptions.hostProcess=true"),
         ];
     }
@@ -52,7 +52,7 @@ internal static class BaselineControls
     public static Violation? Seccomp(CheckedPod pod) => pod.Find(
         "seccompProfile",
         Unconfined(pod.PodContext.SeccompProfile?.Type),
-        static one => [Unconfined(one?.SeccompProfile?.Type)],
+        static context => [Unconfined(context?.SeccompProfile?.Type)],
         static values => $"must not set securityContext.seccompProfile.type to {values}");
 
     private static string? Unconfined(string? type) => type is "RuntimeDefault" or "Localhost" ? null : type;
@@ -64,13 +64,14 @@ internal static class BaselineControls
     {
         string? own = Unconfined(pod.PodContext.AppArmorProfile?.Type);
         string offenders =
-            pod.Offenders(own is not null, static one => Unconfined(one?.AppArmorProfile?.Type) is not null);
+            pod.Offenders(own is not null, static context => Unconfined(context?.AppArmorProfile?.Type) is not null);
         string[] notes = Sorted(
-            from one in pod.Annotations
-            where one.Key.StartsWith("container.apparmor.security.beta.kubernetes.io/", StringComparison.Ordinal)
-            where one.Value.Length > 0 && !IsConfined(one.Value)
-            select $"{one.Key}={GoStrings.Quote(one.Value)}");
-        var types = pod.Containers.Select(static one => Unconfined(one.SecurityContext?.AppArmorProfile?.Type));
+            from annotation in pod.Annotations
+            where annotation.Key.StartsWith("container.apparmor.security.beta.kubernetes.io/", StringComparison.Ordinal)
+            where annotation.Value.Length > 0 && !IsConfined(annotation.Value)
+            select $"{annotation.Key}={GoStrings.Quote(annotation.Value)}");
+        var types =
+            pod.Containers.Select(static container => Unconfined(container.SecurityContext?.AppArmorProfile?.Type));
         string[] values = [.. Sorted([own, .. types]), .. notes];
         offenders += notes.Length == 0
             ? ""
@@ -84,13 +85,13 @@ internal static class BaselineControls
         ? null
         : new("host namespaces", string.Join(
             ", ",
-            from one in new[] { ("Network", spec.HostNetwork), ("PID", spec.HostPID), ("IPC", spec.HostIPC) }
-            where one.Item2
-            select $"host{one.Item1}=true"));
+            from item in new[] { ("Network", spec.HostNetwork), ("PID", spec.HostPID), ("IPC", spec.HostIPC) }
+            where item.Item2
+            select $"host{item.Item1}=true"));
 
     private static Violation? HostPaths(PodSpec spec) =>
-        spec.Volumes?.FindAll(static one => one.HostPath is not null) is { Count: > 0 } volumes
-            ? new("hostPath volumes", List("volume", [.. volumes.Select(static one => one.Name)]))
+        spec.Volumes?.FindAll(static volume => volume.HostPath is not null) is { Count: > 0 } volumes
+            ? new("hostPath volumes", List("volume", [.. volumes.Select(static volume => volume.Name)]))
             : null;
 
     private static Violation? HostPorts(CheckedPod pod)
@@ -100,7 +101,8 @@ internal static class BaselineControls
         string[] ports = Sorted(pod.Containers.SelectMany(Of));
         return ports.Length == 0 ? null : new(
             "hostPort",
-            $"{Uses("container", pod.Where(static one => Of(one).Any()))} {Plural("hostPort", ports.Length)} "
+            $"{Uses("container", pod.Where(static container => Of(container).Any()))} "
+            + $"{Plural("hostPort", ports.Length)} "
             + string.Join(", ", ports));
     }
 
@@ -115,7 +117,8 @@ internal static class BaselineControls
             .Where(static host => host is { Length: > 0 });
         string[] hosts = Sorted(pod.Containers.SelectMany(Of));
         return hosts.Length == 0 ? null : new(
-            Control, $"{Uses("container", Sorted(pod.Where(static one => Of(one).Any())))} {List(Control, hosts)}");
+            Control,
+            $"{Uses("container", Sorted(pod.Where(static container => Of(container).Any())))} {List(Control, hosts)}");
     }
 
     private static Violation? SELinux(CheckedPod pod, int minor)
@@ -126,21 +129,21 @@ internal static class BaselineControls
             one is not null && (!IsAllowed(one.Type) || one.User.Length > 0 || one.Role.Length > 0);
         SELinuxOptions[] all =
         [
-            .. pod.Containers.Select(static one => one.SecurityContext?.SeLinuxOptions)
+            .. pod.Containers.Select(static container => container.SecurityContext?.SeLinuxOptions)
                 .Append(pod.PodContext.SeLinuxOptions)
                 .OfType<SELinuxOptions>(),
         ];
-        string[] types = Sorted(all.Select(static one => one.Type).Where(type => !IsAllowed(type)));
+        string[] types = Sorted(all.Select(static options => options.Type).Where(type => !IsAllowed(type)));
         string?[] parts =
         [
             types.Length > 0 ? List("type", types) : null,
-            all.Any(static one => one.User.Length > 0) ? "user may not be set" : null,
-            all.Any(static one => one.Role.Length > 0) ? "role may not be set" : null,
+            all.Any(static options => options.User.Length > 0) ? "user may not be set" : null,
+            all.Any(static options => options.Role.Length > 0) ? "role may not be set" : null,
         ];
         return pod.Find(
             "seLinuxOptions",
             IsBad(pod.PodContext.SeLinuxOptions),
-            one => IsBad(one?.SeLinuxOptions),
+            context => IsBad(context?.SeLinuxOptions),
             $"set forbidden securityContext.seLinuxOptions: {string.Join("; ", parts.OfType<string>())}");
     }
 
@@ -148,7 +151,7 @@ internal static class BaselineControls
     {
         string[] notes = Sorted(
             from key in pod.Containers
-                .Select(static one => $"container.seccomp.security.alpha.kubernetes.io/{one.Name}")
+                .Select(static container => $"container.seccomp.security.alpha.kubernetes.io/{container.Name}")
                 .Append("seccomp.security.alpha.kubernetes.io/pod")
             let profile = pod.Annotations.GetValueOrDefault(key)
             where profile is not (null or "docker/default") && !IsConfined(profile)
@@ -160,7 +163,8 @@ internal static class BaselineControls
     private static Violation? Sysctls(CheckedPod pod, int minor)
     {
         string[] names =
-            [.. (pod.PodContext.Sysctls ?? []).Select(static one => one.Name).Where(name => !IsSafe(name, minor))];
+            [.. (pod.PodContext.Sysctls ?? []).Select(static sysctl => sysctl.Name)
+                .Where(name => !IsSafe(name, minor))];
         return names.Length == 0 ? null : new("forbidden sysctls", string.Join(", ", names));
     }
 

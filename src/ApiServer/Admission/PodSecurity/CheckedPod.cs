@@ -16,12 +16,12 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
     public Container[] Containers { get; } =
     [
         .. spec.InitContainers ?? [], .. spec.Containers ?? [],
-        .. (spec.EphemeralContainers ?? []).Select(static one =>
-            new Container { Name = one.Name, SecurityContext = one.SecurityContext }),
+        .. (spec.EphemeralContainers ?? []).Select(static container =>
+            new Container { Name = container.Name, SecurityContext = container.SecurityContext }),
     ];
 
     public static string Quote(IEnumerable<string> texts) =>
-        string.Join(", ", texts.Select(static one => $"\"{one}\""));
+        string.Join(", ", texts.Select(static text => $"\"{text}\""));
 
     public static string Plural(string noun, int count) => count == 1 ? noun : $"{noun}s";
 
@@ -35,7 +35,8 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
         [.. texts.OfType<string>().Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>The names of the containers that have what is forbidden.</summary>
-    public string[] Where(Func<Container, bool> isBad) => [.. Containers.Where(isBad).Select(static one => one.Name)];
+    public string[] Where(Func<Container, bool> isBad) =>
+        [.. Containers.Where(isBad).Select(static container => container.Name)];
 
     /// <summary>Names the offenders, as in: pod and container "a". Empty if there are none.</summary>
     public string Offenders(bool isPodBad, Func<SecurityContext?, bool> isBad) => string.Join(
@@ -43,7 +44,7 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
         (string[])
         [
             .. isPodBad ? ["pod"] : Array.Empty<string>(),
-            .. Where(one => isBad(one.SecurityContext)) is { Length: > 0 } names
+            .. Where(container => isBad(container.SecurityContext)) is { Length: > 0 } names
                 ? [List("container", names)]
                 : Array.Empty<string>(),
         ]);
@@ -61,6 +62,6 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
         Find(
             control,
             ofPod is not null,
-            one => forbidden(one).Any(static value => value is not null),
-            rule(Quote(Sorted([ofPod, .. Containers.SelectMany(one => forbidden(one.SecurityContext))]))));
+            context => forbidden(context).Any(static value => value is not null),
+            rule(Quote(Sorted([ofPod, .. Containers.SelectMany(container => forbidden(container.SecurityContext))]))));
 }

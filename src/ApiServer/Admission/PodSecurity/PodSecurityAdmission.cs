@@ -19,7 +19,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     /// <summary>How many pods are checked when a namespace's level rises; upstream's number.</summary>
     private const int PodsMax = 3000;
 
-    private static readonly StoredForm Pods = new(Pod.Definition);
+    private static readonly StorageCodec Pods = new(Pod.Definition);
 
     private readonly ObjectLookup<Namespace> _namespaces = new(storage);
 
@@ -40,8 +40,8 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
 
     private static IEnumerable<string> ImagesOf(Pod pod) =>
-        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []).Select(static one => one.Image)
-            .Concat((pod.Spec.EphemeralContainers ?? []).Select(static one => one.Image));
+        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []).Select(static container => container.Image)
+            .Concat((pod.Spec.EphemeralContainers ?? []).Select(static container => container.Image));
 
     private static PodTemplateSpec? TemplateOf(KubernetesObject value) => value switch
     {
@@ -85,12 +85,12 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             request.Write.Audit?.Annotate("pod-security.kubernetes.io/audit-violations", $"would violate {violations}");
         }
 
-        if (found is { Fault: null, Warning: { } warning })
+        if (found is { Error: null, Warning: { } warning })
         {
             request.Warn($"would violate {warning}");
         }
 
-        return found.Fault is null ? null : request.Forbid($"violates {found.Fault}");
+        return found.Error is null ? null : request.Forbid($"violates {found.Error}");
     }
 
     private static string Summarize(IGrouping<string, string> pods)
@@ -106,7 +106,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             ? known
             : await _namespaces.FindAsync(request, "", request.Write.Namespace);
         Findings? found = ns.IsOK ? Judge(metadata, spec, ns.Value.Value, request) : null;
-        if (request.ReliesOnCache && (found?.Fault ?? found?.Warning ?? found?.Audited) is not null)
+        if (request.ReliesOnCache && (found?.Error ?? found?.Warning ?? found?.Audited) is not null)
         {
             // Warnings and audit annotations stay when the write is retried, so they must not come from old labels.
             ns = await _namespaces.ReadAsync(request, "", request.Write.Namespace);
@@ -118,17 +118,17 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
 
     private async ValueTask<StatusError?> CheckAsync(Namespace ns, Namespace? before, AdmissionRequest request)
     {
-        (FieldFaults faults, FieldFaults earlier) = (new(), new());
-        SecurityLevel level = SecurityLevel.Of(ns.Metadata.Labels, faults).Enforce;
+        (FieldFaults errors, FieldFaults earlier) = (new(), new());
+        SecurityLevel level = SecurityLevel.Of(ns.Metadata.Labels, errors).Enforce;
         SecurityLevel old = SecurityLevel.Of(before?.Metadata.Labels, earlier).Enforce;
-        if (faults.Count > 0 && !faults.All.SequenceEqual(earlier.All))
+        if (errors.Count > 0 && !errors.All.SequenceEqual(earlier.All))
         {
             return StatusErrors.Invalid(
                 ns.Kind,
                 ns.Metadata.Name,
                 [
-                    .. faults.All.Select(static one =>
-                        new StatusCause { Reason = one.Reason, Message = one.Message, Field = one.Field }),
+                    .. errors.All.Select(static error =>
+                        new StatusCause { Reason = error.Reason, Message = error.Message, Field = error.Field }),
                 ]);
         }
 
@@ -154,7 +154,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             all.AddRange(
                 from pod in Pods.DecodeReadable<Pod>(page.Values)
                 let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
-                select (string.Join(", ", found.Select(static one => one.Control)), pod.Metadata.Name));
+                select (string.Join(", ", found.Select(static violation => violation.Control)), pod.Metadata.Name));
         }
 
         if (pages.HasMore)
@@ -162,8 +162,8 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             request.Warn($"new PodSecurity enforce level only checked against the first {all.Count} existing pods");
         }
 
-        foreach (string pods in all.Where(static one => one.Controls.Length > 0)
-            .GroupBy(static one => one.Controls, static one => one.Name).Select(Summarize)
+        foreach (string pods in all.Where(static entry => entry.Controls.Length > 0)
+            .GroupBy(static entry => entry.Controls, static entry => entry.Name).Select(Summarize)
             .Order(StringComparer.Ordinal))
         {
             // Warnings are deduplicated, so this one is sent only once.
@@ -174,5 +174,5 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     }
 
     /// <summary>What violates the levels for enforcement, warnings and auditing; null for each that is met.</summary>
-    private sealed record Findings(SecurityLevel Enforced, string? Fault, string? Warning, string? Audited);
+    private sealed record Findings(SecurityLevel Enforced, string? Error, string? Warning, string? Audited);
 }

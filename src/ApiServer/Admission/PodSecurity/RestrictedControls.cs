@@ -15,13 +15,13 @@ internal static class RestrictedControls
             !isLinux || minor < 8 ? null : pod.Find(
                 "allowPrivilegeEscalation != false",
                 false,
-                static one => one?.AllowPrivilegeEscalation != false,
+                static context => context?.AllowPrivilegeEscalation != false,
                 "must set securityContext.allowPrivilegeEscalation=false"),
             isLinux && minor >= 22 ? Capabilities(pod) : null,
             Volumes(pod.Spec),
             NonRoot(pod),
             minor < 23 ? null : pod.Find(
-                "runAsUser=0", pod.PodContext.RunAsUser == 0, static one => one?.RunAsUser == 0,
+                "runAsUser=0", pod.PodContext.RunAsUser == 0, static context => context?.RunAsUser == 0,
                 "must not set runAsUser=0"),
             isLinux && minor >= 19 ? BaselineControls.Seccomp(pod) ?? MissingSeccomp(pod) : null,
         ];
@@ -33,12 +33,12 @@ internal static class RestrictedControls
         Violation? kept = pod.Find(
             Control,
             false,
-            static one => one?.Capabilities?.Drop?.Contains("ALL") != true,
+            static context => context?.Capabilities?.Drop?.Contains("ALL") != true,
             "must set securityContext.capabilities.drop=[\"ALL\"]");
         Violation? added = pod.Find(
             Control,
             ofPod: null,
-            static one => one?.Capabilities?.Add?.Where(static name => name != "NET_BIND_SERVICE") ?? [],
+            static context => context?.Capabilities?.Add?.Where(static name => name != "NET_BIND_SERVICE") ?? [],
             static values => $"must not include {values} in securityContext.capabilities.add");
         return kept is null || added is null ? kept ?? added : new(Control, $"{kept.Detail}; {added.Detail}");
     }
@@ -49,19 +49,19 @@ internal static class RestrictedControls
         return pod.Find(
                 Control,
                 pod.PodContext.RunAsNonRoot == false,
-                static one => one?.RunAsNonRoot == false,
+                static context => context?.RunAsNonRoot == false,
                 "must not set securityContext.runAsNonRoot=false")
             ?? OrPod(pod.Find(
                 Control,
                 false,
-                one => (one?.RunAsNonRoot ?? pod.PodContext.RunAsNonRoot) is null,
+                context => (context?.RunAsNonRoot ?? pod.PodContext.RunAsNonRoot) is null,
                 "must set securityContext.runAsNonRoot=true"));
     }
 
     private static Violation? MissingSeccomp(CheckedPod pod) => OrPod(pod.Find(
         "seccompProfile",
         false,
-        one => (one?.SeccompProfile ?? pod.PodContext.SeccompProfile) is null,
+        context => (context?.SeccompProfile ?? pod.PodContext.SeccompProfile) is null,
         "must set securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\""));
 
     private static Violation? OrPod(Violation? found) =>
@@ -69,11 +69,11 @@ internal static class RestrictedControls
 
     private static Violation? Volumes(PodSpec spec)
     {
-        Volume[] bad = [.. (spec.Volumes ?? []).Where(static one => RestrictedTypeOf(one) is not null)];
+        Volume[] bad = [.. (spec.Volumes ?? []).Where(static volume => RestrictedTypeOf(volume) is not null)];
         string[] types = Sorted(bad.Select(RestrictedTypeOf));
         return bad.Length == 0 ? null : new(
             "restricted volume types",
-            $"{Uses("volume", [.. bad.Select(static one => one.Name)])} {List("restricted volume type", types)}");
+            $"{Uses("volume", [.. bad.Select(static volume => volume.Name)])} {List("restricted volume type", types)}");
     }
 
     private static string? RestrictedTypeOf(Volume volume) => volume switch

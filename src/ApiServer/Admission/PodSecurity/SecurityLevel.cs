@@ -19,13 +19,13 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
     /// The levels that the labels ask for. An unknown level means restricted for enforcement, and no warnings.
     /// </summary>
     /// <param name="labels">Of the namespace.</param>
-    /// <param name="faults">Receives what is wrong with them.</param>
+    /// <param name="errors">Receives what is wrong with them.</param>
     public static (SecurityLevel Enforce, SecurityLevel Warn) Of(
-        Dictionary<string, string>? labels, FieldFaults? faults)
+        Dictionary<string, string>? labels, FieldFaults? errors)
     {
-        (int? enforce, int? enforceMinor) = Read(labels, Prefix + "enforce", Prefix + "enforce-version", faults);
-        Read(labels, Prefix + "audit", Prefix + "audit-version", faults);
-        (int? warn, int? warnMinor) = Read(labels, Prefix + "warn", Prefix + "warn-version", faults);
+        (int? enforce, int? enforceMinor) = Read(labels, Prefix + "enforce", Prefix + "enforce-version", errors);
+        Read(labels, Prefix + "audit", Prefix + "audit-version", errors);
+        (int? warn, int? warnMinor) = Read(labels, Prefix + "warn", Prefix + "warn-version", errors);
         return (
             new(enforce < 0 ? Restricted : enforce ?? Privileged, enforceMinor ?? Latest),
             new(Math.Max(warn ?? enforce ?? 0, 0), warnMinor ?? (warn is null ? enforceMinor : null) ?? Latest));
@@ -34,7 +34,7 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
     /// <summary>The level whose violations the audit log shows.</summary>
     public static SecurityLevel OfAudit(Dictionary<string, string>? labels)
     {
-        (int? level, int? minor) = Read(labels, Prefix + "audit", Prefix + "audit-version", faults: null);
+        (int? level, int? minor) = Read(labels, Prefix + "audit", Prefix + "audit-version", errors: null);
         return new SecurityLevel(Math.Max(level ?? Privileged, Privileged), minor ?? Latest);
     }
 
@@ -42,7 +42,7 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
 
     /// <summary>Null for a missing label; a negative level is unknown.</summary>
     private static (int? Level, int? Minor) Read(
-        Dictionary<string, string>? labels, string levelLabel, string versionLabel, FieldFaults? faults)
+        Dictionary<string, string>? labels, string levelLabel, string versionLabel, FieldFaults? errors)
     {
         static FieldPath Field(string label) => FieldPath.Of("metadata", "labels").Key(label);
         (string? level, string? version) =
@@ -50,7 +50,7 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
         int? strictness = level is null ? null : Array.IndexOf(Names, level);
         if (strictness < 0)
         {
-            faults?.Invalid(Field(levelLabel), level, $"must be one of {string.Join(", ", Names)}");
+            errors?.Invalid(Field(levelLabel), level, $"must be one of {string.Join(", ", Names)}");
         }
 
         if (version is ['v', '1', '.', .. var digits] and not [_, _, _, '0', _, ..]
@@ -61,7 +61,7 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
 
         if (version is not (null or "latest"))
         {
-            faults?.Invalid(Field(versionLabel), version, "must be \"latest\" or \"v1.x\"");
+            errors?.Invalid(Field(versionLabel), version, "must be \"latest\" or \"v1.x\"");
         }
 
         return (strictness, version is null ? null : Latest);

@@ -33,20 +33,20 @@ internal sealed class AdmissionPolicy
         }
 
         AdmissionExpression Condition(string source) => compiler.Compile(source, ExpressionUse.Condition);
-        _conditions = [.. (spec.MatchConditions ?? []).Select(one => Condition(one.Expression))];
-        _rules = [.. (spec.Validations ?? []).Select(one => Condition(one.Expression))];
+        _conditions = [.. (spec.MatchConditions ?? []).Select(condition => Condition(condition.Expression))];
+        _rules = [.. (spec.Validations ?? []).Select(validation => Condition(validation.Expression))];
         _messages =
         [
-            .. (spec.Validations ?? []).Select(one => one.MessageExpression.Length == 0
+            .. (spec.Validations ?? []).Select(validation => validation.MessageExpression.Length == 0
                 ? null
-                : compiler.Compile(one.MessageExpression, ExpressionUse.Message)),
+                : compiler.Compile(validation.MessageExpression, ExpressionUse.Message)),
         ];
         _annotations =
         [
             .. (spec.AuditAnnotations ?? [])
-                .Select(one => compiler.Compile(one.ValueExpression, ExpressionUse.Annotation)),
+                .Select(annotation => compiler.Compile(annotation.ValueExpression, ExpressionUse.Annotation)),
         ];
-        NeedsNamespace = _rules.Concat(_messages).Concat(_annotations).Select(static one => one?.Program)
+        NeedsNamespace = _rules.Concat(_messages).Concat(_annotations).Select(static expression => expression?.Program)
             .Concat(_variables.Values).Any(static program => program?.Uses("namespaceObject") == true);
     }
 
@@ -60,12 +60,12 @@ internal sealed class AdmissionPolicy
     {
         input = input with { Variables = _variables };
         // Upstream's match conditions see no namespace.
-        (bool holds, string? fault) = _conditions.Length == 0 ? (true, null)
+        (bool holds, string? failure) = _conditions.Length == 0 ? (true, null)
             : await (input with { NamespaceObject = static () => CelNull.Instance })
                 .TestAsync(_conditions, _policy.Metadata.Name, "policy", "validate");
         if (!holds)
         {
-            return fault is null ? [] : [PolicyFinding.OfError(fault)];
+            return failure is null ? [] : [PolicyFinding.OfError(failure)];
         }
 
         var budget = new CelBudget(CelBudget.ForRules);
@@ -81,9 +81,9 @@ internal sealed class AdmissionPolicy
             [.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
         return
         [
-            .. results.Index().Where(static one => one.Item != CelBool.True).Select(one =>
-                (one.Item is CelError error ? PolicyFinding.OfError(error.Message)
-                    : Refuse(one.Index, messages?[one.Index])) with { Index = one.Index }),
+            .. results.Index().Where(static entry => entry.Item != CelBool.True).Select(entry =>
+                (entry.Item is CelError error ? PolicyFinding.OfError(error.Message)
+                    : Refuse(entry.Index, messages?[entry.Index])) with { Index = entry.Index }),
             .. notes.OfType<CelError>().Select(static error =>
                 PolicyFinding.OfError(error.Message) with { IsDenial = true }),
         ];

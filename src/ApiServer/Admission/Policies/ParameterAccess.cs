@@ -42,24 +42,24 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
 
     private async ValueTask<StatusError?> CheckAsync(string name, ParamRef reference, AdmissionRequest request)
     {
-        ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(one => one.Metadata.Name == name);
+        ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(policy => policy.Metadata.Name == name);
         string verb = reference.Name.Length > 0 ? "get" : "list";
-        AccessRequest question = RequestFor(request, verb, policy?.Spec.ParamKind) with
+        AccessRequest attributes = RequestFor(request, verb, policy?.Spec.ParamKind) with
         {
             Name = reference.Name,
             Namespace = reference.Namespace,
         };
-        string lacks = $"user {request.Write.User.Name} does not have \"{question.Verb}\" permission";
-        return await IsAllowedAsync(question, request) ? null : Refuse(
+        string lacks = $"user {request.Write.User.Name} does not have \"{attributes.Verb}\" permission";
+        return await IsAllowedAsync(attributes, request) ? null : Refuse(
             request,
             "spec.paramRef",
-            question.Resource != "*" ? $"{lacks} on the object referenced by paramRef"
+            attributes.Resource != "*" ? $"{lacks} on the object referenced by paramRef"
             : $"unable to {(policy is null ? $"get policy {name}" : "resolve paramKind")} to determine minimum "
                 + $"required permissions and {lacks} for all groups, versions and resources");
     }
 
-    private async ValueTask<bool> IsAllowedAsync(AccessRequest question, AdmissionRequest request) =>
-        (await services.Authorizer.DecideAsync(question, request.Write.Cancellation)).IsAllowed;
+    private async ValueTask<bool> IsAllowedAsync(AccessRequest attributes, AdmissionRequest request) =>
+        (await services.Authorizer.DecideAsync(attributes, request.Write.Cancellation)).IsAllowed;
 
     /// <summary>A group or resource that is not known yet could be any, so the user needs access to "*".</summary>
     private AccessRequest RequestFor(AdmissionRequest request, string verb, ParamKind? kind)

@@ -42,7 +42,7 @@ internal sealed class PolicyAdmission
         {
             (ServedKind? form, StatusError? error) = await inspection.MatchAsync(bound.Filter);
             StatusError? denial = form is not null ? await CheckAsync(bound, form, inspection)
-                : error is not null ? Misconfigured(bound, inspection.Submission, error.Message)
+                : error is not null ? Misconfigured(bound, inspection.Attributes, error.Message)
                 : null;
             first ??= denial;
         }
@@ -50,10 +50,10 @@ internal sealed class PolicyAdmission
         return first;
     }
 
-    private static StatusError Deny(Submission submission, PolicyFinding finding, string who)
+    private static StatusError Deny(AdmissionAttributes attributes, PolicyFinding finding, string who)
     {
         string message = $"ValidatingAdmissionPolicy {who} denied request: {finding.Message}";
-        return submission.Forbid(message) with
+        return attributes.Forbid(message) with
         {
             Code = finding.Code,
             Reason = finding.Reason,
@@ -61,14 +61,14 @@ internal sealed class PolicyAdmission
         };
     }
 
-    private static StatusError? Misconfigured(BoundPolicy bound, Submission submission, string why) =>
+    private static StatusError? Misconfigured(BoundPolicy bound, AdmissionAttributes attributes, string why) =>
         bound.Policy.Spec.FailurePolicy == "Ignore"
             ? null
-            : Deny(submission, PolicyFinding.OfSetup("policy", why), $"'{bound.Policy.Metadata.Name}'");
+            : Deny(attributes, PolicyFinding.OfSetup("policy", why), $"'{bound.Policy.Metadata.Name}'");
 
     private async ValueTask<StatusError?> CheckAsync(BoundPolicy bound, ServedKind form, Inspection inspection)
     {
-        Submission submission = inspection.Submission;
+        AdmissionAttributes attributes = inspection.Attributes;
         ParamKind? wanted = bound.Policy.Spec.ParamKind;
         ServedKind? kind = wanted is null ? null : _services.Index.Find(wanted.ApiVersion, wanted.Kind);
         if (wanted is not null && kind is null)
@@ -76,7 +76,7 @@ internal sealed class PolicyAdmission
             string version = wanted.ApiVersion.Contains('/', StringComparison.Ordinal) ? "" : "/";
             return Misconfigured(
                 bound,
-                submission,
+                attributes,
                 $"failed to find resource referenced by paramKind: '{version}{wanted.ApiVersion}, Kind={wanted.Kind}'");
         }
 
@@ -90,7 +90,7 @@ internal sealed class PolicyAdmission
             foreach (PolicyFinding finding in found.Value ?? [PolicyFinding.OfSetup("binding", found.Error!.Message)])
             {
                 StatusError? denial =
-                    Act(bound.Policy, binding, finding, submission, _services.Time.GetElapsedTime(start));
+                    Act(bound.Policy, binding, finding, attributes, _services.Time.GetElapsedTime(start));
                 first ??= denial;
             }
         }
@@ -101,8 +101,8 @@ internal sealed class PolicyAdmission
     private async ValueTask<ApiResult<List<PolicyFinding>>> EvaluateAsync(
         AdmissionPolicy policy, ServedKind? kind, ParamRef? reference, ServedKind form, Inspection inspection)
     {
-        Submission submission = inspection.Submission;
-        ApiResult<List<CelValue>> parameters = await _parameters.FindAsync(kind, reference, submission);
+        AdmissionAttributes attributes = inspection.Attributes;
+        ApiResult<List<CelValue>> parameters = await _parameters.FindAsync(kind, reference, attributes);
         ApiResult<VersionedRequest> shown = parameters.IsOK ? await inspection.ToVersionAsync(form) : parameters.Error;
         if (!shown.IsOK)
         {
@@ -110,7 +110,7 @@ internal sealed class PolicyAdmission
         }
 
         var input = new ExpressionInput(shown.Value, _services);
-        if (policy.NeedsNamespace && submission.Write.Namespace.Length > 0)
+        if (policy.NeedsNamespace && attributes.Write.Namespace.Length > 0)
         {
             ApiResult<Namespace> ns = await inspection.ReadNamespaceAsync();
             if (!ns.IsOK)
@@ -122,11 +122,11 @@ internal sealed class PolicyAdmission
         }
 
         List<PolicyFinding> findings = [];
-        foreach (CelValue one in parameters.Value!)
+        foreach (CelValue candidate in parameters.Value!)
         {
             // Each has a budget of its own, and there may be many.
-            submission.Write.Cancellation.ThrowIfCancellationRequested();
-            findings.AddRange(await policy.EvaluateAsync(input with { Params = one }, submission.Write.Audit));
+            attributes.Write.Cancellation.ThrowIfCancellationRequested();
+            findings.AddRange(await policy.EvaluateAsync(input with { Params = candidate }, attributes.Write.Audit));
         }
 
         return findings;
@@ -137,7 +137,7 @@ internal sealed class PolicyAdmission
         ValidatingAdmissionPolicy policy,
         ValidatingAdmissionPolicyBinding binding,
         PolicyFinding finding,
-        Submission submission,
+        AdmissionAttributes attributes,
         TimeSpan elapsed)
     {
         List<string> actions = finding.IsError && policy.Spec.FailurePolicy == "Ignore" ? ["Allow"]
@@ -154,29 +154,30 @@ internal sealed class PolicyAdmission
         string who = $"'{policy.Metadata.Name}' with binding '{binding.Metadata.Name}'";
         if (actions.Contains("Warn"))
         {
-            submission.Write.Warnings?.Add($"Validation failed for ValidatingAdmissionPolicy {who}: {finding.Message}");
+            attributes.Write.Warnings?.Add($"Validation failed for ValidatingAdmissionPolicy {who}: {finding.Message}");
         }
 
         if (actions.Contains("Audit"))
         {
-            submission.Write.Audit?.AddPolicyFailure(new JsonObject
+            attributes.Write.Audit?.AddPolicyFailure(new JsonObject
             {
                 ["message"] = finding.Message,
                 ["policy"] = policy.Metadata.Name,
                 ["binding"] = binding.Metadata.Name,
                 ["expressionIndex"] = finding.Index,
-                ["validationActions"] = new JsonArray([.. actions.Select(static one => JsonValue.Create(one))]),
+                ["validationActions"] = new JsonArray([.. actions.Select(static action => JsonValue.Create(action))]),
             }.ToJsonString());
         }
 
-        return actions.Contains("Deny") ? Deny(submission, finding, who) : null;
+        return actions.Contains("Deny") ? Deny(attributes, finding, who) : null;
     }
 
     private void Follow()
     {
-        var known = _bound.ToDictionary(static one => one.Policy, static one => one.Compiled);
+        var known = _bound.ToDictionary(static policy => policy.Policy, static policy => policy.Compiled);
         var bindings = Bindings.In("").ToLookup(
-            static one => one.Spec.PolicyName, static one => (one, RequestFilter.Of(one.Spec.MatchResources)));
+            static binding => binding.Spec.PolicyName,
+            static binding => (binding, RequestFilter.Of(binding.Spec.MatchResources)));
         _bound =
         [
             .. from policy in Policies.In("")

@@ -18,7 +18,7 @@ internal sealed class PolicyParameters(MatchServices services)
 {
     /// <summary>The policy is evaluated once for each object. Of an error, only the message is used.</summary>
     public async ValueTask<ApiResult<List<CelValue>>> FindAsync(
-        ServedKind? kind, ParamRef? reference, Submission submission)
+        ServedKind? kind, ParamRef? reference, AdmissionAttributes attributes)
     {
         if (kind is null || reference is null)
         {
@@ -26,7 +26,7 @@ internal sealed class PolicyParameters(MatchServices services)
         }
 
         bool isNamespaced = kind.Description.IsNamespaced;
-        string ns = reference.Namespace.Length > 0 || !isNamespaced ? reference.Namespace : submission.NamespaceName;
+        string ns = reference.Namespace.Length > 0 || !isNamespaced ? reference.Namespace : attributes.NamespaceName;
         if (isNamespaced != (ns.Length > 0))
         {
             return StatusErrors.BadRequest(isNamespaced
@@ -34,7 +34,7 @@ internal sealed class PolicyParameters(MatchServices services)
                 : "paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
         }
 
-        var search = new Search(kind, reference, submission.Write.Cancellation);
+        var search = new Search(kind, reference, attributes.Write.Cancellation);
         try
         {
             StatusError? error = Names.FaultsOfDnsLabel(ns).Count > 0 && isNamespaced ? null
@@ -94,7 +94,7 @@ internal sealed class PolicyParameters(MatchServices services)
         public async ValueTask<StatusError?> TakeAsync(StoredValue stored)
         {
             ApiResult<KubernetesObject> one =
-                await Kind.Form.DecodeAsync(stored.Value, stored.ModRevision, Cancellation);
+                await Kind.Codec.DecodeAsync(stored.Value, stored.ModRevision, Cancellation);
             if (one.IsOK
                 && (Reference.Name.Length > 0 || LabelSelectors.Matches(Reference.Selector, one.Value.Metadata.Labels)))
             {

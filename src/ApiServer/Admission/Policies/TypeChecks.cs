@@ -24,10 +24,11 @@ internal static class TypeChecks
         ];
         string Check(string source) => source.Length == 0 ? "" : string.Join(
             '\n',
-            from one in compilers
-            let compiled = one.Compiler.Compile(source, ExpressionUse.Variable)
-            where compiled is { Program: null, IsFaultInternal: false }
-            select $"{one.Kind.Group}/{one.Kind.Version}, Kind={one.Kind.Name}: {compiled.Fault.Split(": ", 2)[^1]}\n");
+            from compiler in compilers
+            let compiled = compiler.Compiler.Compile(source, ExpressionUse.Variable)
+            where compiled is { Program: null, IsErrorInternal: false }
+            select $"{compiler.Kind.Group}/{compiler.Kind.Version}, Kind={compiler.Kind.Name}: "
+                + $"{compiled.Error.Split(": ", 2)[^1]}\n");
         List<ExpressionWarning> warnings = [];
         foreach ((int index, var rule) in (spec.Validations ?? []).Index())
         {
@@ -36,7 +37,7 @@ internal static class TypeChecks
             warnings.Add(new() { FieldRef = $"{field}.messageExpression", Warning = Check(rule.MessageExpression) });
         }
 
-        return warnings.FindAll(static one => one.Warning.Length > 0);
+        return warnings.FindAll(static warning => warning.Warning.Length > 0);
     }
 
     /// <summary>Wildcards and subresources name no served kind, so they are not checked.</summary>

@@ -15,7 +15,8 @@ internal sealed class LimitBounds(LimitRangeItem item, ResourceRequirements own)
         IEnumerable<ResourceRequirements> all = (item.Type, value) switch
         {
             ("Container", Pod pod) =>
-                (pod.Spec.Containers ?? []).Concat(pod.Spec.InitContainers ?? []).Select(static one => one.Resources),
+                (pod.Spec.Containers ?? []).Concat(pod.Spec.InitContainers ?? [])
+                    .Select(static container => container.Resources),
             ("Pod", Pod pod) => [Sum(pod.Spec)],
             ("PersistentVolumeClaim", PersistentVolumeClaim claim) =>
                 [new ResourceRequirements { Requests = claim.Spec.Resources.Requests }],

@@ -29,11 +29,11 @@ internal sealed class LimitRanger(ObjectCache<LimitRange> ranges) : IAdmissionPl
     {
         foreach (LimitRange range in RangesOf(request))
         {
-            string[] faults =
+            string[] errors =
                 [.. (range.Spec.Limits ?? []).SelectMany(item => LimitBounds.Check(item, request.Value)).Distinct()];
-            if (faults.Length > 0)
+            if (errors.Length > 0)
             {
-                return new(request.Forbid(faults is [var only] ? only : $"[{string.Join(", ", faults)}]"));
+                return new(request.Forbid(errors is [var only] ? only : $"[{string.Join(", ", errors)}]"));
             }
         }
 
@@ -45,8 +45,9 @@ internal sealed class LimitRanger(ObjectCache<LimitRange> ranges) : IAdmissionPl
         // Of two defaults in one range the later wins.
         items.Reverse();
         List<string> notes = [];
-        IEnumerable<(Container, string)> containers = (pod.Spec.Containers ?? []).Select(one => (one, "container"))
-            .Concat((pod.Spec.InitContainers ?? []).Select(static one => (one, "init container")));
+        IEnumerable<(Container, string)> containers = (pod.Spec.Containers ?? [])
+            .Select(container => (container, "container"))
+            .Concat((pod.Spec.InitContainers ?? []).Select(static container => (container, "init container")));
         foreach ((Container container, string role) in containers)
         {
             ResourceRequirements own = container.Resources;

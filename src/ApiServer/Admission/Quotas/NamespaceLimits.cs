@@ -13,7 +13,7 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
     private readonly ObjectCache<LimitRange> _ranges = new(storage, time, logger.LimitUnreadable);
     private readonly ObjectCache<ResourceQuota> _quotas = new(storage, time, logger.LimitUnreadable);
 
-    public IObjectFollower Follower => new ObjectFollowers(_ranges, _quotas);
+    public ICacheListener Listener => new CacheListeners(_ranges, _quotas);
 
     public IWriteObserver[] Observers => [_ranges, _quotas];
 

@@ -18,7 +18,7 @@ internal sealed class PendingQuotas(ObjectStorage storage)
     public static ObjectWrite WriteOf(ResourceQuota next) => new(
         ObjectKeys.Of(ResourceQuota.Definition, next.Metadata.Namespace, next.Metadata.Name),
         new Revision(long.Parse(next.Metadata.ResourceVersion, CultureInfo.InvariantCulture)),
-        StoredForm.Encode(next));
+        StorageCodec.Encode(next));
 
     /// <summary>A line for each write: the expected revision, the key and the value, with spaces between.</summary>
     public static ObjectWrite Postpone(string ns, IEnumerable<ObjectWrite> writes) => new(

@@ -33,11 +33,11 @@ internal static class QuotaCharge
             [.. quotas.Where(quota => LimitedBy(quota, value).Any() && QuotaScopes.Cover(quota.Spec, value))];
         List<(ResourceQuota Quota, Dictionary<string, Quantity> Added)> charges =
             [.. concerned.Select(quota => (quota, Add(quota, value, request.Before)))];
-        string? fault = concerned.Select(quota => FindUncountable(quota, value))
+        string? error = concerned.Select(quota => FindUncountable(quota, value))
             .Concat(charges.Select(static charge => FindExcess(charge.Quota, charge.Added)))
-            .FirstOrDefault(static one => one is not null);
-        return canRefuse && fault is not null
-            ? request.Forbid(fault)
+            .FirstOrDefault(static item => item is not null);
+        return canRefuse && error is not null
+            ? request.Forbid(error)
             : charges.Where(static charge => charge.Added.Count > 0)
                 .Select(static charge => Charge(charge.Quota, charge.Added)).ToList();
     }
@@ -52,9 +52,9 @@ internal static class QuotaCharge
     {
         Dictionary<string, Quantity> had = before is null ? [] : QuotaUsage.Of(before, quota.Spec);
         return QuotaUsage.Of(value, quota.Spec)
-            .Where(one => quota.Status.Hard!.ContainsKey(one.Key) && quota.Status.Used?.ContainsKey(one.Key) == true
-                && one.Value > had.GetValueOrDefault(one.Key))
-            .ToDictionary(static one => one.Key, one => one.Value - had.GetValueOrDefault(one.Key));
+            .Where(pair => quota.Status.Hard!.ContainsKey(pair.Key) && quota.Status.Used?.ContainsKey(pair.Key) == true
+                && pair.Value > had.GetValueOrDefault(pair.Key))
+            .ToDictionary(static pair => pair.Key, pair => pair.Value - had.GetValueOrDefault(pair.Key));
     }
 
     private static string? FindUncountable(ResourceQuota quota, KubernetesObject value)

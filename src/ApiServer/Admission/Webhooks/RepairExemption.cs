@@ -23,26 +23,26 @@ internal sealed class RepairExemption(ObjectReader objects)
         $"{Accounts}endpointslice-controller",
     ];
 
-    public async ValueTask<bool> CoversAsync(Submission submission, ServiceReference? service)
+    public async ValueTask<bool> CoversAsync(AdmissionAttributes attributes, ServiceReference? service)
     {
-        UserInfo user = submission.Write.User;
+        UserInfo user = attributes.Write.User;
         bool isNode = NodeUser.TryRead(user, out _);
         if (!isNode && !Components.Contains(user.Name))
         {
             return false;
         }
 
-        KindDescription kind = submission.Path.Kind.Description;
-        string ns = submission.Write.Namespace;
+        KindDescription kind = attributes.Path.Kind.Description;
+        string ns = attributes.Write.Namespace;
         bool isExemptNamespace = ns == SystemNamespace || ns == service?.Namespace;
-        return (kind.Group, kind.Plural, submission.Path.Subresource, submission.Operation) switch
+        return (kind.Group, kind.Plural, attributes.Path.Subresource, attributes.Operation) switch
         {
             ("coordination.k8s.io", "leases", "", _) => ns is "kube-node-lease" or SystemNamespace,
             ("", "nodes", "status", _) => true,
             // Taints of nodes that have gone or come back.
             ("", "nodes", "", "UPDATE") => !isNode,
             ("", "pods", "", "CREATE") =>
-                ns == SystemNamespace || (isExemptNamespace && await ServesAsync(submission, service!)),
+                ns == SystemNamespace || (isExemptNamespace && await ServesAsync(attributes, service!)),
             ("", "pods", "", "DELETE") or ("", "pods", "binding" or "status", _) => isExemptNamespace,
             ("", "serviceaccounts", "token", _) or ("", "endpoints", "", _) => isExemptNamespace,
             ("discovery.k8s.io", "endpointslices", "", _) => isExemptNamespace,
@@ -52,9 +52,9 @@ internal sealed class RepairExemption(ObjectReader objects)
     }
 
     /// <summary>Whether the new pod is one of the webhook's own.</summary>
-    private async ValueTask<bool> ServesAsync(Submission submission, ServiceReference service) =>
-        submission.Value is Pod { Metadata.Labels: { } labels }
-        && await objects.ReadAsync(Service.Definition, service.Namespace, service.Name, submission.Write.Cancellation)
+    private async ValueTask<bool> ServesAsync(AdmissionAttributes attributes, ServiceReference service) =>
+        attributes.Value is Pod { Metadata.Labels: { } labels }
+        && await objects.ReadAsync(Service.Definition, service.Namespace, service.Name, attributes.Write.Cancellation)
             is { Value: Service { Spec.Selector: { Count: > 0 } selector } }
-        && selector.All(one => labels.GetValueOrDefault(one.Key) == one.Value);
+        && selector.All(pair => labels.GetValueOrDefault(pair.Key) == pair.Value);
 }

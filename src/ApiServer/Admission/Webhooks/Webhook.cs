@@ -14,8 +14,8 @@ internal sealed class Webhook(KubernetesObject configuration, ValidatingWebhook 
 
     private readonly Lazy<AdmissionExpression[]> _conditions = new(() =>
     [
-        .. (spec.MatchConditions ?? []).Select(static one =>
-            AdmissionCompiler.ForStored(hasParams: false).Compile(one.Expression, ExpressionUse.Condition)),
+        .. (spec.MatchConditions ?? []).Select(static condition =>
+            AdmissionCompiler.ForStored(hasParams: false).Compile(condition.Expression, ExpressionUse.Condition)),
     ]);
 
     public KubernetesObject Configuration => configuration;

@@ -19,25 +19,25 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     /// One after another. If one of them changes the object, there is a second round: the server's own plugins, then
     /// the webhooks that ask for it and have not seen the object as it is.
     /// </summary>
-    public async ValueTask<StatusError?> MutateAsync(Submission submission, AdmissionChain own)
+    public async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, AdmissionChain own)
     {
         var rounds = new Rounds(Mutating.All);
-        StatusError? refusal = await MutateAsync(submission, rounds);
+        StatusError? refusal = await MutateAsync(attributes, rounds);
         if (refusal is not null || !rounds.HasChanged)
         {
             return refusal;
         }
 
-        if (submission.Attempt is { } attempt)
+        if (attributes.Attempt is { } attempt)
         {
             KubernetesObject left = attempt.Value.Clone();
             refusal = await own.MutateAsync(attempt);
-            submission.Value = attempt.Value;
+            attributes.Value = attempt.Value;
             rounds.Record(hook: null, hasChanged: !left.DeepEquals(attempt.Value));
         }
 
         rounds.Number = 1;
-        return refusal ?? await MutateAsync(submission, rounds);
+        return refusal ?? await MutateAsync(attributes, rounds);
     }
 
     /// <summary>Calls all webhooks concurrently. If several refuse, the first in their order is reported.</summary>
@@ -59,7 +59,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         }
 
         return wanted is null ? null
-            : (await Task.WhenAll(wanted.ConvertAll(one => calls.InvokeAsync(one.Hook, one.Shown, round: 0))))
+            : (await Task.WhenAll(wanted.ConvertAll(entry => calls.InvokeAsync(entry.Hook, entry.Shown, round: 0))))
                 .Select(static verdict => verdict.Denial).FirstOrDefault(static denial => denial is not null);
     }
 
@@ -72,9 +72,9 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
         return hasChanged ? await inspection.SetValueAsync(changed.Value!, shown.Form) : changed.Error;
     }
 
-    private async ValueTask<StatusError?> MutateAsync(Submission submission, Rounds rounds)
+    private async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, Rounds rounds)
     {
-        var inspection = new Inspection(submission, services);
+        var inspection = new Inspection(attributes, services);
         foreach (Webhook hook in rounds.Hooks)
         {
             (VersionedRequest? shown, StatusError? error) =
@@ -113,9 +113,9 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             return (shown.Value, shown.Error);
         }
 
-        (bool holds, string? fault) = await new ExpressionInput(shown.Value, services)
+        (bool holds, string? failure) = await new ExpressionInput(shown.Value, services)
             .TestAsync(hook.Conditions, hook.Name, "webhook", hook.IsMutating ? "admit" : "validate");
-        error = fault is null || hook.FailsOpen ? null : inspection.Submission.Forbid(fault);
+        error = failure is null || hook.FailsOpen ? null : inspection.Attributes.Forbid(failure);
         return (holds ? shown.Value : null, error);
     }
 
@@ -140,7 +140,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             HasChanged |= hasChanged;
             if (hasChanged)
             {
-                _needsReinvocation = _needsReinvocation?.ToDictionary(static one => one.Key, static _ => true);
+                _needsReinvocation = _needsReinvocation?.ToDictionary(static pair => pair.Key, static _ => true);
             }
 
             if (hook is { IsReinvoked: true })

@@ -28,15 +28,15 @@ internal sealed class WebhookCalls(
     /// <param name="round">1 for a reinvocation.</param>
     public Task<WebhookVerdict> InvokeAsync(Webhook hook, VersionedRequest shown, int round)
     {
-        Submission submission = shown.Submission;
-        if (submission.Write.IsDryRun && !hook.SupportsDryRun)
+        AdmissionAttributes attributes = shown.Attributes;
+        if (attributes.Write.IsDryRun && !hook.SupportsDryRun)
         {
             StatusError denial = StatusErrors.BadRequest($"admission webhook \"{hook.Name}\" does not support dry run");
             return Task.FromResult(new WebhookVerdict { Denial = denial });
         }
 
         string version = hook.UsesBeta ? WebhookVerdict.Beta : WebhookVerdict.Stable;
-        if (submission.Notes.Calls.GetValueOrDefault((hook, round)) is StartedReview earlier
+        if (attributes.Notes.Calls.GetValueOrDefault((hook, round)) is StartedReview earlier
             && earlier.Review.AsSpan().SequenceEqual(shown.WriteReview(version, earlier.Uid)))
         {
             return earlier.Verdict;
@@ -44,42 +44,44 @@ internal sealed class WebhookCalls(
 
         string uid = names.NewUid();
         byte[] review = shown.WriteReview(version, uid);
-        var call = new StartedReview(uid, review, DecideAsync(hook, submission, uid, review));
-        submission.Notes.Calls[(hook, round)] = call;
+        var call = new StartedReview(uid, review, DecideAsync(hook, attributes, uid, review));
+        attributes.Notes.Calls[(hook, round)] = call;
         return call.Verdict;
     }
 
-    private async Task<WebhookVerdict> DecideAsync(Webhook hook, Submission submission, string uid, byte[] review)
+    private async Task<WebhookVerdict> DecideAsync(
+        Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
         long start = services.Time.GetTimestamp();
-        WebhookVerdict verdict = await CallAsync(hook, submission, uid, review);
-        if (submission.Write.Cancellation.IsCancellationRequested)
+        WebhookVerdict verdict = await CallAsync(hook, attributes, uid, review);
+        if (attributes.Write.Cancellation.IsCancellationRequested)
         {
             return new WebhookVerdict { Denial = StatusErrors.TimedOut };
         }
 
         foreach (string warning in verdict.Warnings)
         {
-            submission.Write.Warnings?.Add(warning);
+            attributes.Write.Warnings?.Add(warning);
         }
 
         foreach ((string key, string value) in verdict.Annotations ?? [])
         {
-            submission.Write.Audit?.Annotate($"{hook.Name}/{key}", value);
+            attributes.Write.Audit?.Annotate($"{hook.Name}/{key}", value);
         }
 
         if (verdict.Failure is { } failure)
         {
-            verdict = verdict with { Denial = await FailAsync(hook, submission, failure) };
+            verdict = verdict with { Denial = await FailAsync(hook, attributes, failure) };
         }
 
-        Count(hook, submission.Operation, verdict, services.Time.GetElapsedTime(start));
+        Count(hook, attributes.Operation, verdict, services.Time.GetElapsedTime(start));
         return verdict with { Failure = null };
     }
 
-    private async Task<WebhookVerdict> CallAsync(Webhook hook, Submission submission, string uid, byte[] review)
+    private async Task<WebhookVerdict> CallAsync(
+        Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
-        bool failsFast = hook.Breaker.IsOpen && await _exemption.CoversAsync(submission, hook.Address.Service);
+        bool failsFast = hook.Breaker.IsOpen && await _exemption.CoversAsync(attributes, hook.Address.Service);
         if (!hook.Breaker.TryBegin(services.Time))
         {
             services.Series.Count(AdmissionMetric.NotCalled, hook.Name, hook.Type);
@@ -88,9 +90,13 @@ internal sealed class WebhookCalls(
                 + "another is waiting for one");
         }
 
-        (long start, CancellationToken cancellation) = (services.Time.GetTimestamp(), submission.Write.Cancellation);
+        (long start, CancellationToken cancellation) = (services.Time.GetTimestamp(), attributes.Write.Cancellation);
         WebhookReply reply = await caller.PostAsync(
-            hook.Address, review, failsFast ? ExemptTimeout : hook.Timeout, WebhookCaller.AnswerBytesMax, cancellation);
+            hook.Address,
+            review,
+            failsFast ? ExemptTimeout : hook.Timeout,
+            WebhookCaller.ResponseBytesMax,
+            cancellation);
         bool isTimeout = reply.IsTimeout
             || (reply is { Body: null, Code: 0 } && services.Time.GetElapsedTime(start) >= SlowThreshold);
         if (hook.Breaker.End(!isTimeout && cancellation.IsCancellationRequested ? null : isTimeout))
@@ -102,7 +108,7 @@ internal sealed class WebhookCalls(
     }
 
     /// <summary>Null if the request goes on.</summary>
-    private async ValueTask<StatusError?> FailAsync(Webhook hook, Submission submission, string failure)
+    private async ValueTask<StatusError?> FailAsync(Webhook hook, AdmissionAttributes attributes, string failure)
     {
         events.ReportFailure(hook, failure);
         if (hook.FailsOpen)
@@ -111,10 +117,10 @@ internal sealed class WebhookCalls(
             return null;
         }
 
-        if (await _exemption.CoversAsync(submission, hook.Address.Service))
+        if (await _exemption.CoversAsync(attributes, hook.Address.Service))
         {
             services.Series.Count(AdmissionMetric.Exempted, hook.Name, hook.Type);
-            events.ReportExemption(hook, submission);
+            events.ReportExemption(hook, attributes);
             return null;
         }
 

@@ -31,14 +31,14 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
         isOpen ? "WebhookCircuitOpened" : "WebhookCircuitClosed",
         isOpen ? "no answers in time; one request a second is sent, the others fail at once" : "no longer late");
 
-    public void ReportExemption(Webhook hook, Submission submission)
+    public void ReportExemption(Webhook hook, AdmissionAttributes attributes)
     {
-        string resource = $"{submission.Path.Kind.Description.Plural}/{submission.Path.Subresource}".TrimEnd('/');
-        string name = $"{submission.Write.Namespace}/{submission.Name}".TrimStart('/');
+        string resource = $"{attributes.Path.Kind.Description.Plural}/{attributes.Path.Subresource}".TrimEnd('/');
+        string name = $"{attributes.Write.Namespace}/{attributes.Name}".TrimStart('/');
         Report(
             hook,
             "WebhookBypassed",
-            $"{submission.Operation} of {resource} \"{name}\" by {submission.Write.User.Name} went on without it, "
+            $"{attributes.Operation} of {resource} \"{name}\" by {attributes.Write.User.Name} went on without it, "
             + "because the cluster needs that to recover");
     }
 
@@ -49,10 +49,10 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
             User = UserInfo.Server,
             Cancellation = stop,
         };
-        await foreach (Event one in _waiting.Reader.ReadAllAsync(stop))
+        await foreach (Event candidate in _waiting.Reader.ReadAllAsync(stop))
         {
             // If the event cannot be stored, the log still has the message.
-            await writer.CreateAsync(one, request);
+            await writer.CreateAsync(candidate, request);
         }
     }
 

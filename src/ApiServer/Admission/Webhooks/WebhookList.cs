@@ -23,6 +23,6 @@ internal sealed class WebhookList<T>
     private void Follow()
     {
         ILookup<KubernetesObject, Webhook> known = _all.ToLookup(static hook => hook.Configuration);
-        _all = [.. Cache.In("").SelectMany(one => known.Contains(one) ? known[one] : Webhook.In(one))];
+        _all = [.. Cache.In("").SelectMany(item => known.Contains(item) ? known[item] : Webhook.In(item))];
     }
 }

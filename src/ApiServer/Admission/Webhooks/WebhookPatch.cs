@@ -38,7 +38,7 @@ internal static class WebhookPatch
 
             ApiDocument changed = ObjectJson.Read(kind, json.Written);
             return IsRenamed(shown, changed)
-                ? Refuse($"returned a patch that changes the name in the request's path, {shown.Submission.Name}")
+                ? Refuse($"returned a patch that changes the name in the request's path, {shown.Attributes.Name}")
                 : changed;
         }
         catch (Exception exception) when (exception is ObjectFormatException or PatchException)
@@ -53,7 +53,7 @@ internal static class WebhookPatch
 
     /// <summary>A webhook must not rename the object: the client was authorized for the original name.</summary>
     private static bool IsRenamed(VersionedRequest shown, ApiDocument changed) =>
-        shown.Submission.Write.Name.Length > 0
+        shown.Attributes.Write.Name.Length > 0
         && (shown.Value, changed) is (KubernetesObject old, KubernetesObject next)
         && old.Metadata.Name != next.Metadata.Name;
 }

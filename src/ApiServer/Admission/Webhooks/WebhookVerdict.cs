@@ -41,7 +41,7 @@ internal sealed record WebhookVerdict
     {
         if (reply.Body is not { } body)
         {
-            return Failed($"failed to call webhook: {reply.Fault}") with
+            return Failed($"failed to call webhook: {reply.Error}") with
             {
                 Code = reply.Code >= RefusedCodeMin ? Math.Min(reply.Code, CodeMax) : UnavailableCode,
             };
@@ -50,8 +50,8 @@ internal sealed record WebhookVerdict
         try
         {
             var review = (AdmissionReview)ObjectJson.Read(AdmissionReview.Definition, body);
-            return FaultOf(review.Response, TypeMeta.Read(body), hook, uid) is { } fault
-                ? Failed($"received invalid webhook response: {fault}")
+            return Validate(review.Response, TypeMeta.Read(body), hook, uid) is { } error
+                ? Failed($"received invalid webhook response: {error}")
                 : Of(review.Response!, hook) with
                 {
                     Warnings = review.Response!.Warnings ?? [],
@@ -90,7 +90,7 @@ internal sealed record WebhookVerdict
         }
     }
 
-    private static string? FaultOf(AdmissionResponse? response, TypeMeta type, Webhook hook, string uid) =>
+    private static string? Validate(AdmissionResponse? response, TypeMeta type, Webhook hook, string uid) =>
         response is null ? "webhook response was absent"
         : hook.UsesBeta ? null
         : response.Uid != uid ? $"expected response.uid=\"{uid}\", got {GoStrings.Quote(response.Uid)}"

@@ -44,15 +44,16 @@ internal static class ConfigurationText
     }
 
     /// <exception cref="FormatException">There are faults.</exception>
-    public static void ThrowIfAny(FieldFaults faults, string kind)
+    public static void ThrowIfAny(FieldFaults errors, string kind)
     {
-        if (faults.Count > 0)
+        if (errors.Count > 0)
         {
-            throw Invalid(kind, string.Join("; ", faults.All.Select(static one => $"{one.Field}: {one.Message}")));
+            throw Invalid(
+                kind, string.Join("; ", errors.All.Select(static error => $"{error.Field}: {error.Message}")));
         }
     }
 
-    private static FormatException Invalid(string kind, string fault) => new($"the {kind} is invalid: {fault}");
+    private static FormatException Invalid(string kind, string error) => new($"the {kind} is invalid: {error}");
 
     private static DocumentObject Read(byte[] text, string kind)
     {
@@ -67,7 +68,7 @@ internal static class ConfigurationText
         if (node is DocumentList list)
         {
             list.Elements.ForEach(
-                one => Prune(one.IsNull ? throw Invalid(kind, "a list has an empty item") : one, kind));
+                element => Prune(element.IsNull ? throw Invalid(kind, "a list has an empty item") : element, kind));
         }
         else if (node is DocumentObject { Members: var members })
         {

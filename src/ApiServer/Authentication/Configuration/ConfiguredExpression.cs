@@ -13,17 +13,17 @@ internal sealed record ConfiguredExpression(string Source, CelProgram Program)
     /// <param name="source">As the file has it.</param>
     /// <param name="environment">Has its variable.</param>
     /// <param name="field">Where the file has it.</param>
-    /// <param name="faults">Of the file.</param>
+    /// <param name="errors">Of the file.</param>
     /// <param name="isCondition">It must be true or false.</param>
     public static ConfiguredExpression? Compile(
-        string source, CelEnvironment environment, FieldPath field, FieldFaults faults, bool isCondition = false)
+        string source, CelEnvironment environment, FieldPath field, FieldFaults errors, bool isCondition = false)
     {
         CelCompilation compiled = environment.Compile(source);
-        string? fault = compiled.Program is not { OutputType: var type } ? $"compilation failed: {compiled.Error}"
+        string? error = compiled.Program is not { OutputType: var type } ? $"compilation failed: {compiled.Error}"
             : isCondition && type.Kind != CelKind.Bool ? $"must evaluate to bool but got {type}"
             : null;
-        faults.InvalidIf(field, source, fault);
-        return fault is null ? new(source, compiled.Program!) : null;
+        errors.InvalidIf(field, source, error);
+        return error is null ? new(source, compiled.Program!) : null;
     }
 
     /// <summary>An error has upstream's whole message.</summary>

@@ -21,6 +21,6 @@ internal static class UserVariable
         ["uid"] = new CelString(user.Uid),
         ["groups"] = CelList.Of(user.Groups),
         ["extra"] = CelMap.Of(
-            user.Extra.Select(static one => KeyValuePair.Create<string, CelValue>(one.Key, CelList.Of(one.Value)))),
+            user.Extra.Select(static pair => KeyValuePair.Create<string, CelValue>(pair.Key, CelList.Of(pair.Value)))),
     };
 }

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Authentication.Configuration;
 /// <exception cref="IOException">It cannot be read at the start.</exception>
 internal sealed class WatchedFile(string path, ILogger logger)
 {
-    private string _fault = "";
+    private string _error = "";
 
     /// <summary>What is in effect.</summary>
     public byte[] Content { get; private set; } = File.ReadAllBytes(path);
@@ -29,15 +29,15 @@ internal sealed class WatchedFile(string path, ILogger logger)
                 logger.AccessFileTaken(path);
             }
 
-            _fault = "";
+            _error = "";
         }
         catch (Exception exception)
         {
             // Whatever is wrong with this content, later versions of the file must still be loaded.
-            if (exception.Message != _fault)
+            if (exception.Message != _error)
             {
-                _fault = exception.Message;
-                logger.AccessFileRefused(path, _fault);
+                _error = exception.Message;
+                logger.AccessFileRefused(path, _error);
             }
         }
     }

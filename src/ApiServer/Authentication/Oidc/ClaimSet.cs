@@ -59,7 +59,7 @@ internal sealed class ClaimSet(DocumentObject members)
     private static CelValue ValueOf(DocumentNode node) => node switch
     {
         DocumentObject nested => new EscapedNames(
-            CelMap.Of(nested.Members.Select(static one => KeyValuePair.Create(one.Key, ValueOf(one.Value))))),
+            CelMap.Of(nested.Members.Select(static pair => KeyValuePair.Create(pair.Key, ValueOf(pair.Value))))),
         DocumentList list => CelList.Of(list.Elements.Select(ValueOf)),
         DocumentScalar { Kind: ScalarKind.Number } number =>
             new CelDouble(double.Parse(number.Text, CultureInfo.InvariantCulture)),

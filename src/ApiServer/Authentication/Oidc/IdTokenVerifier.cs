@@ -26,12 +26,12 @@ internal sealed class IdTokenVerifier(
     public IssuerKeys Keys => keys;
 
     /// <summary>Null if the token is valid. Cheap checks come first; the message never quotes the token.</summary>
-    public async Task<string?> FindFaultAsync(string token, ClaimSet claims)
+    public async Task<string?> FindErrorAsync(string token, ClaimSet claims)
     {
         ClaimSet? header = ClaimSet.Decode(token.AsSpan(0, token.IndexOf('.', StringComparison.Ordinal)));
-        if ((FindFault(claims) ?? FindFaultOfHeader(header)) is { } fault)
+        if ((FindError(claims) ?? FindErrorOfHeader(header)) is { } error)
         {
-            return $"oidc: verify token: {fault}";
+            return $"oidc: verify token: {error}";
         }
 
         string id = header!.FindText("kid") ?? "";
@@ -48,11 +48,11 @@ internal sealed class IdTokenVerifier(
             : "oidc: verify token: failed to verify signature: failed to verify id token signature";
     }
 
-    private string? FindFault(ClaimSet claims) => claims.FindTexts("aud")?.Any(audiences.Contains) == true
-        ? FindFaultOfTimes(claims)
+    private string? FindError(ClaimSet claims) => claims.FindTexts("aud")?.Any(audiences.Contains) == true
+        ? FindErrorOfTimes(claims)
         : $"oidc: expected audience in [{string.Join(' ', audiences.Select(GoStrings.Quote))}]";
 
-    private string? FindFaultOfTimes(ClaimSet claims)
+    private string? FindErrorOfTimes(ClaimSet claims)
     {
         DateTimeOffset now = time.GetUtcNow();
         return claims.FindTime("exp") is not { } end ? "oidc: token has no exp (expiration) time"
@@ -64,7 +64,7 @@ internal sealed class IdTokenVerifier(
     }
 
     /// <summary>An extension that is marked as critical must be understood (RFC 7515, section 4.1.11).</summary>
-    private string? FindFaultOfHeader(ClaimSet? header) =>
+    private string? FindErrorOfHeader(ClaimSet? header) =>
         header is null || header.Find("crit") is not null ? "oidc: malformed jwt: its header is not understood"
         : algorithms.Contains(header.FindText("alg")) ? null
         : $"oidc: id token signed with unsupported algorithm, expected one of [{string.Join(' ', algorithms)}]";
@@ -79,7 +79,7 @@ internal sealed class IdTokenVerifier(
             ValidAlgorithms = algorithms,
             IssuerSigningKeyResolver = (_, _, _, _) => named,
             CryptoProviderFactory = UncachedFactory,
-            LifetimeValidator = (_, _, _, _) => FindFaultOfTimes(claims) is null,
+            LifetimeValidator = (_, _, _, _) => FindErrorOfTimes(claims) is null,
         })).IsValid;
     }
 }

@@ -13,8 +13,8 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// <summary>Where the keys of an issuer are found (OpenID Connect Discovery 1.0, section 4).</summary>
 /// <param name="Url">As tokens name it.</param>
 /// <param name="DiscoveryUrl">Of the document that names the keys; empty for the well-known URL.</param>
-/// <param name="Authorities">PEM; empty for the machine's own roots.</param>
-internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Authorities)
+/// <param name="CABundle">PEM; empty for the machine's own roots.</param>
+internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CABundle)
 {
     private const int DocumentBytesMax = 1 << 20;
 
@@ -26,7 +26,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         // Keys are fetched too rarely to keep a connection. Proxy environment variables apply, as in Go.
         using var http = new HttpClient(new SocketsHttpHandler
         {
-            SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(Authorities), new SslClientAuthenticationOptions()),
+            SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(CABundle), new SslClientAuthenticationOptions()),
             Proxy = new EnvironmentProxy(),
             AutomaticDecompression = DecompressionMethods.GZip,
             MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
@@ -50,7 +50,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string Aut
         catch (Exception exception) when (
             exception is HttpRequestException or OperationCanceledException or InvalidDataException)
         {
-            string why = cancellation.IsCancellationRequested ? "no answer in time" : CallFaults.Of(exception);
+            string why = cancellation.IsCancellationRequested ? "no answer in time" : CallErrors.Of(exception);
             throw new IOException($"Get \"{url}\": {why}", exception);
         }
     }

@@ -21,7 +21,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
 
     private readonly Lock _lock = new();
     private volatile SecurityKey[]? _keys;
-    private volatile string _fault = "";
+    private volatile string _error = "";
     private Task? _fetching;
     private long _endedAt;
 
@@ -31,13 +31,13 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     public SecurityKey[]? Current => _keys;
 
     /// <summary>Why the last fetch failed; empty if it did not.</summary>
-    public string Fault => _fault;
+    public string Error => _error;
 
     /// <summary>Fetches the keys, unless a fetch is in progress or has just finished.</summary>
     public Task RefreshAsync() => RefreshAsync(FetchIntervalMin);
 
     /// <summary>Fetches the keys if they are missing or old.</summary>
-    public Task MaintainAsync() => RefreshAsync(_fault.Length > 0 ? FetchIntervalMin : AgeMax);
+    public Task MaintainAsync() => RefreshAsync(_error.Length > 0 ? FetchIntervalMin : AgeMax);
 
     private Task RefreshAsync(TimeSpan after)
     {
@@ -56,17 +56,17 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
         try
         {
             _keys = await address.FetchKeysAsync(timeout.Token);
-            _fault = "";
+            _error = "";
         }
         catch (Exception exception)
         {
             // The library throws undocumented exceptions for unusual keys.
-            if (exception.Message != _fault)
+            if (exception.Message != _error)
             {
                 logger.IssuerUnreachable(address.Url, exception.Message);
             }
 
-            _fault = exception.Message;
+            _error = exception.Message;
         }
         finally
         {

@@ -18,7 +18,7 @@ internal sealed class JwtRules
     private const string Both = "claim and expression can't both be set";
     private const string Neither = "claim or expression is required";
 
-    private readonly FieldFaults _faults = new();
+    private readonly FieldFaults _errors = new();
     private readonly Dictionary<object, ConfiguredExpression> _compiled = [];
 
     /// <summary>Returns the expressions, by the part of the configuration that has each.</summary>
@@ -30,18 +30,18 @@ internal sealed class JwtRules
     {
         var rules = new JwtRules();
         rules.Check(configuration, own);
-        ConfigurationText.ThrowIfAny(rules._faults, nameof(AuthenticationConfiguration));
+        ConfigurationText.ThrowIfAny(rules._errors, nameof(AuthenticationConfiguration));
         return rules._compiled;
     }
 
-    private static string? FaultOfUrl(string text) =>
+    private static string? ValidateUrl(string text) =>
         !Uri.TryCreate(text, UriKind.Absolute, out Uri? url) || url.Scheme != "https" ? "URL scheme must be https"
         : url.UserInfo.Length > 0 ? "URL must not contain a username or password"
         : url.Query.Length > 1 ? "URL must not contain a query"
         : url.Fragment.Length > 1 ? "URL must not contain a fragment"
         : null;
 
-    private static string? FaultOfAuthorities(string text)
+    private static string? ValidateCABundle(string text)
     {
         try
         {
@@ -59,7 +59,7 @@ internal sealed class JwtRules
         var all = FieldPath.Of("jwt");
         if (configuration.Jwt.Count > IssuersMax)
         {
-            _faults.TooMany(all, configuration.Jwt.Count, IssuersMax);
+            _errors.TooMany(all, configuration.Jwt.Count, IssuersMax);
             return;
         }
 
@@ -71,13 +71,13 @@ internal sealed class JwtRules
             CheckUserRules(section.UserValidationRules, all.At(index).Child("userValidationRules"));
         }
 
-        CheckDistinct(configuration.Jwt, all, "issuer.url", static one => one.Issuer.Url);
-        CheckDistinct(configuration.Jwt, all, "issuer.discoveryURL", static one => one.Issuer.DiscoveryUrl);
+        CheckDistinct(configuration.Jwt, all, "issuer.url", static section => section.Issuer.Url);
+        CheckDistinct(configuration.Jwt, all, "issuer.discoveryURL", static section => section.Issuer.DiscoveryUrl);
         if (configuration.Anonymous is { Enabled: false, Conditions: { Count: > 0 } conditions })
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 FieldPath.Of("anonymous", "conditions"),
-                conditions.ConvertAll(static one => one.Path),
+                conditions.ConvertAll(static condition => condition.Path),
                 "enabled should be set to true when conditions are defined");
         }
     }
@@ -89,7 +89,7 @@ internal sealed class JwtRules
         {
             if (value.Length > 0 && !seen.Add(value))
             {
-                _faults.Duplicate(child is null ? field.At(index) : field.At(index).Child(child), value);
+                _errors.Duplicate(child is null ? field.At(index) : field.At(index).Child(child), value);
             }
         }
     }
@@ -97,15 +97,15 @@ internal sealed class JwtRules
     private void CheckIssuer(IssuerSection issuer, FieldPath field, IReadOnlyList<string> own)
     {
         Require(issuer.Url.Length > 0, field.Child("url"));
-        _faults.InvalidIf(field.Child("url"), issuer.Url, issuer.Url.Length == 0 ? null
+        _errors.InvalidIf(field.Child("url"), issuer.Url, issuer.Url.Length == 0 ? null
             : own.Contains(issuer.Url) ? $"URL must not overlap with disallowed issuers: [{string.Join(' ', own)}]"
-            : FaultOfUrl(issuer.Url));
-        _faults.InvalidIf(field.Child("discoveryURL"), issuer.DiscoveryUrl, issuer.DiscoveryUrl.Length == 0 ? null
+            : ValidateUrl(issuer.Url));
+        _errors.InvalidIf(field.Child("discoveryURL"), issuer.DiscoveryUrl, issuer.DiscoveryUrl.Length == 0 ? null
             : issuer.DiscoveryUrl.TrimEnd('/') == issuer.Url.TrimEnd('/') ? "discoveryURL must be different from URL"
-            : FaultOfUrl(issuer.DiscoveryUrl));
+            : ValidateUrl(issuer.DiscoveryUrl));
         CheckAudiences(issuer, field);
-        _faults.InvalidIf(
-            field.Child("certificateAuthority"), "<omitted>", FaultOfAuthorities(issuer.CertificateAuthority));
+        _errors.InvalidIf(
+            field.Child("certificateAuthority"), "<omitted>", ValidateCABundle(issuer.CertificateAuthority));
         Forbid(field.Child("egressSelectorType"), issuer.EgressSelectorType, "this server has no egress selector");
     }
 
@@ -114,8 +114,8 @@ internal sealed class JwtRules
         FieldPath all = field.Child("audiences");
         Require(issuer.Audiences.Count > 0, all, $"at least one {all} is required");
         Require(!issuer.Audiences.Contains(""), all.At(Math.Max(0, issuer.Audiences.IndexOf(""))));
-        CheckDistinct(issuer.Audiences, all, child: null, static one => one);
-        _faults.InvalidIf(
+        CheckDistinct(issuer.Audiences, all, child: null, static item => item);
+        _errors.InvalidIf(
             field.Child("audienceMatchPolicy"),
             issuer.AudienceMatchPolicy,
             (issuer.Audiences.Count, issuer.AudienceMatchPolicy) switch
@@ -134,7 +134,7 @@ internal sealed class JwtRules
             Require(rule.Claim.Length + rule.Expression.Length > 0, field, Neither);
             if (rule.Claim.Length > 0)
             {
-                _faults.InvalidIf(field, rule.Claim, rule.Expression.Length > 0 ? Both : null);
+                _errors.InvalidIf(field, rule.Claim, rule.Expression.Length > 0 ? Both : null);
                 Forbid(field.Child("message"), rule.Message, "may not be specified when claim is set");
             }
             else if (rule.Expression.Length > 0)
@@ -144,8 +144,8 @@ internal sealed class JwtRules
             }
         }
 
-        CheckDistinct(rules, all, "claim", static one => one.Claim);
-        CheckDistinct(rules, all, "expression", static one => one.Expression);
+        CheckDistinct(rules, all, "claim", static rule => rule.Claim);
+        CheckDistinct(rules, all, "expression", static rule => rule.Expression);
     }
 
     private void CheckMappings(JwtSection section, FieldPath field)
@@ -161,12 +161,12 @@ internal sealed class JwtRules
             CheckExtra(extra, field.Child("extra").At(index));
         }
 
-        CheckDistinct(mappings.Extra, field.Child("extra"), "key", static one => one.Key);
+        CheckDistinct(mappings.Extra, field.Child("extra"), "key", static mapping => mapping.Key);
         // Many issuers let anyone enter somebody else's email address.
         object[] checking = [name, .. mappings.Extra, .. section.ClaimValidationRules];
         if (Reads(name, "email") && !checking.Any(part => Reads(part, "email_verified")))
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 field.Child("username").Child("expression"),
                 name.Expression,
                 "claims.email_verified must be used in claimMappings.username.expression or "
@@ -182,20 +182,20 @@ internal sealed class JwtRules
     {
         if (source is { Claim.Length: > 0, Expression.Length: > 0 })
         {
-            _faults.Invalid(field, "", Both);
+            _errors.Invalid(field, "", Both);
         }
         else if (source.Expression.Length > 0)
         {
             if (source is PrefixedClaimSource { Prefix: { } prefix })
             {
-                _faults.Invalid(field.Child("prefix"), prefix, "may not be specified when expression is set");
+                _errors.Invalid(field.Child("prefix"), prefix, "may not be specified when expression is set");
             }
 
             Compile(source, source.Expression, field.Child("expression"));
         }
         else if (source is PrefixedClaimSource { Claim.Length: > 0, Prefix: null })
         {
-            _faults.Required(
+            _errors.Required(
                 field.Child("prefix"),
                 "prefix is required when claim is set. It can be set to an empty string to disable prefixing");
         }
@@ -206,12 +206,12 @@ internal sealed class JwtRules
         FieldPath key = field.Child("key");
         string domain = $".{extra.Key.Split('/')[0]}";
         Require(extra.Key.Length > 0, key);
-        _faults.InvalidIf(key, extra.Key, extra.Key.Length == 0 ? [] : Names.FaultsOfDomainPath(extra.Key));
-        _faults.InvalidIf(key, extra.Key, extra.Key.Any(char.IsUpper) ? "must be lowercase" : null);
+        _errors.InvalidIf(key, extra.Key, extra.Key.Length == 0 ? [] : Names.FaultsOfDomainPath(extra.Key));
+        _errors.InvalidIf(key, extra.Key, extra.Key.Any(char.IsUpper) ? "must be lowercase" : null);
         if (domain.EndsWith(".k8s.io", StringComparison.Ordinal)
             || domain.EndsWith(".kubernetes.io", StringComparison.Ordinal))
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 key, extra.Key, "k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use");
         }
 
@@ -225,7 +225,7 @@ internal sealed class JwtRules
             Compile(rule, rule.Expression, all.At(index).Child("expression"));
         }
 
-        CheckDistinct(rules, all, "expression", static one => one.Expression);
+        CheckDistinct(rules, all, "expression", static rule => rule.Expression);
     }
 
     private void Compile(object part, string source, FieldPath field)
@@ -233,7 +233,7 @@ internal sealed class JwtRules
         CelEnvironment environment = part is UserRule ? UserMapping.UserEnvironment : UserMapping.ClaimsEnvironment;
         Require(source.Length > 0, field);
         if (source.Length > 0
-            && ConfiguredExpression.Compile(source, environment, field, _faults, part is UserRule or ClaimRule)
+            && ConfiguredExpression.Compile(source, environment, field, _errors, part is UserRule or ClaimRule)
                 is { } compiled)
         {
             _compiled[part] = compiled;
@@ -244,10 +244,10 @@ internal sealed class JwtRules
     {
         if (!isThere)
         {
-            _faults.Required(field, detail);
+            _errors.Required(field, detail);
         }
     }
 
     private void Forbid(FieldPath field, string value, string why) =>
-        _faults.InvalidIf(field, value, value.Length > 0 ? why : null);
+        _errors.InvalidIf(field, value, value.Length > 0 ? why : null);
 }

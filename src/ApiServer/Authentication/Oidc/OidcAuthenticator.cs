@@ -38,7 +38,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
     /// <summary>Null if the file has no section on anonymous requests.</summary>
     public AnonymousSection? Anonymous { get; }
 
-    public async ValueTask<TokenAnswer?> FindAsync(
+    public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
         if (token.Split('.', 4) is not [_, var payload, _] || ClaimSet.Decode(payload) is not { } claims)
@@ -51,7 +51,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
         string? url = named == "accounts.google.com" ? $"https://{named}" : named;
         // These tokens are valid for all of the API server's audiences (apiserver, pkg/authentication/authenticator).
         string[] common = [.. _options.ServiceAccounts.Audiences.Intersect(audiences)];
-        return common.Length > 0 && Array.Find(_issuers, one => one.Keys.Address.Url == url) is { } issuer
+        return common.Length > 0 && Array.Find(_issuers, issuer => issuer.Keys.Address.Url == url) is { } issuer
             ? await issuer.FindAsync(token, claims, cancellation) with { Audiences = common }
             : null;
     }
@@ -78,7 +78,8 @@ internal sealed class OidcAuthenticator : IAuthenticator
         },
         ClaimValidationRules =
         [
-            .. from one in flags.RequiredClaims select new ClaimRule { Claim = one.Claim, RequiredValue = one.Value },
+            .. from item in flags.RequiredClaims select new ClaimRule { Claim =
+                item.Claim, RequiredValue = item.Value },
         ],
         ClaimMappings = new()
         {
@@ -109,10 +110,10 @@ internal sealed class OidcAuthenticator : IAuthenticator
         }
 
         OidcIssuer[] issuers = Compile(next);
-        IssuerKeys[] added = [.. _latestKeys.Except(_issuers.Select(static one => one.Keys))];
+        IssuerKeys[] added = [.. _latestKeys.Except(_issuers.Select(static issuer => issuer.Keys))];
         await Task.WhenAll(added.Select(static keys => keys.MaintainAsync()));
         _issuers = Array.Find(added, static keys => keys.Current is null) is { } unreachable
-            ? throw new IOException($"the issuer {unreachable.Address.Url} has given no keys: {unreachable.Fault}")
+            ? throw new IOException($"the issuer {unreachable.Address.Url} has given no keys: {unreachable.Error}")
             : issuers;
     }
 
@@ -134,14 +135,14 @@ internal sealed class OidcAuthenticator : IAuthenticator
                 claims => new UserMapping(section, compiled, claims).Map(),
                 _time)),
         ];
-        _latestKeys = Array.ConvertAll(issuers, static one => one.Keys);
+        _latestKeys = Array.ConvertAll(issuers, static issuer => issuer.Keys);
         return issuers;
     }
 
     private IssuerKeys KeysOf(IssuerSection issuer)
     {
         var address = new IssuerAddress(issuer.Url, issuer.DiscoveryUrl, issuer.CertificateAuthority);
-        return _issuers.Select(static one => one.Keys).Concat(_latestKeys)
+        return _issuers.Select(static issuer => issuer.Keys).Concat(_latestKeys)
             .FirstOrDefault(keys => keys.Address == address)
             ?? new IssuerKeys(address, _time, _logger);
     }

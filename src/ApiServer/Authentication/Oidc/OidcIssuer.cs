@@ -3,14 +3,14 @@ using System.Text;
 namespace Keelson.ApiServer.Authentication.Oidc;
 
 /// <summary>Accepts the tokens of one issuer, by one version of the configuration.</summary>
-internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenAnswer> map, TimeProvider time)
+internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenResult> map, TimeProvider time)
 {
     /// <summary>
     /// How long a result is cached: as for service account tokens, but never past the token's expiry.
     /// </summary>
     private static readonly TimeSpan CacheTtl = TimeSpan.FromSeconds(10);
 
-    private readonly AnswerCache<(TokenAnswer Answer, TimeSpan Life)> _known =
+    private readonly ReviewCache<(TokenResult Result, TimeSpan Life)> _known =
         new(time, static known => (true, known.Life));
 
     public IssuerKeys Keys => verifier.Keys;
@@ -18,14 +18,14 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenA
     /// <param name="token">As the client sent it.</param>
     /// <param name="claims">What it says, unchecked.</param>
     /// <param name="cancellation">Cancels the request.</param>
-    public async ValueTask<TokenAnswer> FindAsync(string token, ClaimSet claims, CancellationToken cancellation) =>
-        (await _known.GetAsync(Encoding.UTF8.GetBytes(token), _ => CheckAsync(token, claims), cancellation)).Answer;
+    public async ValueTask<TokenResult> FindAsync(string token, ClaimSet claims, CancellationToken cancellation) =>
+        (await _known.GetAsync(Encoding.UTF8.GetBytes(token), _ => CheckAsync(token, claims), cancellation)).Result;
 
-    private async Task<(TokenAnswer Answer, TimeSpan Life)> CheckAsync(string token, ClaimSet claims)
+    private async Task<(TokenResult Result, TimeSpan Life)> CheckAsync(string token, ClaimSet claims)
     {
-        TokenAnswer answer =
-            await verifier.FindFaultAsync(token, claims) is { } fault ? TokenAnswer.Refuse(fault) : map(claims);
-        TimeSpan left = answer.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
-        return (answer, left < CacheTtl ? left : CacheTtl);
+        TokenResult result =
+            await verifier.FindErrorAsync(token, claims) is { } error ? TokenResult.Refuse(error) : map(claims);
+        TimeSpan left = result.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
+        return (result, left < CacheTtl ? left : CacheTtl);
     }
 }

@@ -26,9 +26,9 @@ internal sealed class UserMapping(
         "user", CelType.Object("kubernetes.UserInfo", UserVariable.FieldsWith("username")));
 
     private readonly CelBindings _bindings = new CelBindings().Set("claims", claims.ToValue);
-    private string? _fault;
+    private string? _error;
 
-    public TokenAnswer Map()
+    public TokenResult Map()
     {
         MappingsSection mappings = section.ClaimMappings;
         var user = new UserInfo(ReadName(mappings.Username), [.. ReadGroups(mappings.Groups).Distinct()])
@@ -39,13 +39,13 @@ internal sealed class UserMapping(
         section.ClaimValidationRules.ForEach(Check);
         _bindings.Set("user", () => CelMap.Of(UserVariable.ValuesOf(user, "username")));
         section.UserValidationRules.ForEach(rule => Check(rule, rule.Message, "user info validation rule"));
-        return _fault is null ? new TokenAnswer(user.AsAuthenticated()) : TokenAnswer.Refuse($"oidc: {_fault}");
+        return _error is null ? new TokenResult(user.AsAuthenticated()) : TokenResult.Refuse($"oidc: {_error}");
     }
 
     /// <summary>Only the first fault is reported.</summary>
     private string Refuse(string why)
     {
-        _fault ??= why;
+        _error ??= why;
         return "";
     }
 
@@ -128,8 +128,8 @@ internal sealed class UserMapping(
     {
         CelValue value = compiled[part].Evaluate(_bindings);
         CelValue[] items = value is CelList list ? [.. list.Items] : value is CelNull ? [] : [value];
-        return items.All(static one => one is CelString)
-            ? [.. items.Select(static one => ((CelString)one).Value).Where(static text => text.Length > 0)]
+        return items.All(static item => item is CelString)
+            ? [.. items.Select(static item => ((CelString)item).Value).Where(static text => text.Length > 0)]
             :
             [
                 Refuse($"error evaluating {what} claim expression: "

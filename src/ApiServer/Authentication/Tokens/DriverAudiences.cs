@@ -13,7 +13,7 @@ internal sealed class DriverAudiences(ObjectReader objects)
     /// <summary>An object that cannot be read gives no audience.</summary>
     public async ValueTask<List<string>> ReadAsync(Pod pod, CancellationToken cancellation)
     {
-        HashSet<string?> drivers = [.. (pod.Spec.Volumes ?? []).Select(static one => one.Csi?.Driver)];
+        HashSet<string?> drivers = [.. (pod.Spec.Volumes ?? []).Select(static volume => volume.Csi?.Driver)];
         foreach (string name in PodObjects.VolumeClaimsOf(pod))
         {
             PersistentVolumeClaim? claim =
@@ -26,7 +26,7 @@ internal sealed class DriverAudiences(ObjectReader objects)
         foreach (string? name in drivers)
         {
             CSIDriver? driver = await FindAsync<CSIDriver>("", name, cancellation);
-            audiences.AddRange((driver?.Spec.TokenRequests ?? []).Select(static one => one.Audience));
+            audiences.AddRange((driver?.Spec.TokenRequests ?? []).Select(static request => request.Audience));
         }
 
         return audiences;

@@ -31,9 +31,9 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         TokenRequest request, string ns, string name, CancellationToken cancellation)
     {
         request.Spec.ExpirationSeconds ??= DefaultSeconds;
-        if (Check(request, name) is { } fault)
+        if (Check(request, name) is { } error)
         {
-            return fault;
+            return error;
         }
 
         ApiResult<KubernetesObject> account =
@@ -64,12 +64,12 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
     private static StatusError? Check(TokenRequest request, string name)
     {
         long seconds = request.Spec.ExpirationSeconds!.Value;
-        string? fault = seconds < SecondsMin ? "may not specify a duration less than 10 minutes"
+        string? error = seconds < SecondsMin ? "may not specify a duration less than 10 minutes"
             : seconds > 1L << 32 ? "may not specify a duration larger than 2^32 seconds"
             : null;
-        if (fault is not null)
+        if (error is not null)
         {
-            return Refuse(request.Metadata.Name, "spec.expirationSeconds", $"{seconds}", fault);
+            return Refuse(request.Metadata.Name, "spec.expirationSeconds", $"{seconds}", error);
         }
 
         string given = request.Metadata.Name;

@@ -39,14 +39,14 @@ internal sealed class TokenSigner : IDisposable
         // signer the key of a stopped server if both have the same data.
         _verifying = new(key) { KeyId = VerifyingKeys.IdOf(key), CryptoProviderFactory = new CryptoProviderFactory() };
         _accepted = Options.KeyFiles.SelectMany(VerifyingKeys.Read).Prepend(_verifying)
-            .DistinctBy(static one => one.KeyId).ToArray();
+            .DistinctBy(static key => key.KeyId).ToArray();
     }
 
     public ServiceAccountOptions Options { get; }
 
     /// <summary>For those who verify tokens without this server.</summary>
     public IEnumerable<(string Id, RSAParameters Key)> PublicKeys => _accepted.Select(
-        static one => (one.KeyId, one.Rsa?.ExportParameters(includePrivateParameters: false) ?? one.Parameters));
+        static key => (key.KeyId, key.Rsa?.ExportParameters(includePrivateParameters: false) ?? key.Parameters));
 
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>

@@ -14,15 +14,15 @@ internal static class VerifyingKeys
     /// <exception cref="FormatException">It has none, or something else.</exception>
     public static List<RsaSecurityKey> Read(string path)
     {
-        var fault = new FormatException($"expected RSA keys in PEM form in {path}, and nothing else");
+        var error = new FormatException($"expected RSA keys in PEM form in {path}, and nothing else");
         List<RsaSecurityKey> keys = [];
         ReadOnlySpan<char> left = File.ReadAllText(path);
         for (; PemEncoding.TryFind(left, out PemFields found); left = left[found.Location.End..])
         {
-            keys.Add(Import(left[found.Location]) ?? throw fault);
+            keys.Add(Import(left[found.Location]) ?? throw error);
         }
 
-        return keys.Count > 0 ? keys : throw fault;
+        return keys.Count > 0 ? keys : throw error;
     }
 
     private static RsaSecurityKey? Import(ReadOnlySpan<char> pem)

@@ -71,7 +71,7 @@ internal static class BootstrapMerge
         [.. kept ?? [], .. (wanted ?? []).Where(rule => RuleMatching.FindMissing(kept ?? [], [rule]).Any())];
 
     private static List<T> Add<T>(List<T>? kept, List<T> wanted, Func<T, T, bool> areSame) =>
-        [.. kept ?? [], .. wanted.Where(one => kept?.Exists(other => areSame(one, other)) != true)];
+        [.. kept ?? [], .. wanted.Where(item => kept?.Exists(other => areSame(item, other)) != true)];
 
     private static bool AreSame(Subject one, Subject other) =>
         (one.Kind, one.Namespace, one.Name) == (other.Kind, other.Namespace, other.Name);

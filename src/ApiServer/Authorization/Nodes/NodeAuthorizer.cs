@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 /// Restricts a node to its own Node object, its pods, and the objects that they need (kubernetes,
 /// plugin/pkg/auth/authorizer/node/node_authorizer.go).
 /// </summary>
-internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, EventHub hub)
+internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cacher cacher)
 {
     private const string LeaseNamespace = "kube-node-lease";
 
@@ -35,7 +35,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
         if (await graph.ReadAsync()
             && await storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var revision })
         {
-            await hub.WaitAsync(revision, CatchUpTimeout, cancellation);
+            await cacher.WaitAsync(revision, CatchUpTimeout, cancellation);
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Eve
         {
             return request.FieldSelector.Contains(field, StringComparison.Ordinal)
                 && FieldSelectorText.Parse(request.FieldSelector).Any(
-                    one => one.Field == field && one.IsEqual && one.Value == node);
+                    requirement => requirement.Field == field && requirement.IsEqual && requirement.Value == node);
         }
         catch (FormatException)
         {

@@ -17,7 +17,7 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 /// plugin/pkg/auth/authorizer/node/graph.go). Read when the first node asks, and kept up to date by the hub from then
 /// on, so that a server without nodes does nothing for them.
 /// </summary>
-internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogger logger) : IObjectFollower
+internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogger logger) : ICacheListener
 {
     private static readonly KindDescription[] Kinds =
         [Pod.Definition, PersistentVolume.Definition, VolumeAttachment.Definition, ResourceSlice.Definition];

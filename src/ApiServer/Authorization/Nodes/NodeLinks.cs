@@ -83,11 +83,11 @@ internal sealed class NodeLinks
     public bool IsRelated(string node, LinkedKind kind, string ns, string name) => kind switch
     {
         LinkedKind.VolumeAttachment or LinkedKind.ResourceSlice =>
-            _others.Values.Any(one => one.Kind == kind && one.Name == name && one.Node == node),
+            _others.Values.Any(other => other.Kind == kind && other.Name == name && other.Node == node),
         LinkedKind.Volume => _volumes.TryGetValue(VolumePrefix + name, out VolumeLinks? volume) && Uses(node, volume),
         _ => HasPod(node, kind, ns, name)
             || (kind == LinkedKind.Secret
-                && _volumes.Values.Any(one => one.Secrets.Contains((ns, name)) && Uses(node, one))),
+                && _volumes.Values.Any(links => links.Secrets.Contains((ns, name)) && Uses(node, links))),
     };
 
     private void Put(string key, PodLinks pod)
@@ -97,7 +97,7 @@ internal sealed class NodeLinks
         {
             Node = _names.Intern(pod.Node),
             Namespace = _names.Intern(pod.Namespace),
-            Objects = [.. pod.Objects.Select(one => (one.Kind, _names.Intern(one.Name)))],
+            Objects = [.. pod.Objects.Select(entry => (entry.Kind, _names.Intern(entry.Name)))],
         };
         _pods[key] = pod;
         if (!_podsByNode.TryGetValue(pod.Node, out HashSet<PodLinks>? others))

@@ -32,9 +32,9 @@ internal sealed record PodLinks(
             return Name == name;
         }
 
-        foreach ((LinkedKind Kind, string Name) one in Objects)
+        foreach ((LinkedKind Kind, string Name) entry in Objects)
         {
-            if (one.Kind == kind && one.Name == name)
+            if (entry.Kind == kind && entry.Name == name)
             {
                 return true;
             }
@@ -45,8 +45,8 @@ internal sealed record PodLinks(
 
     private static (LinkedKind, string)[] ObjectsOf(Pod pod)
     {
-        IEnumerable<string> claims = (pod.Spec.ResourceClaims ?? []).Select(static one => one.ResourceClaimName)
-            .Concat((pod.Status.ResourceClaimStatuses ?? []).Select(static one => one.ResourceClaimName))
+        IEnumerable<string> claims = (pod.Spec.ResourceClaims ?? []).Select(static claim => claim.ResourceClaimName)
+            .Concat((pod.Status.ResourceClaimStatuses ?? []).Select(static status => status.ResourceClaimName))
             .Append(pod.Status.ExtendedResourceClaimStatus?.ResourceClaimName).OfType<string>();
         IEnumerable<(LinkedKind, string)> all =
         [

@@ -27,7 +27,7 @@ internal static class RedactedPods
         if (Volatile.Read(ref slot) is not { } entry || entry.Hash != hash || entry.Revision != pod.Revision)
         {
             Pod redacted = Redact((Pod)pod.Decode());
-            entry = new RedactedPod(hash, pod.Revision, redacted.Spec.NodeName, StoredForm.Encode(redacted));
+            entry = new RedactedPod(hash, pod.Revision, redacted.Spec.NodeName, StorageCodec.Encode(redacted));
             Volatile.Write(ref slot, entry.Value.Length <= CachedBytesMax ? entry : null);
         }
 
@@ -57,14 +57,14 @@ internal static class RedactedPods
 
     private static IEnumerable<ContainerPort> NamedPortsOf(PodSpec spec) =>
         from container in (spec.Containers ?? [])
-            .Concat((spec.InitContainers ?? []).Where(static one => one.RestartPolicy == "Always"))
-        from one in container.Ports ?? []
-        where one.Name.Length > 0
+            .Concat((spec.InitContainers ?? []).Where(static container => container.RestartPolicy == "Always"))
+        from port in container.Ports ?? []
+        where port.Name.Length > 0
         select new ContainerPort
         {
-            Name = one.Name,
-            Protocol = one.Protocol,
-            ContainerPortValue = one.ContainerPortValue,
+            Name = port.Name,
+            Protocol = port.Protocol,
+            ContainerPortValue = port.ContainerPortValue,
         };
 
     private sealed record RedactedPod(ulong Hash, Revision Revision, string Node, ReadOnlyMemory<byte> Value);

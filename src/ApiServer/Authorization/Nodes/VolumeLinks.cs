@@ -24,9 +24,9 @@ internal sealed record VolumeLinks(
             spec.Rbd?.SecretRef, spec.ScaleIO?.SecretRef, spec.Csi?.NodePublishSecretRef, spec.Csi?.NodeStageSecretRef,
             spec.Csi?.NodeExpandSecretRef,
         ];
-        foreach (SecretReference one in references.OfType<SecretReference>())
+        foreach (SecretReference candidate in references.OfType<SecretReference>())
         {
-            yield return (one.Namespace.Length > 0 ? one.Namespace : ns, one.Name);
+            yield return (candidate.Namespace.Length > 0 ? candidate.Namespace : ns, candidate.Name);
         }
 
         if (spec.AzureFile is { SecretName.Length: > 0 } azure)

@@ -19,7 +19,7 @@ internal sealed record Grant(string Namespace, string Name, RoleRef Role, IReadO
     /// <summary>The reason in an authorization's result (kubernetes, pkg/registry/rbac/validation/rule.go).</summary>
     public string Explain(UserInfo user)
     {
-        Subject subject = Subjects.First(one => GrantSubject.Of(one, Namespace) is { } known && known.Is(user));
+        Subject subject = Subjects.First(subject => GrantSubject.Of(subject, Namespace) is { } known && known.Is(user));
         string who = subject.Kind == "ServiceAccount"
             ? $"{subject.Name}/{(subject.Namespace.Length > 0 ? subject.Namespace : Namespace)}"
             : subject.Name;

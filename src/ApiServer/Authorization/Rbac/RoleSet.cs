@@ -71,7 +71,7 @@ internal sealed class RoleSet
             [.. role.AggregationRule!.ClusterRoleSelectors!.Select(LabelSelectors.Read)];
         foreach (ClusterRole other in _clusterRoles.Values)
         {
-            if (!selectors.Any(all => all.All(one => one.Matches(other.Metadata.Labels)))
+            if (!selectors.Any(all => all.All(requirement => requirement.Matches(other.Metadata.Labels)))
                 || !visited.Add(other.Metadata.Name))
             {
                 continue;

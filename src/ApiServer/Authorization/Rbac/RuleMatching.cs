@@ -137,9 +137,9 @@ internal static class RuleMatching
 
     private static bool Has(List<string>? allowed, string value)
     {
-        foreach (string one in allowed ?? [])
+        foreach (string item in allowed ?? [])
         {
-            if (one == All || one == value)
+            if (item == All || item == value)
             {
                 return true;
             }
@@ -151,11 +151,11 @@ internal static class RuleMatching
     /// <summary>"*/scale" matches this subresource of every resource. "pods" does not match "pods/log".</summary>
     private static bool HasResource(List<string>? allowed, string resource)
     {
-        foreach (string one in allowed ?? [])
+        foreach (string item in allowed ?? [])
         {
-            if (one == All || one == resource
-                || (one.StartsWith("*/", StringComparison.Ordinal) && resource.IndexOf('/') is > 0 and var slash
-                    && resource.AsSpan(slash).SequenceEqual(one.AsSpan(1))))
+            if (item == All || item == resource
+                || (item.StartsWith("*/", StringComparison.Ordinal) && resource.IndexOf('/') is > 0 and var slash
+                    && resource.AsSpan(slash).SequenceEqual(item.AsSpan(1))))
             {
                 return true;
             }
@@ -167,10 +167,11 @@ internal static class RuleMatching
     /// <summary>A final star matches any suffix; other stars are literal.</summary>
     private static bool HasPath(List<string>? allowed, string path)
     {
-        foreach (string one in allowed ?? [])
+        foreach (string item in allowed ?? [])
         {
-            if (one == All || one == path
-                || (one.EndsWith('*') && path.AsSpan().StartsWith(one.AsSpan().TrimEnd('*'), StringComparison.Ordinal)))
+            if (item == All || item == path
+                || (item.EndsWith('*')
+                    && path.AsSpan().StartsWith(item.AsSpan().TrimEnd('*'), StringComparison.Ordinal)))
             {
                 return true;
             }

@@ -34,33 +34,34 @@ internal static class AccessSpecs
 
     private static List<FieldSelectorRequirement> FieldsOf(AccessRequest request) =>
         request.Reviewed?.FieldSelector?.Requirements is { Count: > 0 } given
-            ? given.FindAll(static one => one is { Operator: "In" or "NotIn", Values: [_] })
+            ? given.FindAll(static requirement => requirement is { Operator: "In" or "NotIn", Values: [_] })
             :
             [
                 .. Parse(request.FieldSelector, FieldSelectorText.Parse)
-                    .OrderBy(static one => one.Field, StringComparer.Ordinal)
-                    .Select(static one => new FieldSelectorRequirement
+                    .OrderBy(static requirement => requirement.Field, StringComparer.Ordinal)
+                    .Select(static requirement => new FieldSelectorRequirement
                     {
-                        Key = one.Field,
-                        Operator = one.IsEqual ? "In" : "NotIn",
-                        Values = [one.Value],
+                        Key = requirement.Field,
+                        Operator = requirement.IsEqual ? "In" : "NotIn",
+                        Values = [requirement.Value],
                     }),
             ];
 
     private static List<LabelSelectorRequirement> LabelsOf(AccessRequest request) =>
         request.Reviewed?.LabelSelector?.Requirements is { Count: > 0 } given
-            ? given.FindAll(static one => one is { Operator: "In" or "NotIn", Values: [_, ..] }
+            ? given.FindAll(static requirement => requirement is { Operator: "In" or "NotIn", Values: [_, ..] }
                 or { Operator: "Exists" or "DoesNotExist", Values: null or [] })
             :
             [
                 .. Parse(request.LabelSelector, LabelSelectorText.Parse)
-                    .Where(static one => one.Operator is not (LabelOperator.GreaterThan or LabelOperator.LessThan))
-                    .OrderBy(static one => one.Key, StringComparer.Ordinal)
-                    .Select(static one => new LabelSelectorRequirement
+                    .Where(static requirement =>
+                        requirement.Operator is not (LabelOperator.GreaterThan or LabelOperator.LessThan))
+                    .OrderBy(static requirement => requirement.Key, StringComparer.Ordinal)
+                    .Select(static requirement => new LabelSelectorRequirement
                     {
-                        Key = one.Key,
-                        Operator = $"{one.Operator}",
-                        Values = [.. one.Values.Distinct().Order(StringComparer.Ordinal)],
+                        Key = requirement.Key,
+                        Operator = $"{requirement.Operator}",
+                        Values = [.. requirement.Values.Distinct().Order(StringComparer.Ordinal)],
                     }),
             ];
 

@@ -15,7 +15,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
 {
     private const int ConditionsMax = 64;
 
-    private readonly FieldFaults _faults = new();
+    private readonly FieldFaults _errors = new();
     private readonly HashSet<string> _types = [];
     private readonly HashSet<string> _names = [];
 
@@ -27,11 +27,11 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         var all = FieldPath.Of("authorizers");
         if (sections.Count == 0)
         {
-            _faults.Required(all, "at least one authorization mode must be defined");
+            _errors.Required(all, "at least one authorization mode must be defined");
         }
 
         AuthorizerStep[] steps = [.. sections.Select((section, index) => Compile(section, all.At(index)))];
-        ConfigurationText.ThrowIfAny(_faults, nameof(AuthorizationConfiguration));
+        ConfigurationText.ThrowIfAny(_errors, nameof(AuthorizationConfiguration));
         return steps;
     }
 
@@ -41,17 +41,17 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         CheckChoice(field.Child("type"), section.Type, AuthorizerStep.Types);
         if (!_types.Add(section.Type) && !isWebhook)
         {
-            _faults.Duplicate(field.Child("type"), section.Type);
+            _errors.Duplicate(field.Child("type"), section.Type);
         }
 
         CheckName(section.Name, field.Child("name"));
         if (isWebhook && section.Webhook is null)
         {
-            _faults.Required(field.Child("webhook"), "required when type=Webhook");
+            _errors.Required(field.Child("webhook"), "required when type=Webhook");
         }
         else if (!isWebhook && section.Webhook is not null)
         {
-            _faults.Invalid(field.Child("webhook"), "non-null", "may only be specified when type=Webhook");
+            _errors.Invalid(field.Child("webhook"), "non-null", "may only be specified when type=Webhook");
         }
 
         return new(section.Type, section.Webhook is { } hook ? Compile(hook, field.Child("webhook")) : null);
@@ -61,15 +61,15 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     {
         if (name.Length == 0)
         {
-            _faults.Required(field);
+            _errors.Required(field);
         }
         else if (!_names.Add(name))
         {
-            _faults.Duplicate(field, name);
+            _errors.Duplicate(field, name);
         }
         else if (Names.FaultsOfSubdomain(name) is { Count: > 0 } found)
         {
-            _faults.Invalid(field, name, $"authorizer name is invalid: {string.Join(", ", found)}");
+            _errors.Invalid(field, name, $"authorizer name is invalid: {string.Join(", ", found)}");
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
             hook.SubjectAccessReviewVersion,
             hook.CacheAuthorizedRequests ? allowTtl : TimeSpan.Zero,
             hook.CacheUnauthorizedRequests ? denyTtl : TimeSpan.Zero);
-        return _faults.Count > 0 ? null : new WebhookAuthorizer(
+        return _errors.Count > 0 ? null : new WebhookAuthorizer(
             new(options.ReadKubeconfig(settings.Kubeconfig), settings.Version, time, logger) { Timeout = timeout },
             settings,
             time)
@@ -102,7 +102,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     /// <summary>Null for zero, which stands for none.</summary>
     private TimeSpan? ReadDuration(string text, FieldPath field)
     {
-        _faults.InvalidIf(
+        _errors.InvalidIf(
             field, text, GoDuration.FaultOf(text, out TimeSpan read) ?? (read < TimeSpan.Zero ? "must be > 0s" : null));
         return read == TimeSpan.Zero ? null : read;
     }
@@ -111,11 +111,11 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     {
         if (ReadDuration(text, field) is not { } timeout)
         {
-            _faults.Required(field);
+            _errors.Required(field);
             return default;
         }
 
-        _faults.InvalidIf(field, text, timeout > ReviewClient.TimeoutMax ? "must be > 0s and <= 30s" : null);
+        _errors.InvalidIf(field, text, timeout > ReviewClient.TimeoutMax ? "must be > 0s and <= 30s" : null);
         return timeout;
     }
 
@@ -126,11 +126,11 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         CheckChoice(field.Child("type"), connection.Type, "KubeConfigFile");
         if (path.Length == 0)
         {
-            _faults.Required(field.Child("kubeConfigFile"));
+            _errors.Required(field.Child("kubeConfigFile"));
             return;
         }
 
-        _faults.InvalidIf(field.Child("kubeConfigFile"), path, !Path.IsPathRooted(path) ? "must be an absolute path"
+        _errors.InvalidIf(field.Child("kubeConfigFile"), path, !Path.IsPathRooted(path) ? "must be an absolute path"
             : File.Exists(path) ? null
             : "must be a regular file that this user can read");
     }
@@ -146,7 +146,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         FieldPath all = field.Child("matchConditions");
         if (hook.MatchConditions.Count > ConditionsMax)
         {
-            _faults.TooMany(all, hook.MatchConditions.Count, ConditionsMax);
+            _errors.TooMany(all, hook.MatchConditions.Count, ConditionsMax);
             return [];
         }
 
@@ -156,10 +156,10 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
             FieldPath one = all.At(index).Child("expression");
             if (compiled.Exists(known => known.Source == condition.Expression))
             {
-                _faults.Duplicate(one, condition.Expression);
+                _errors.Duplicate(one, condition.Expression);
             }
             else if (ConfiguredExpression.Compile(
-                condition.Expression, RequestVariable.Environment, one, _faults, isCondition: true) is { } expression)
+                condition.Expression, RequestVariable.Environment, one, _errors, isCondition: true) is { } expression)
             {
                 compiled.Add(expression);
             }
@@ -172,11 +172,11 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     {
         if (value.Length == 0)
         {
-            _faults.Required(field);
+            _errors.Required(field);
         }
         else if (!supported.Contains(value))
         {
-            _faults.NotSupported(field, value, supported);
+            _errors.NotSupported(field, value, supported);
         }
     }
 }

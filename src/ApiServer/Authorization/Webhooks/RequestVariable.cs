@@ -54,8 +54,8 @@ internal static class RequestVariable
     private static CelMap MapOf((string Name, string Text)[] texts, params (string Name, CelValue? Value)[] others) =>
         CelMap.Of(
         [
-            .. texts.Select(static one => KeyValuePair.Create<string, CelValue>(one.Name, new CelString(one.Text))),
-            .. from one in others where one.Value is not null select KeyValuePair.Create(one.Name, one.Value!),
+            .. texts.Select(static text => KeyValuePair.Create<string, CelValue>(text.Name, new CelString(text.Text))),
+            .. from item in others where item.Value is not null select KeyValuePair.Create(item.Name, item.Value!),
         ]);
 
     private static CelMap ValueOf(ResourceAttributes asked) => MapOf(
@@ -64,11 +64,15 @@ internal static class RequestVariable
             ("resource", asked.Resource), ("subresource", asked.Subresource), ("name", asked.Name),
         ],
         ("fieldSelector",
-            ValueOf(asked.FieldSelector?.Requirements!.Select(static one => (one.Key, one.Operator, one.Values)))),
+            ValueOf(asked.FieldSelector?.Requirements!.Select(
+                static requirement => (requirement.Key, requirement.Operator, requirement.Values)))),
         ("labelSelector",
-            ValueOf(asked.LabelSelector?.Requirements!.Select(static one => (one.Key, one.Operator, one.Values)))));
+            ValueOf(asked.LabelSelector?.Requirements!.Select(
+                static requirement => (requirement.Key, requirement.Operator, requirement.Values)))));
 
     private static CelMap? ValueOf(IEnumerable<(string Key, string Operator, List<string>? Values)>? requirements) =>
-        requirements is null ? null : MapOf([], ("requirements", CelList.Of(requirements.Select(static one =>
-            MapOf([("key", one.Key), ("operator", one.Operator)], ("values", CelList.Of(one.Values ?? [])))))));
+        requirements is null ? null : MapOf([], ("requirements", CelList.Of(requirements.Select(static requirement =>
+            MapOf(
+                [("key", requirement.Key), ("operator", requirement.Operator)],
+                ("values", CelList.Of(requirement.Values ?? [])))))));
 }

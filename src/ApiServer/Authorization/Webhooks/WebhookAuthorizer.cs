@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Authorization.Webhooks;
 /// <summary>Asks a webhook whether a user may do something (apiserver, plugin/pkg/authorizer/webhook).</summary>
 internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOptions options, TimeProvider time)
 {
-    private readonly AnswerCache<AccessDecision> _known = new(time, decision => (
+    private readonly ReviewCache<AccessDecision> _known = new(time, decision => (
         decision.IsAllowed,
         decision.Error is not null ? TimeSpan.Zero : decision.IsAllowed ? options.AcceptedFor : options.RefusedFor));
 
@@ -30,8 +30,8 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
             return skipped;
         }
 
-        byte[] question = JsonBytes.Of(json => ObjectJson.Write(json, review));
-        return await _known.GetAsync(question, limit => AskAsync(question, limit), cancellation);
+        byte[] attributes = JsonBytes.Of(json => ObjectJson.Write(json, review));
+        return await _known.GetAsync(attributes, limit => AskAsync(attributes, limit), cancellation);
     }
 
     /// <summary>
@@ -51,16 +51,16 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
             errors.AddRange(result == CelBool.True ? [] : [$"cel evaluation error: {result}"]);
         }
 
-        return errors.Count == 0 ? null : Fail(AccessPolicy.Join(errors));
+        return errors.Count == 0 ? null : Fail(RbacPolicy.Join(errors));
     }
 
     private AccessDecision Fail(string error) => new(false, "") { IsDenied = DeniesOnFailure, Error = error };
 
-    private async Task<AccessDecision> AskAsync(byte[] question, CancellationToken cancellation)
+    private async Task<AccessDecision> AskAsync(byte[] request, CancellationToken cancellation)
     {
-        (ApiDocument? answer, string fault) =
-            await client.PostAsync(SubjectAccessReview.Definition, question, cancellation);
-        return answer is not SubjectAccessReview { Status: var status } ? Fail(fault)
+        (ApiDocument? response, string error) =
+            await client.PostAsync(SubjectAccessReview.Definition, request, cancellation);
+        return response is not SubjectAccessReview { Status: var status } ? Fail(error)
             : new AccessDecision(status.Allowed && !status.Denied, status.Reason)
             {
                 IsDenied = status.Denied,

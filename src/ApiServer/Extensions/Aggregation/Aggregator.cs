@@ -16,7 +16,7 @@ namespace Keelson.ApiServer.Extensions.Aggregation;
 /// Passes requests on to the servers that APIServices name. The versions of this server's own kinds stay its own, so no
 /// APIService can make a cluster unusable.
 /// </summary>
-internal sealed class Aggregator : IObjectFollower, IWriteObserver, IAsyncDisposable
+internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposable
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(2);
 
@@ -53,7 +53,7 @@ internal sealed class Aggregator : IObjectFollower, IWriteObserver, IAsyncDispos
     public ObjectCache<APIService> Registered => _registered;
 
     /// <summary>Null if the request is for this server itself.</summary>
-    public Answer? Find(HttpRequest request, UserInfo user)
+    public Response? Find(HttpRequest request, UserInfo user)
     {
         Dictionary<string, RemoteApi> apis = _apis;
         if (apis.Count == 0 || NameIn(request.Path.Value) is not { } name || !apis.TryGetValue(name, out var api))
@@ -64,13 +64,13 @@ internal sealed class Aggregator : IObjectFollower, IWriteObserver, IAsyncDispos
         RemoteRoute route = api.Route;
         if (route.Authorities.Count == 0)
         {
-            return DocumentAnswer.OfText("service unavailable\n", StatusCodes.Status503ServiceUnavailable);
+            return DocumentResponse.OfText("service unavailable\n", StatusCodes.Status503ServiceUnavailable);
         }
 
         string authority = route.Authorities[(int)(_random.NewNumber() % route.Authorities.Count)];
         Backend backend = route.At(authority, Backend.Escape(request.Path.Value!) + request.QueryString);
         return FrontProxy.CanForward(user)
-            ? new ProxiedAnswer(backend, "") { User = user }
+            ? new ProxiedResponse(backend, "") { User = user }
             : StatusErrors.BadRequest("the user's name or groups have characters that no header can carry");
     }
 
@@ -133,9 +133,11 @@ internal sealed class Aggregator : IObjectFollower, IWriteObserver, IAsyncDispos
     {
         Dictionary<string, RemoteApi> before = _apis;
         Dictionary<string, RemoteApi> after = _registered.In("")
-            .Where(one => one.Spec.Service is not null && !_own.Contains(one.Metadata.Name))
-            .ToDictionary(static one => one.Metadata.Name, one =>
-                before.GetValueOrDefault(one.Metadata.Name) is { } api && api.IsFor(one) ? api : new(one, _services));
+            .Where(service => service.Spec.Service is not null && !_own.Contains(service.Metadata.Name))
+            .ToDictionary(static service => service.Metadata.Name, service =>
+                before.GetValueOrDefault(service.Metadata.Name) is { } api && api.IsFor(service)
+                    ? api
+                    : new(service, _services));
         _apis = after;
         _loops.RemoveAll(static loop => loop.IsCompletedSuccessfully);
         _loops.AddRange(after.Values.Except(before.Values).Select(api => api.RunAsync(Describe, _stop.Token)));

@@ -31,14 +31,15 @@ internal static class RemoteCheck
         using var limit = new CancellationTokenSource(ResponseTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         Reply[] replies =
-            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(one => ProbeAsync(route, one, linked.Token)));
+            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(item => ProbeAsync(route, item, linked.Token)));
         stop.ThrowIfCancellationRequested();
-        if (Array.Find(replies, static one => one.List is not null) is not { } good)
+        if (Array.Find(replies, static reply => reply.List is not null) is not { } good)
         {
-            return (route with { Authorities = [] }, Availability.Failed("FailedDiscoveryCheck", replies[0].Fault));
+            return (route with { Authorities = [] }, Availability.Failed("FailedDiscoveryCheck", replies[0].Error));
         }
 
-        IEnumerable<string> failed = replies.Where(static one => one.List is null).Select(static one => one.Authority);
+        IEnumerable<string> failed =
+            replies.Where(static reply => reply.List is null).Select(static reply => reply.Authority);
         return (
             route with
             {
@@ -99,5 +100,5 @@ internal static class RemoteCheck
         }
     }
 
-    private sealed record Reply(string Authority, APIResourceList? List, string Fault);
+    private sealed record Reply(string Authority, APIResourceList? List, string Error);
 }

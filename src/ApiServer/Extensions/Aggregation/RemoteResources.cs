@@ -24,7 +24,8 @@ internal static class RemoteResources
             {
                 Version = spec.Version,
                 Freshness = list is null ? "Stale" : "Current",
-                Resources = [.. all.GroupBy(static one => one.Name.Split('/')[0]).Select(one => Describe(one, spec))],
+                Resources = [.. all.GroupBy(static resource => resource.Name.Split('/')[0])
+                    .Select(group => Describe(group, spec))],
             },
         };
     }
@@ -32,7 +33,7 @@ internal static class RemoteResources
     /// <summary>Adapters of custom metrics list subresources without their resource.</summary>
     private static APIResourceDiscovery Describe(IGrouping<string, APIResource> parts, APIServiceSpec spec)
     {
-        APIResource? own = parts.FirstOrDefault(one => one.Name == parts.Key);
+        APIResource? own = parts.FirstOrDefault(resource => resource.Name == parts.Key);
         return new APIResourceDiscovery
         {
             Resource = parts.Key,
@@ -44,11 +45,11 @@ internal static class RemoteResources
             Categories = own?.Categories,
             Subresources =
             [
-                .. parts.Where(one => one.Name != parts.Key).Select(one => new APISubresourceDiscovery
+                .. parts.Where(resource => resource.Name != parts.Key).Select(resource => new APISubresourceDiscovery
                 {
-                    Subresource = one.Name[(parts.Key.Length + 1)..],
-                    ResponseKind = KindOf(one, spec),
-                    Verbs = one.Verbs ?? [],
+                    Subresource = resource.Name[(parts.Key.Length + 1)..],
+                    ResponseKind = KindOf(resource, spec),
+                    Verbs = resource.Verbs ?? [],
                 }),
             ],
         };

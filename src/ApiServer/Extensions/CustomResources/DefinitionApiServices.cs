@@ -26,7 +26,7 @@ internal sealed class DefinitionApiServices(
         await catalog.CatchUpAsync(stop);
         HashSet<(string Group, string Version)> wanted =
         [
-            .. catalog.All.SelectMany(static one => one.Kinds)
+            .. catalog.All.SelectMany(static definition => definition.Kinds)
                 .Select(static kind => (kind.Description.Group, kind.Description.Version)),
         ];
         List<StatusError?> errors = [];

@@ -15,10 +15,10 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 /// Keeps the served kinds in sync with the stored definitions. The hub only says which have changed: they can be large,
 /// so they are read and compiled here, where that delays no events of other kinds.
 /// </summary>
-internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFollower
+internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheListener
 {
     private static readonly KindDescription Kind = CustomResourceDefinition.Definition;
-    private static readonly StoredForm Form = new(Kind);
+    private static readonly StorageCodec Codec = new(Kind);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -107,7 +107,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
         _all = (changed is null ? _all.Clear() : _all.RemoveRange(changed)).SetItems(found);
         services.Kinds.Change(kinds => new ServedKinds(
             kinds.All.Where(static kind => kind.Description.Custom is null).Concat(
-                All.SelectMany(static one => one.Kinds))));
+                All.SelectMany(static definition => definition.Kinds))));
         Volatile.Write(ref _reached, wanted);
         _waiters.Release(new Revision(wanted));
         Changed?.Invoke();
@@ -145,7 +145,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : IObjectFo
         string name = ObjectKeys.NameIn(stored.Key.Span);
         try
         {
-            var definition = (CustomResourceDefinition)Form.Decode(stored.Value.Span, stored.ModRevision);
+            var definition = (CustomResourceDefinition)Codec.Decode(stored.Value.Span, stored.ModRevision);
             into[name] = ServedDefinition.Of(
                 definition, stored.ModRevision, _all.GetValueOrDefault(name), _compiler, services);
         }

@@ -28,11 +28,12 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
     public async Task<bool> CleanAllAsync(CancellationToken stop)
     {
         bool isDone = true;
-        foreach (ServedDefinition one in catalog.All.Where(static one =>
-            one.IsDeleted && one.Outline.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true))
+        foreach (ServedDefinition definition in catalog.All.Where(static definition =>
+            definition.IsDeleted
+            && definition.Outline.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true))
         {
-            isDone &= (one.Versions is not { } versions || await EmptyAsync(one, versions, stop))
-                && await ReleaseAsync(one, stop);
+            isDone &= (definition.Versions is not { } versions || await EmptyAsync(definition, versions, stop))
+                && await ReleaseAsync(definition, stop);
         }
 
         return isDone;

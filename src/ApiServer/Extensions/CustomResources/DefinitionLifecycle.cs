@@ -14,7 +14,7 @@ internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStora
     : IAdmissionPlugin, IWriteObserver
 {
     private static readonly KindDescription Kind = CustomResourceDefinition.Definition;
-    private static readonly StoredForm Form = new(Kind);
+    private static readonly StorageCodec Codec = new(Kind);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request is { IsCreate: true, Write.Kind.Description.Custom: not null } ? EnterAsync(request) : default;
@@ -44,7 +44,7 @@ internal sealed class DefinitionLifecycle(DefinitionCatalog catalog, ObjectStora
         }
 
         request.Require(key, stored.ModRevision);
-        return Form.Decode(stored.Value.Span, stored.ModRevision).Metadata.DeletionTimestamp is null
+        return Codec.Decode(stored.Value.Span, stored.ModRevision).Metadata.DeletionTimestamp is null
             ? null
             : request.Forbid("create not allowed while custom resource definition is terminating");
     }

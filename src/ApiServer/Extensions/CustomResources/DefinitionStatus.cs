@@ -31,7 +31,7 @@ internal static class DefinitionStatus
         }
         else
         {
-            status.Conditions?.RemoveAll(static one => one.Type == NonStructural);
+            status.Conditions?.RemoveAll(static condition => condition.Type == NonStructural);
         }
 
         if (approval is not null)
@@ -77,10 +77,10 @@ internal static class DefinitionStatus
         (string, string)? conflict = null;
         bool AreFree(string what, IEnumerable<string> names, HashSet<string> used)
         {
-            string[] faults = [.. names.Where(used.Contains).Select(static name => $"\"{name}\" is already in use")];
-            conflict = faults.Length == 0 ? conflict
-                : ($"{what}Conflict", faults is [var only] ? only : $"[{string.Join(", ", faults)}]");
-            return faults.Length == 0;
+            string[] errors = [.. names.Where(used.Contains).Select(static name => $"\"{name}\" is already in use")];
+            conflict = errors.Length == 0 ? conflict
+                : ($"{what}Conflict", errors is [var only] ? only : $"[{string.Join(", ", errors)}]");
+            return errors.Length == 0;
         }
 
         string Take(string what, string name, string held, HashSet<string> used) =>

@@ -23,17 +23,17 @@ internal sealed class DefinitionStatusWriter(
         bool isDone = true;
         Dictionary<string, Revision> settled = [];
         // Of two definitions that want one name, the older one gets it.
-        foreach (ServedDefinition one in catalog.All.OrderBy(static one => one.Revision.Value))
+        foreach (ServedDefinition definition in catalog.All.OrderBy(static definition => definition.Revision.Value))
         {
-            CustomResourceDefinition outline = one.Outline;
-            if (_settled.GetValueOrDefault(one.Name) != one.Revision
-                && !Plan(outline, one.Approval, one.Violations).DeepEquals(outline.Status))
+            CustomResourceDefinition outline = definition.Outline;
+            if (_settled.GetValueOrDefault(definition.Name) != definition.Revision
+                && !Plan(outline, definition.Approval, definition.Violations).DeepEquals(outline.Status))
             {
-                isDone &= await WriteAsync(one.Name, stop);
+                isDone &= await WriteAsync(definition.Name, stop);
             }
             else if (DefinitionConditions.IsTrue(outline, DefinitionConditions.NamesAccepted))
             {
-                settled[one.Name] = one.Revision;
+                settled[definition.Name] = definition.Revision;
             }
         }
 

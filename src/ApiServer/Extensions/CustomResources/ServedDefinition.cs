@@ -69,7 +69,7 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
     public static ServedKind KindOf(KindDescription version, CustomVersions versions, string deprecation = "") =>
         new(version, CustomObjectStrategy.Of(version))
         {
-            Form = new CustomForm(version, versions),
+            Codec = new CustomStorageCodec(version, versions),
             Deprecation = deprecation,
         };
 

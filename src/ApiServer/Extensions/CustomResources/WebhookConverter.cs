@@ -17,7 +17,7 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServices services) : IVersionConverter
 {
     /// <summary>Callers ask for about a megabyte of objects at a time, which may grow.</summary>
-    private const int AnswerBytesMax = 32 << 20;
+    private const int ResponseBytesMax = 32 << 20;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -25,21 +25,21 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
 
     /// <summary>Both versions of the review have the same fields.</summary>
     private readonly string _apiVersion = "apiextensions.k8s.io/"
-        + (webhook.ConversionReviewVersions?.Find(static one => one is "v1" or "v1beta1") ?? "v1");
+        + (webhook.ConversionReviewVersions?.Find(static version => version is "v1" or "v1beta1") ?? "v1");
 
     public async ValueTask<ApiResult<CustomObject[]>> ConvertAsync(
         IReadOnlyList<CustomObject> values, KindDescription target, CancellationToken cancellation)
     {
         string uid = services.Random.NewUid();
         WebhookReply reply = await services.Webhooks.PostAsync(
-            _address, WriteReview(uid, values, target), Timeout, AnswerBytesMax, cancellation);
+            _address, WriteReview(uid, values, target), Timeout, ResponseBytesMax, cancellation);
         cancellation.ThrowIfCancellationRequested();
         try
         {
-            List<RawJson?> answers = Open(reply.Body ?? throw Failed(reply.Fault), uid);
-            return answers.Count == values.Count
-                ? values.Select((value, index) => Take(answers[index], value, target, index)).ToArray()
-                : throw new ObjectFormatException($"returned {answers.Count} objects, expected {values.Count}");
+            List<RawJson?> responses = Open(reply.Body ?? throw Failed(reply.Error), uid);
+            return responses.Count == values.Count
+                ? values.Select((value, index) => Take(responses[index], value, target, index)).ToArray()
+                : throw new ObjectFormatException($"returned {responses.Count} objects, expected {values.Count}");
         }
         catch (ObjectFormatException exception)
         {
@@ -51,11 +51,11 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
 
     private static ObjectFormatException Failed(string why) => new($"failed: {why}");
 
-    private static CustomObject Take(RawJson? answer, CustomObject original, KindDescription target, int index)
+    private static CustomObject Take(RawJson? response, CustomObject original, KindDescription target, int index)
     {
         try
         {
-            ReadOnlySpan<byte> json = answer is null ? "{}"u8 : answer.Utf8.Span;
+            ReadOnlySpan<byte> json = response is null ? "{}"u8 : response.Utf8.Span;
             TypeMeta type = TypeMeta.Read(json);
             Expect(target.ApiVersion, type.ApiVersion, "invalid groupVersion (expected {0}, received {1})");
             Expect(target.Name, type.Kind, "invalid kind (expected {0}, received {1})");
@@ -74,10 +74,10 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         Expect(original.Name, converted.Name, "must have the same name: {0} != {1}");
         Expect(original.Namespace, converted.Namespace, "must have the same namespace: {0} != {1}");
         Expect(original.Uid, converted.Uid, "must have the same UID: {0} != {1}");
-        var faults = new FieldFaults();
-        LabelRules.Check(converted.Labels, FieldPath.Of("metadata", "labels"), faults);
-        ObjectMetaRules.CheckAnnotations(converted.Annotations, FieldPath.Of("metadata", "annotations"), faults);
-        if (faults.All is [var first, ..])
+        var errors = new FieldFaults();
+        LabelRules.Check(converted.Labels, FieldPath.Of("metadata", "labels"), errors);
+        ObjectMetaRules.CheckAnnotations(converted.Annotations, FieldPath.Of("metadata", "annotations"), errors);
+        if (errors.All is [var first, ..])
         {
             throw new ObjectFormatException($"{first.Field}: {first.Message}");
         }
@@ -131,7 +131,7 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         }
 
         bool isStrict = _apiVersion == ConversionReview.Definition.ApiVersion;
-        string? fault = isStrict && type != new TypeMeta(_apiVersion, ConversionReview.Definition.Name)
+        string? error = isStrict && type != new TypeMeta(_apiVersion, ConversionReview.Definition.Name)
                 ? $"expected webhook response of {_apiVersion}, Kind=ConversionReview, "
                     + $"got {type.ApiVersion}, Kind={type.Kind}"
             : response is null ? "no response provided"
@@ -139,6 +139,6 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
             : response.Result.StatusValue == "Success" ? null
             : response.Result.Message.Length > 0 ? response.Result.Message
             : $"response.result.status was '{response.Result.StatusValue}', not 'Success'";
-        return fault is null ? response!.ConvertedObjects ?? [] : throw Failed(fault);
+        return error is null ? response!.ConvertedObjects ?? [] : throw Failed(error);
     }
 }

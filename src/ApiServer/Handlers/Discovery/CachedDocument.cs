@@ -27,5 +27,5 @@ internal sealed record CachedDocument(ReadOnlyMemory<byte> Content, string Conte
         return new CachedDocument(content, contentType, Convert.ToHexString(SHA256.HashData(content)));
     }
 
-    public DocumentAnswer Answer() => new(Content) { ContentType = ContentType, EntityTag = $"\"{Hash}\"" };
+    public DocumentResponse Handle() => new(Content) { ContentType = ContentType, EntityTag = $"\"{Hash}\"" };
 }

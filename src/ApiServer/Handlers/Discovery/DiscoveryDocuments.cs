@@ -16,7 +16,7 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
     private readonly DocumentCache _documents = new();
 
     /// <summary>Null if the path is no discovery document.</summary>
-    public Answer? Find(HttpContext http)
+    public Response? Find(HttpContext http)
     {
         // The client's first choice that exists. Only the roots have an aggregated form.
         string[] path = (http.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -33,11 +33,11 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
             ["api" or "apis", ..] parts => FindVersion(string.Join('/', parts)),
             _ => null,
         };
-        return document is null ? null : Convert(document, wanted.Type, http.Request.IsTrue("pretty")).Answer();
+        return document is null ? null : Convert(document, wanted.Type, http.Request.IsTrue("pretty")).Handle();
     }
 
     /// <summary>All paths except those of objects.</summary>
-    public DocumentAnswer DescribePaths() => _documents.Find("", () => CachedDocument.Make(json => json.Object(() =>
+    public DocumentResponse DescribePaths() => _documents.Find("", () => CachedDocument.Make(json => json.Object(() =>
     {
         IEnumerable<string> paths =
         [
@@ -46,7 +46,7 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
             .. groups.Versions().Select(static version => $"/{version.Path}"),
         ];
         json.Array("paths", paths.Order(StringComparer.Ordinal), path => json.Text(path));
-    }))).Answer();
+    }))).Handle();
 
     /// <summary>Whether the path lies below a group version, where all paths are for objects.</summary>
     public bool IsBelowVersion(string path) =>
@@ -77,7 +77,8 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
                 return CachedDocument.Keep(output, type + json.ContentType[MediaRange.Json.Length..]);
             case MediaRange.Protobuf:
                 string name = TypeMeta.Read(json.Content.Span).Kind;
-                ObjectProtobuf.Write(output, ObjectJson.Read(Kinds.First(one => one.Name == name), json.Content.Span));
+                ObjectProtobuf.Write(
+                    output, ObjectJson.Read(Kinds.First(description => description.Name == name), json.Content.Span));
                 return CachedDocument.Keep(output, type);
             case var _ when isIndented:
                 JsonIndenting.Write(output, json.Content.Span.TrimEnd((byte)'\n'));

@@ -12,7 +12,7 @@ internal static class ServedApi
         $"v1.34.0+keelson.{typeof(ServedApi).Assembly.GetName().Version?.ToString(3)}";
 
     /// <summary>/version, readable for everyone.</summary>
-    public static Answer Describe()
+    public static Response Describe()
     {
         var content = new PooledBuffer();
         var json = new JsonWriter(content);
@@ -25,6 +25,6 @@ internal static class ServedApi
         json.Raw(",\"platform\":"u8);
         json.Text($"linux/{(RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64")}");
         json.EndObject();
-        return new DocumentAnswer(content);
+        return new DocumentResponse(content);
     }
 }

@@ -39,12 +39,12 @@ internal sealed class CustomSchemas(SpecificationVersion version)
             }
 
             var definition = read.Value.Stored is { } stored
-                ? (CustomResourceDefinition)new StoredForm(CustomResourceDefinition.Definition).Decode(
+                ? (CustomResourceDefinition)new StorageCodec(CustomResourceDefinition.Definition).Decode(
                     stored.Value.Span, default)
                 : null;
             foreach (KindDescription kind in versions)
             {
-                _written[kind] = Publish(definition?.Spec.Versions?.Find(one => one.Name == kind.Version));
+                _written[kind] = Publish(definition?.Spec.Versions?.Find(version => version.Name == kind.Version));
             }
         }
 

@@ -32,7 +32,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     /// <param name="http">The request.</param>
     /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
     /// <param name="cancellation">Of the request.</param>
-    public async ValueTask<Answer?> FindAsync(
+    public async ValueTask<Response?> FindAsync(
         HttpContext http, IReadOnlyList<ServedGroupVersion> remote, CancellationToken cancellation)
     {
         string path = (http.Request.Path.Value ?? "").TrimEnd('/');
@@ -46,7 +46,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
             range => range.TakesJson || (path == V2Path && SwaggerProtobuf.Is(range.Type)));
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
             : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
-            : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Answer()
+            : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Handle()
             : await FindV2Async(form.TakesJson, cancellation);
     }
 
@@ -64,7 +64,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         return CachedDocument.Keep(output, SwaggerProtobuf.ContentType);
     }
 
-    private async ValueTask<Answer> FindV2Async(bool isJson, CancellationToken cancellation)
+    private async ValueTask<Response> FindV2Async(bool isJson, CancellationToken cancellation)
     {
         string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
         var custom = new CustomSchemas(SpecificationVersion.Two);
@@ -76,13 +76,14 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
 
         CachedDocument Make() => CachedDocument.Make(json =>
             OpenApiDocument.Write(json, SpecificationVersion.Two, groups.Versions(), _builtIn, custom));
-        return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Answer();
+        return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Handle();
     }
 
     private void WriteIndex(JsonWriter json, IReadOnlyList<ServedGroupVersion> remote) =>
         json.Object(() => json.Object("paths", () =>
         {
-            foreach (ServedGroupVersion version in remote.Concat(groups.Versions()).DistinctBy(static one => one.Path))
+            foreach (ServedGroupVersion version in remote.Concat(groups.Versions())
+                .DistinctBy(static version => version.Path))
             {
                 if ((version.Remote is null ? UrlOf(version) : version.RemoteOpenApi) is { } url)
                 {
@@ -99,13 +100,13 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     /// <param name="version">The requested group version.</param>
     /// <param name="hash">The hash in the request; may be empty.</param>
     /// <param name="cancellation">Of the request.</param>
-    private async ValueTask<Answer> FindVersionAsync(
+    private async ValueTask<Response> FindVersionAsync(
         ServedGroupVersion version, string hash, CancellationToken cancellation)
     {
         string current = HashOf(version);
         if (hash.Length > 0 && hash != current)
         {
-            return new RedirectAnswer(UrlOf(version));
+            return new RedirectResponse(UrlOf(version));
         }
 
         var custom = new CustomSchemas(SpecificationVersion.Three);
@@ -119,8 +120,8 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         {
             Hash = current,
         };
-        DocumentAnswer answer = (IsCustom(version) ? Make() : builtInCache.Find(current, Make)).Answer();
-        return hash.Length > 0 ? new ImmutableAnswer(answer) : answer;
+        DocumentResponse response = (IsCustom(version) ? Make() : builtInCache.Find(current, Make)).Handle();
+        return hash.Length > 0 ? new ImmutableResponse(response) : response;
     }
 
     /// <summary>

@@ -16,12 +16,12 @@ internal static class AccessReviews
     private const string PathField = "spec.nonResourceAttributes";
 
     /// <summary>For the client itself: kubectl auth can-i.</summary>
-    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+    public static async ValueTask<ApiResult<KubernetesObject>> HandleAsync(
         SelfSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
         ResourceAttributes? resource = review.Spec.ResourceAttributes;
         NonResourceAttributes? path = review.Spec.NonResourceAttributes;
-        if (Refuse([.. FaultsOf(resource, path), .. FaultsOf(review.Metadata, "")]) is { } refusal)
+        if (Refuse([.. ErrorsOf(resource, path), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
         {
             return refusal;
         }
@@ -30,10 +30,10 @@ internal static class AccessReviews
         return review;
     }
 
-    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+    public static async ValueTask<ApiResult<KubernetesObject>> HandleAsync(
         SubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
-        if (Refuse([.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, "")]) is { } refusal)
+        if (Refuse([.. ErrorsOf(review.Spec), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
         {
             return refusal;
         }
@@ -43,24 +43,24 @@ internal static class AccessReviews
     }
 
     /// <summary>For one namespace, so that permission to ask can be limited to it.</summary>
-    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+    public static async ValueTask<ApiResult<KubernetesObject>> HandleAsync(
         LocalSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
         string ns = call.Info.Namespace;
-        List<StatusCause> faults = [.. FaultsOf(review.Spec), .. FaultsOf(review.Metadata, ns)];
+        List<StatusCause> errors = [.. ErrorsOf(review.Spec), .. ErrorsOf(review.Metadata, ns)];
         if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != ns)
         {
-            faults.Add(Fault(
+            errors.Add(Error(
                 $"{ResourceField}.namespace", "must match metadata.namespace", $"\"{resource.Namespace}\""));
         }
 
         if (review.Spec.NonResourceAttributes is not null)
         {
-            faults.Add(Fault(
+            errors.Add(Error(
                 PathField, "disallowed on this kind of request", TextOf(review.Spec.NonResourceAttributes)));
         }
 
-        if (Refuse(faults) is { } refusal)
+        if (Refuse(errors) is { } refusal)
         {
             return refusal;
         }
@@ -109,26 +109,26 @@ internal static class AccessReviews
         };
     }
 
-    private static IEnumerable<StatusCause> FaultsOf(SubjectAccessReviewSpec spec) =>
+    private static IEnumerable<StatusCause> ErrorsOf(SubjectAccessReviewSpec spec) =>
     [
-        .. FaultsOf(spec.ResourceAttributes, spec.NonResourceAttributes),
+        .. ErrorsOf(spec.ResourceAttributes, spec.NonResourceAttributes),
         .. spec.User.Length == 0 && spec.Groups is not { Count: > 0 }
-            ? [Fault("spec.user", "at least one of user or group must be specified", "\"\"")]
+            ? [Error("spec.user", "at least one of user or group must be specified", "\"\"")]
             : Array.Empty<StatusCause>(),
     ];
 
-    private static IEnumerable<StatusCause> FaultsOf(ResourceAttributes? resource, NonResourceAttributes? path) =>
+    private static IEnumerable<StatusCause> ErrorsOf(ResourceAttributes? resource, NonResourceAttributes? path) =>
         resource is not null && path is not null
-            ? [Fault(PathField, "cannot be specified in combination with resourceAttributes", TextOf(path))]
+            ? [Error(PathField, "cannot be specified in combination with resourceAttributes", TextOf(path))]
         : resource is null && path is null
-            ? [Fault(ResourceField, "exactly one of nonResourceAttributes or resourceAttributes must be specified")]
+            ? [Error(ResourceField, "exactly one of nonResourceAttributes or resourceAttributes must be specified")]
         : [];
 
     /// <summary>Metadata of reviews must be empty, except for the namespace.</summary>
-    private static IEnumerable<StatusCause> FaultsOf(ObjectMeta metadata, string ns) =>
+    private static IEnumerable<StatusCause> ErrorsOf(ObjectMeta metadata, string ns) =>
         metadata.DeepEquals(new ObjectMeta { Namespace = ns, ManagedFields = metadata.ManagedFields })
             ? []
-            : [Fault(
+            : [Error(
                 "metadata",
                 ns.Length == 0 ? "must be empty" : "must be empty except for namespace",
                 TextOf(metadata))];
@@ -145,7 +145,7 @@ internal static class AccessReviews
         return text;
     }
 
-    private static StatusCause Fault(string field, string detail, string value = "null") => new()
+    private static StatusCause Error(string field, string detail, string value = "null") => new()
     {
         Reason = "FieldValueInvalid",
         Message = $"Invalid value: {value}: {detail}",
@@ -153,7 +153,7 @@ internal static class AccessReviews
     };
 
     /// <summary>Null if there are no errors. As upstream, the error has no name.</summary>
-    private static StatusError? Refuse(List<StatusCause> faults) => faults.Count == 0
+    private static StatusError? Refuse(List<StatusCause> errors) => errors.Count == 0
         ? null
-        : StatusErrors.Invalid(SubjectAccessReview.Definition.Group, faults);
+        : StatusErrors.Invalid(SubjectAccessReview.Definition.Group, errors);
 }

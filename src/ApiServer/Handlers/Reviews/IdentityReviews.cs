@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Handlers.Reviews;
 internal static class IdentityReviews
 {
     /// <summary>The client itself: kubectl auth whoami.</summary>
-    public static ApiResult<KubernetesObject> Answer(
+    public static ApiResult<KubernetesObject> Handle(
         SelfSubjectReview review, Requests.UserInfo user, DateTimeOffset now)
     {
         review.Metadata.CreationTimestamp = now;
@@ -19,7 +19,7 @@ internal static class IdentityReviews
     /// <summary>
     /// Authenticates a token for another server. A static token has no audience, so none is confirmed for it.
     /// </summary>
-    public static async ValueTask<ApiResult<KubernetesObject>> AnswerAsync(
+    public static async ValueTask<ApiResult<KubernetesObject>> HandleAsync(
         TokenReview review, RequestAuthenticator authentication, CancellationToken cancellation)
     {
         if (review.Spec.Token.Length == 0)
@@ -28,21 +28,21 @@ internal static class IdentityReviews
         }
 
         List<string>? audiences = review.Spec.Audiences;
-        ApiResult<TokenAnswer> found = await authentication.FindAsync(
+        ApiResult<TokenResult> found = await authentication.FindAsync(
             review.Spec.Token, audiences is { Count: > 0 } ? audiences : authentication.Audiences, cancellation);
         if (!found.IsOK)
         {
             return found.Error;
         }
 
-        TokenAnswer answer = found.Value;
+        TokenResult result = found.Value;
         review.Status = new TokenReviewStatus
         {
-            Authenticated = answer.User is not null,
-            User = answer.User?.ToDocument() ?? new(),
-            Audiences = answer.User is not null && answer.Audiences.Count > 0 ? [.. answer.Audiences] : null,
-            Error = answer.User is not null ? ""
-                : answer.Fault.Length > 0 ? $"[invalid bearer token, {answer.Fault}]"
+            Authenticated = result.User is not null,
+            User = result.User?.ToDocument() ?? new(),
+            Audiences = result.User is not null && result.Audiences.Count > 0 ? [.. result.Audiences] : null,
+            Error = result.User is not null ? ""
+                : result.Error.Length > 0 ? $"[invalid bearer token, {result.Error}]"
                 : "invalid bearer token",
         };
         return review;

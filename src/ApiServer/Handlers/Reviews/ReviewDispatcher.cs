@@ -16,7 +16,7 @@ namespace Keelson.ApiServer.Handlers.Reviews;
 /// answer and not stored.
 /// </summary>
 internal sealed class ReviewDispatcher(
-    PolicyView view, Authorizer authorizer, RequestAuthenticator authentication, TimeProvider time)
+    RbacCache rbac, Authorizer authorizer, RequestAuthenticator authentication, TimeProvider time)
 {
     public static readonly IReadOnlyList<KindDescription> Kinds =
     [
@@ -43,7 +43,7 @@ internal sealed class ReviewDispatcher(
     }
 
     /// <summary>Null if the request is for something else.</summary>
-    public async ValueTask<Answer?> AnswerAsync(ApiCall call)
+    public async ValueTask<Response?> HandleAsync(ApiCall call)
     {
         RequestInfo info = call.Info;
         if (Find(info) is not { } kind)
@@ -62,33 +62,33 @@ internal sealed class ReviewDispatcher(
         }
 
         ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
-        ApiResult<KubernetesObject> answer = body.IsOK ? await AnswerAsync(body.Value, call) : body;
-        return answer.IsOK ? Write(answer.Value, call.Representation.ContentType) : answer.Error;
+        ApiResult<KubernetesObject> response = body.IsOK ? await HandleAsync(body.Value, call) : body;
+        return response.IsOK ? Write(response.Value, call.Serializer.ContentType) : response.Error;
     }
 
-    private ValueTask<ApiResult<KubernetesObject>> AnswerAsync(KubernetesObject question, ApiCall call) =>
-        question switch
+    private ValueTask<ApiResult<KubernetesObject>> HandleAsync(KubernetesObject request, ApiCall call) =>
+        request switch
         {
-            SelfSubjectReview review => new(IdentityReviews.Answer(review, call.User, ObjectLifecycle.Now(time))),
-            TokenReview review => IdentityReviews.AnswerAsync(review, authentication, call.Cancellation),
-            LocalSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
-            SelfSubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
-            SelfSubjectRulesReview review => new(RulesReviews.Answer(review, view.Current, authorizer, call.User)),
-            SubjectAccessReview review => AccessReviews.AnswerAsync(review, authorizer, call),
+            SelfSubjectReview review => new(IdentityReviews.Handle(review, call.User, ObjectLifecycle.Now(time))),
+            TokenReview review => IdentityReviews.HandleAsync(review, authentication, call.Cancellation),
+            LocalSubjectAccessReview review => AccessReviews.HandleAsync(review, authorizer, call),
+            SelfSubjectAccessReview review => AccessReviews.HandleAsync(review, authorizer, call),
+            SelfSubjectRulesReview review => new(RulesReviews.Handle(review, rbac.Current, authorizer, call.User)),
+            SubjectAccessReview review => AccessReviews.HandleAsync(review, authorizer, call),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
 
-    private static DocumentAnswer Write(KubernetesObject answer, string contentType)
+    private static DocumentResponse Write(KubernetesObject response, string contentType)
     {
         if (contentType == MediaRange.Protobuf)
         {
             var message = new ProtoBuffer();
-            ObjectProtobuf.Write(message, answer);
-            return new DocumentAnswer(message) { Code = StatusCodes.Status201Created, ContentType = contentType };
+            ObjectProtobuf.Write(message, response);
+            return new DocumentResponse(message) { Code = StatusCodes.Status201Created, ContentType = contentType };
         }
 
         var content = new PooledBuffer();
-        ObjectJson.Write(new JsonWriter(content), answer);
-        return new DocumentAnswer(content) { Code = StatusCodes.Status201Created };
+        ObjectJson.Write(new JsonWriter(content), response);
+        return new DocumentResponse(content) { Code = StatusCodes.Status201Created };
     }
 }

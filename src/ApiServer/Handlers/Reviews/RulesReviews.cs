@@ -11,8 +11,8 @@ namespace Keelson.ApiServer.Handlers.Reviews;
 /// <summary>Lists the client's permissions in a namespace: kubectl auth can-i --list.</summary>
 internal static class RulesReviews
 {
-    public static ApiResult<KubernetesObject> Answer(
-        SelfSubjectRulesReview review, AccessPolicy policy, Authorizer authorizer, UserInfo user)
+    public static ApiResult<KubernetesObject> Handle(
+        SelfSubjectRulesReview review, RbacPolicy policy, Authorizer authorizer, UserInfo user)
     {
         if (review.Spec.Namespace.Length == 0)
         {
@@ -20,14 +20,14 @@ internal static class RulesReviews
         }
 
         List<PolicyRule> rules = [];
-        List<string> faults = [];
+        List<string> errors = [];
         foreach (AuthorizerStep step in authorizer.Steps)
         {
-            string fault = step.Hook is null ? "" : "webhook authorizer does not support user rule resolution";
-            rules.AddRange(step.Type == AuthorizerStep.Rbac ? policy.RulesOf(user, review.Spec.Namespace, out fault)
+            string error = step.Hook is null ? "" : "webhook authorizer does not support user rule resolution";
+            rules.AddRange(step.Type == AuthorizerStep.Rbac ? policy.RulesOf(user, review.Spec.Namespace, out error)
                 : step.Type == AuthorizerStep.AlwaysAllow ? RoleAdmission.Everything
                 : []);
-            faults.AddRange(fault.Length > 0 ? [fault] : []);
+            errors.AddRange(error.Length > 0 ? [error] : []);
         }
 
         // The response has an empty spec, as upstream's.
@@ -52,8 +52,8 @@ internal static class RulesReviews
                    where rule.NonResourceURLs is { Count: > 0 }
                    select new NonResourceRule { Verbs = rule.Verbs, NonResourceURLs = rule.NonResourceURLs },
             ],
-            Incomplete = faults.Count > 0,
-            EvaluationError = AccessPolicy.Join(faults),
+            Incomplete = errors.Count > 0,
+            EvaluationError = RbacPolicy.Join(errors),
         };
         return review;
     }

@@ -157,9 +157,9 @@ internal static class AuditEvent
             JsonNode? value = JsonNode.Parse(body, documentOptions: ReaderOptions);
             if (omitsManagedFields && value is JsonObject whole)
             {
-                foreach (JsonObject one in (whole["items"] as JsonArray ?? []).OfType<JsonObject>().Append(whole))
+                foreach (JsonObject item in (whole["items"] as JsonArray ?? []).OfType<JsonObject>().Append(whole))
                 {
-                    (one["metadata"] as JsonObject)?.Remove("managedFields");
+                    (item["metadata"] as JsonObject)?.Remove("managedFields");
                 }
             }
 
@@ -181,11 +181,11 @@ internal static class AuditEvent
 
     private static void WriteAnnotations(Utf8JsonWriter json, IEnumerable<KeyValuePair<string, string>> annotations)
     {
-        KeyValuePair<string, string>[] all = [.. annotations.OrderBy(static one => one.Key, StringComparer.Ordinal)];
+        KeyValuePair<string, string>[] all = [.. annotations.OrderBy(static pair => pair.Key, StringComparer.Ordinal)];
         if (all.Length > 0)
         {
             json.WriteStartObject("annotations");
-            Array.ForEach(all, one => json.WriteString(one.Key, one.Value));
+            Array.ForEach(all, pair => json.WriteString(pair.Key, pair.Value));
             json.WriteEndObject();
         }
     }

@@ -41,7 +41,7 @@ internal sealed class AuditPolicy
             YamlReader.CopyTo(new JsonWriter(json), text);
             AuditPolicy policy = JsonSerializer.Deserialize(json.Written, AuditJson.Default.AuditPolicy) ?? new();
             policy.UnknownField = FindUnknownField(json.Written);
-            return policy.FindFault() is { } fault ? throw Invalid(fault) : policy;
+            return policy.FindError() is { } error ? throw Invalid(error) : policy;
         }
         catch (JsonException exception)
         {
@@ -80,13 +80,13 @@ internal sealed class AuditPolicy
         }
     }
 
-    private static FormatException Invalid(string fault) => new($"the audit policy is invalid: {fault}");
+    private static FormatException Invalid(string error) => new($"the audit policy is invalid: {error}");
 
-    private string? FindFault() => (ApiVersion, Kind) != (Version, "Policy")
+    private string? FindError() => (ApiVersion, Kind) != (Version, "Policy")
         ? $"expected apiVersion {Version} and kind Policy, found \"{ApiVersion}\" and \"{Kind}\""
         : Rules is null or [] ? "it has no rules"
-        : (from one in Rules.Index()
-           let fault = (one.Item ?? new()).FindFault()
-           where fault is not null
-           select $"rules[{one.Index}]: {fault}").FirstOrDefault();
+        : (from item in Rules.Index()
+           let error = (item.Item ?? new()).FindError()
+           where error is not null
+           select $"rules[{item.Index}]: {error}").FirstOrDefault();
 }

@@ -42,13 +42,15 @@ internal sealed class AuditRule
             : Any(Paths, path => !request.IsResource && Matches(path, request.Path)));
 
     /// <summary>Null if nothing is wrong (apiserver, pkg/apis/audit/validation).</summary>
-    public string? FindFault() => Level is null ? "level is missing"
+    public string? FindError() => Level is null ? "level is missing"
         : IsForResources && Paths?.Length > 0 ? "it cannot be for both resources and nonResourceURLs"
         : Paths?.Any(static path => path != "*" && (path is not ['/', ..] || path[..^1].Contains('*'))) == true
             ? "nonResourceURLs begin with /, and have * only at their end"
-        : Resources?.Any(static one => one is null or { Resources: null or [], ResourceNames.Length: > 0 }) == true
+        : Resources?.Any(static resources => resources is null or { Resources: null or [], ResourceNames.Length: > 0 })
+            == true
             ? "resourceNames need at least one resource"
-        : Resources?.Any(static one => one.Group?.Length > 0 && Names.FaultsOfSubdomain(one.Group).Count > 0) == true
+        : Resources?.Any(static resources => resources.Group?.Length > 0
+            && Names.FaultsOfSubdomain(resources.Group).Count > 0) == true
             ? "a group is a name such as apps, without a version"
         : null;
 

@@ -52,9 +52,9 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         while (await _waiting.Reader.WaitToReadAsync(CancellationToken.None))
         {
             List<byte[]> batch = await GatherAsync();
-            if (await SendAsync(batch, deadline.Token) is { } fault)
+            if (await SendAsync(batch, deadline.Token) is { } error)
             {
-                Lost(batch.Count, fault);
+                Lost(batch.Count, error);
             }
         }
     }
@@ -103,10 +103,10 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         byte[] list = ListOf(batch);
         for (int tries = 1; ; tries++)
         {
-            (string? fault, bool isTransient) = await PostAsync(list, deadline);
+            (string? error, bool isTransient) = await PostAsync(list, deadline);
             if (!isTransient || tries == TriesMax || deadline.IsCancellationRequested)
             {
-                return fault;
+                return error;
             }
 
             await Task.Delay(RetryDelays.AfterFailure * (1 << (tries - 1)), time, deadline).ConfigureAwait(
@@ -114,7 +114,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         }
     }
 
-    private async Task<(string? Fault, bool MayPass)> PostAsync(byte[] list, CancellationToken deadline)
+    private async Task<(string? Error, bool MayPass)> PostAsync(byte[] list, CancellationToken deadline)
     {
         using var timeout = new CancellationTokenSource(ResponseTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, deadline);

@@ -20,7 +20,7 @@ internal sealed class RequestSeries
     private readonly KeyValuePair<string, object?>[] _labels;
     private readonly Histogram<double> _seconds;
     private readonly UpDownCounter<long>? _running;
-    private readonly ConcurrentDictionary<int, Counter<long>> _answers = new();
+    private readonly ConcurrentDictionary<int, Counter<long>> _responses = new();
 
     public RequestSeries(Meter meter, RequestLabels labels)
     {
@@ -54,7 +54,7 @@ internal sealed class RequestSeries
     {
         _running?.Add(-1);
         _seconds.Record(elapsed.TotalSeconds);
-        _answers.GetOrAdd(code, static (code, series) => series.CreateCounter(code), this).Add(1);
+        _responses.GetOrAdd(code, static (code, series) => series.CreateCounter(code), this).Add(1);
     }
 
     private Counter<long> CreateCounter(int code) => _meter.CreateCounter<long>(

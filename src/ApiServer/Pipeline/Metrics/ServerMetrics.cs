@@ -42,7 +42,7 @@ internal sealed class ServerMetrics : IDisposable
     }
 
     /// <summary>Renders all metrics.</summary>
-    public Answer Describe() => new DocumentAnswer(Encoding.UTF8.GetBytes(_exporter.Render()))
+    public Response Describe() => new DocumentResponse(Encoding.UTF8.GetBytes(_exporter.Render()))
     {
         ContentType = PrometheusExporter.ContentType,
     };

@@ -22,15 +22,15 @@ internal sealed class AuthorizationStage
         Sources = new AuthenticationSources(options.Access, options.Certificates.Clients, time, logger);
         _chain = AuthorizerChain.Create(options.Access, time, logger);
         _time = time;
-        Rbac = new PolicyView(storage.Objects, storage.BuiltIn, time, logger);
+        Rbac = new RbacCache(storage.Objects, storage.BuiltIn, time, logger);
         Nodes = new NodeGraph(storage.Objects, storage.BuiltIn, logger);
-        var nodeAuthorizer = new NodeAuthorizer(Nodes, storage.Objects, storage.Hub);
+        var nodeAuthorizer = new NodeAuthorizer(Nodes, storage.Objects, storage.Cacher);
         Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain);
     }
 
     public AuthenticationSources Sources { get; }
 
-    public PolicyView Rbac { get; }
+    public RbacCache Rbac { get; }
 
     public NodeGraph Nodes { get; }
 

@@ -18,7 +18,7 @@ namespace Keelson.ApiServer.Pipeline.Stages;
 /// The admission that users add, in upstream's order: mutating webhooks, policies, validating webhooks. None of them
 /// sees the objects that configure them, so an administrator can always remove one that is broken.
 /// </summary>
-internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
+internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
 {
     private readonly MatchServices _services;
     private readonly WebhookEvents _events;
@@ -39,7 +39,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     /// <inheritdoc cref="ApiServerOptions.ChecksPolicyTypes"/>
     public bool ChecksTypes { get; init; }
 
-    public IObjectFollower Follower => new ObjectFollowers(
+    public ICacheListener Listener => new CacheListeners(
         _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
 
     public IWriteObserver[] Observers =>
@@ -54,7 +54,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
     public IAdmissionPlugin[] After(IAdmissionPlugin[] builtIn)
     {
         _builtIn = new AdmissionChain(builtIn);
-        return [.. builtIn, new ParameterAccess(_services, _policies.Policies), this, new RepeatedOwners()];
+        return [.. builtIn, new ParameterAccess(_services, _policies.Policies), this, new DuplicateOwnerReferences()];
     }
 
     public Task RunAsync(ObjectWriter writer, ServerLoops loops) => Task.WhenAll(
@@ -62,30 +62,32 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, ISubmissionReview
         ChecksTypes ? loops.RunAsync(stop => _statuses.RunAsync(writer, stop)) : Task.CompletedTask);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
-        Mutates && Submit(request) is { } submission ? _webhooks.MutateAsync(submission, _builtIn) : default;
+        Mutates && Submit(request) is { } attributes ? _webhooks.MutateAsync(attributes, _builtIn) : default;
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
-        Validates && Submit(request) is { } submission ? ValidateAsync(submission) : default;
+        Validates && Submit(request) is { } attributes ? ValidateAsync(attributes) : default;
 
-    public async ValueTask<StatusError?> ReviewAsync(Submission submission)
+    public async ValueTask<StatusError?> ReviewAsync(AdmissionAttributes attributes)
     {
-        if (submission.Value is KubernetesObject sent)
+        if (attributes.Value is KubernetesObject sent)
         {
             ObjectDefaults.Apply(sent);
         }
 
-        return (Mutates ? await _webhooks.MutateAsync(submission, _builtIn) : null)
-            ?? (Validates ? await ValidateAsync(submission) : null);
+        return (Mutates ? await _webhooks.MutateAsync(attributes, _builtIn) : null)
+            ?? (Validates ? await ValidateAsync(attributes) : null);
     }
 
-    private static Submission? Submit(AdmissionRequest request) =>
-        request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group ? null : Submission.Of(request);
+    private static AdmissionAttributes? Submit(AdmissionRequest request) =>
+        request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group
+            ? null
+            : AdmissionAttributes.Of(request);
 
-    private async ValueTask<StatusError?> ValidateAsync(Submission submission)
+    private async ValueTask<StatusError?> ValidateAsync(AdmissionAttributes attributes)
     {
-        var inspection = new Inspection(submission, _services);
+        var inspection = new Inspection(attributes, _services);
         StatusError? refusal = await _policies.ValidateAsync(inspection) ?? await _webhooks.ValidateAsync(inspection);
-        if (refusal is not null && submission.Attempt is { ReliesOnCache: true } attempt
+        if (refusal is not null && attributes.Attempt is { ReliesOnCache: true } attempt
             && await IsCurrentAsync(attempt))
         {
             attempt.MarkFinal();

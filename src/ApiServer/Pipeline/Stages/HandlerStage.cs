@@ -10,8 +10,8 @@ namespace Keelson.ApiServer.Pipeline.Stages;
 /// <summary>The last stage: the handlers of all paths, with their connections to nodes and aggregated APIs.</summary>
 internal sealed class HandlerStage : IAsyncDisposable
 {
-    private readonly ProxyVerb _proxy;
-    private readonly NodeReadings _readings;
+    private readonly ProxyHandler _proxy;
+    private readonly NodeScraper _readings;
 
     public HandlerStage(ServerContext context, StorageStage storage, AdmissionStage admission, FilterStage filters)
     {
@@ -24,21 +24,21 @@ internal sealed class HandlerStage : IAsyncDisposable
         Aggregator = new Aggregator(aggregation, context.Names);
         admission.Writer.AddObservers(Aggregator);
         Nodes = new NodeClient(options.Certificates.NodeClientTls()) { TrustsUnknown = options.TrustsUnknownNodes };
-        _proxy = new ProxyVerb(new ObjectReader(storage.Objects), context.Names, Nodes, options.ProxyConnect);
-        _readings = new NodeReadings(Nodes.ReadSummaryAsync, time, logger);
-        var services = new VerbServices(storage.Objects, storage.Hub, admission.Writer, time)
+        _proxy = new ProxyHandler(new ObjectReader(storage.Objects), context.Names, Nodes, options.ProxyConnect);
+        _readings = new NodeScraper(Nodes.ReadSummaryAsync, time, logger);
+        var services = new HandlerServices(storage.Objects, storage.Cacher, admission.Writer, time)
         {
             Tokens = new TokenIssuer(storage.Objects, filters.Signer, time),
             Review = admission.Dynamic,
             Nodes = Nodes,
             Proxy = _proxy,
         };
-        var resources = new ResourceVerbs(storage.BuiltIn, services);
+        var resources = new ResourceHandlers(storage.BuiltIn, services);
         Dispatcher = new Dispatcher(storage.Kinds, services, resources, filters.Reviews)
         {
             Aggregator = Aggregator,
             Definitions = admission.Definitions.Catalog,
-            Usage = new UsageApi(services, storage.BuiltIn, _readings),
+            Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };
     }
 

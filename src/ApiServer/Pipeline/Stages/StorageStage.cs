@@ -20,14 +20,14 @@ internal sealed class StorageStage
         Kinds = new KindCatalog(BuiltIn);
         Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
         Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
-        Hub = new EventHub(Objects, BuiltIn.All, time, logger) { WindowBytesMax = options.EventWindowBytes };
-        Kinds.Withdrawn += Hub.Keep;
+        Cacher = new Cacher(Objects, BuiltIn.All, time, logger) { WindowBytesMax = options.EventWindowBytes };
+        Kinds.Withdrawn += Cacher.Keep;
         Counts = new ObjectCounts(context.Meter, Objects, Kinds);
         Compactor = new HistoryCompactor(store, time, logger)
         {
             Interval = options.CompactionInterval,
             BytesMax = options.HistoryBytesMax,
-            Written = () => Hub.WrittenBytes,
+            Written = () => Cacher.WrittenBytes,
         };
     }
 
@@ -42,7 +42,7 @@ internal sealed class StorageStage
 
     public ObjectStorage Objects { get; }
 
-    public EventHub Hub { get; }
+    public Cacher Cacher { get; }
 
     public ObjectCounts Counts { get; }
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 
@@ -32,8 +32,8 @@ internal sealed record AppliedConfiguration(JsonElement Value, bool Forces)
 
         JsonElement value = JsonValues.Write(json => Documents.Write(json, body));
         string fullName = $"{TextOf(metadata, "namespace")}/{TextOf(metadata, "name")}";
-        return ValueCheck.FaultOf(value, MergeType.Of(kind.Schema)) is { } fault
-            ? new StatusError(500, "", $"failed to create typed patch object ({fullName}; {type}): {fault}")
+        return ValueCheck.Validate(value, MergeType.Of(kind.Schema)) is { } error
+            ? new StatusError(500, "", $"failed to create typed patch object ({fullName}; {type}): {error}")
             : new AppliedConfiguration(value, forces);
     }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Keelson.ApiServer.Requests;
+using Keelson.Objects.ManagedFields;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Owners;
 
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
@@ -15,17 +15,18 @@ internal static class ApplyConflicts
     /// </summary>
     private const int CharactersMax = 256 * 1024;
 
-    public static StatusError Refuse(List<(OwnerName Owner, FieldSet Fields)> conflicts)
+    public static StatusError Refuse(List<(ManagerId Manager, FieldSet Fields)> conflicts)
     {
-        int count = conflicts.Sum(static one => one.Fields.Count());
+        int count = conflicts.Sum(static conflict => conflict.Fields.Count());
         List<StatusCause> causes = [];
         var lines = new StringBuilder();
-        foreach ((string owner, FieldSet fields) in conflicts.Select(static one => (one.Owner.ToString(), one.Fields))
-            .OrderBy(static one => one.Item1, StringComparer.Ordinal)
+        foreach ((string manager, FieldSet fields) in conflicts.Select(
+            static conflict => (conflict.Manager.ToString(), conflict.Fields))
+            .OrderBy(static entry => entry.Item1, StringComparer.Ordinal)
             .TakeWhile(_ => lines.Length < CharactersMax))
         {
-            string message = $"conflict with {owner}";
-            lines.Append(lines.Length > 0 ? "\n" : "").Append("conflicts with ").Append(owner).Append(':');
+            string message = $"conflict with {manager}";
+            lines.Append(lines.Length > 0 ? "\n" : "").Append("conflicts with ").Append(manager).Append(':');
             Visit(fields, new StringBuilder(), path =>
             {
                 causes.Add(new StatusCause { Reason = "FieldManagerConflict", Message = message, Field = path });

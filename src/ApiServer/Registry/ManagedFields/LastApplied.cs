@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Keelson.Objects.Json;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
@@ -31,14 +31,14 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
     /// <summary>
     /// The other versions that owners use. Owners in a version that the kind no longer has are dropped.
     /// </summary>
-    public IReadOnlyList<KindDescription> OtherVersionsOf(OwnerList owners)
+    public IReadOnlyList<KindDescription> OtherVersionsOf(ManagerList managers)
     {
         HashSet<string>? names = null;
-        foreach (Owner owner in owners.All)
+        foreach (ManagerEntry manager in managers.All)
         {
-            if (owner.ApiVersion != ApiVersion)
+            if (manager.ApiVersion != ApiVersion)
             {
-                (names ??= []).Add(owner.ApiVersion);
+                (names ??= []).Add(manager.ApiVersion);
             }
         }
 
@@ -47,9 +47,9 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
             return [];
         }
 
-        KindDescription[] known = [.. names.Select(request.Kind.Form.FindVersion).OfType<KindDescription>()];
+        KindDescription[] known = [.. names.Select(request.Kind.Codec.FindVersion).OfType<KindDescription>()];
         names.ExceptWith(known.Select(static kind => kind.ApiVersion));
-        owners.Forget(names);
+        managers.Forget(names);
         return known;
     }
 
@@ -77,5 +77,5 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
     }
 
     private ValueTask<ApiResult<KubernetesObject>> ConvertAsync(KubernetesObject value, KindDescription target) =>
-        request.Kind.Form.ToVersionAsync(value, target, request.Cancellation);
+        request.Kind.Codec.ToVersionAsync(value, target, request.Cancellation);
 }

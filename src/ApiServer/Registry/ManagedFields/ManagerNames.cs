@@ -19,15 +19,15 @@ internal static class ManagerNames
 
         var name = new StringBuilder();
         int bytes = 0;
-        foreach (Rune one in userAgent.EnumerateRunes())
+        foreach (Rune rune in userAgent.EnumerateRunes())
         {
-            bytes += Rune.IsControl(one) ? 0 : one.Utf8SequenceLength;
-            if (one.Value == '/' || bytes > BytesMax)
+            bytes += Rune.IsControl(rune) ? 0 : rune.Utf8SequenceLength;
+            if (rune.Value == '/' || bytes > BytesMax)
             {
                 break;
             }
 
-            name.Append(Rune.IsControl(one) ? "" : one.ToString());
+            name.Append(Rune.IsControl(rune) ? "" : rune.ToString());
         }
 
         return name.Length > 0 ? name.ToString() : "unknown";

@@ -1,4 +1,4 @@
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 
 namespace Keelson.ApiServer.Registry.ManagedFields;
 

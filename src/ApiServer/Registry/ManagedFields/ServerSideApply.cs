@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
-using Keelson.Objects.Owners;
+using Keelson.Objects.ManagedFields;
 
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
@@ -17,7 +17,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
     /// <summary>Counts as owned, so that the metadata is not pruned when its last label is removed.</summary>
     private static readonly FieldSet Name = FieldSet.OfPaths("metadata.name");
 
-    private readonly OwnerName _name = new(write.Manager, write.Subresource, UpdatedVersion: null);
+    private readonly ManagerId _name = new(write.Manager, write.Subresource, UpdatedVersion: null);
 
     /// <param name="stored">Null if the object is to be created.</param>
     public async ValueTask<ApiResult<KubernetesObject>> RunAsync(KubernetesObject? stored)
@@ -34,21 +34,21 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
     private async ValueTask<ApiResult<KubernetesObject>> MergeAsync(KubernetesObject before)
     {
-        OwnerList owners = OwnersOf(before);
-        IReadOnlyList<KindDescription> others = write.OtherVersionsOf(owners);
+        ManagerList managers = ManagersOf(before);
+        IReadOnlyList<KindDescription> others = write.OtherVersionsOf(managers);
         KindDescription[] versions = [write.Kind, .. others];
-        Owner? last = owners.Find(_name);
-        var own = new Owner(_name, write.ApiVersion)
+        ManagerEntry? last = managers.Find(_name);
+        var own = new ManagerEntry(_name, write.ApiVersion)
         {
             Fields = write.Filter.Apply(ValueFields.Of(applied.Value, write.Type)),
             Time = last?.Time,
         };
-        owners.Put(own);
+        managers.Put(own);
         JsonElement live = JsonValues.Of(before);
         ApiResult<JsonElement> next = ValueMerge.Of(live, applied.Value, write.Type);
         if (last is not null && (last.ApiVersion != own.ApiVersion || !last.Fields.Except(own.Fields).IsEmpty))
         {
-            next = await PruneAsync(next.Value, last, owners, versions);
+            next = await PruneAsync(next.Value, last, managers, versions);
             // Pruning also takes an object or list that the manager now states as empty.
             next = next.IsOK ? ValueMerge.Of(next.Value, applied.Value, write.Type) : next;
         }
@@ -60,8 +60,8 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
         FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
-        List<(OwnerName Owner, FieldSet Fields)> conflicts =
-            owners.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
+        List<(ManagerId Manager, FieldSet Fields)> conflicts =
+            managers.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
         foreach (KindDescription version in others)
         {
             ApiResult<FieldChanges> there = await write.CompareAsync(before, value, version);
@@ -71,7 +71,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
             }
 
             conflicts.AddRange(
-                owners.RemoveChanged(version.ApiVersion, there.Value, MergeType.Of(version.Schema), _name));
+                managers.RemoveChanged(version.ApiVersion, there.Value, MergeType.Of(version.Schema), _name));
         }
 
         if (Refuse(conflicts, before, live) is { } refusal)
@@ -80,36 +80,36 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         own.Time = JsonValues.AreEqual(live, next.Value) ? own.Time : write.Now;
-        value.Metadata.ManagedFields = owners.ToEntries();
+        value.Metadata.ManagedFields = managers.ToEntries();
         LastApplied.Renew(value, applied, write);
         return value;
     }
 
-    private OwnerList OwnersOf(KubernetesObject before)
+    private ManagerList ManagersOf(KubernetesObject before)
     {
-        OwnerList owners;
+        ManagerList managers;
         try
         {
-            owners = OwnerList.ReadWhole(before.Metadata.ManagedFields);
+            managers = ManagerList.ReadWhole(before.Metadata.ManagedFields);
         }
         catch (ObjectFormatException)
         {
             // Earlier releases stored whatever clients sent.
-            owners = new OwnerList();
+            managers = new ManagerList();
         }
 
-        if (owners.Count == 0)
+        if (managers.Count == 0)
         {
-            owners.Update(
-                new OwnerName(BeforeFirstApply, write.Subresource, write.ApiVersion),
+            managers.Update(
+                new ManagerId(BeforeFirstApply, write.Subresource, write.ApiVersion),
                 FieldChanges.Between(write.Blank(), before).Through(write.Filter), write.Type, write.Now);
         }
 
-        return owners;
+        return managers;
     }
 
     private StatusError? Refuse(
-        List<(OwnerName Owner, FieldSet Fields)> conflicts, KubernetesObject before, JsonElement live)
+        List<(ManagerId Manager, FieldSet Fields)> conflicts, KubernetesObject before, JsonElement live)
     {
         if (conflicts.Count == 0 || applied.Forces)
         {
@@ -117,14 +117,14 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         FieldSet inherited = LastApplied.FieldsOf(before, live, write);
-        conflicts = conflicts.ConvertAll(one => (one.Owner, one.Fields.Except(inherited)));
-        conflicts.RemoveAll(static one => one.Fields.IsEmpty);
+        conflicts = conflicts.ConvertAll(conflict => (conflict.Manager, conflict.Fields.Except(inherited)));
+        conflicts.RemoveAll(static conflict => conflict.Fields.IsEmpty);
         return conflicts.Count == 0 ? null : ApplyConflicts.Refuse(conflicts);
     }
 
     /// <summary>Each owner's fields are looked for in the version in which they are named.</summary>
     private async ValueTask<ApiResult<JsonElement>> PruneAsync(
-        JsonElement merged, Owner last, OwnerList owners, KindDescription[] versions)
+        JsonElement merged, ManagerEntry last, ManagerList managers, KindDescription[] versions)
     {
         KindDescription used = Array.Find(versions, version => version.ApiVersion == last.ApiVersion)!;
         MergeType type = MergeType.Of(used.Schema);
@@ -147,7 +147,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
             }
 
             MergeType there = MergeType.Of(version.Schema);
-            FieldSet owned = ValueFields.Fit(owners.OwnedIn(version.ApiVersion), there).Union(Name);
+            FieldSet owned = ValueFields.Fit(managers.OwnedIn(version.ApiVersion), there).Union(Name);
             (pruned, at) = (pruning.Restore(all.Value, rest.Value, owned, there), version);
         }
 

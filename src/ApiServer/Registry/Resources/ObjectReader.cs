@@ -13,7 +13,7 @@ internal sealed class ObjectReader(ObjectStorage storage)
         ApiResult<KeyResult> read = await storage.ReadAsync(ObjectKeys.Of(kind, ns, name), cancellation);
         return !read.IsOK ? read.Error
             : read.Value.Stored is { } stored
-                ? new StoredForm(kind).Decode(stored.Value.Span, stored.ModRevision)
+                ? new StorageCodec(kind).Decode(stored.Value.Span, stored.ModRevision)
             : StatusErrors.NotFound(kind, name);
     }
 }

@@ -38,7 +38,7 @@ internal class ObjectStrategy
     public string? NameUse { get; init; }
 
     /// <summary>Checks a name; empty if it is valid.</summary>
-    public Func<string, IReadOnlyList<string>> FaultsOfName { get; init; } = Names.FaultsOfSubdomain;
+    public Func<string, IReadOnlyList<string>> ErrorsOfName { get; init; } = Names.FaultsOfSubdomain;
 
     /// <summary>Prepares a new object before validation: removes what clients may not set.</summary>
     /// <param name="value">With name, uid and creation time.</param>
@@ -78,11 +78,11 @@ internal class ObjectStrategy
     {
         if (before is null || subresource.Length == 0)
         {
-            return KindRules.Check(value, before, FaultsOfName);
+            return KindRules.Check(value, before, ErrorsOfName);
         }
 
-        return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } faults
-            ? faults
+        return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } errors
+            ? errors
             : CheckSubresource(subresource, value, before);
     }
 
@@ -127,10 +127,10 @@ internal class ObjectStrategy
 
     /// <summary>Warnings for the user who created this object.</summary>
     public virtual IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
-        NameUse is null || Names.FaultsOfDnsLabel(value.Metadata.Name) is not { Count: > 0 } faults
+        NameUse is null || Names.FaultsOfDnsLabel(value.Metadata.Name) is not { Count: > 0 } errors
             ? []
             : [$"metadata.name: this is used in {NameUse}, which can result in surprising behavior; a DNS label is "
-                + $"recommended: [{string.Join(", ", faults)}]"];
+                + $"recommended: [{string.Join(", ", errors)}]"];
 
     /// <summary>Warnings about a deletion's options.</summary>
     public virtual IEnumerable<string> WarnOnDelete(Objects.MetaV1.DeleteOptions options) => [];

@@ -16,7 +16,7 @@ internal abstract class ObjectView
         Served = new ServedKind(served, ObjectStrategy.Default, this);
         if (stored is not null)
         {
-            stored.Form.OlderView = this;
+            stored.Codec.OlderView = this;
         }
     }
 
@@ -43,7 +43,7 @@ internal abstract class ObjectView
         }
 
         KubernetesObject value = FromStored(written.Value.Value);
-        var stored = new StoredObject(Served, StoredForm.Encode(value), written.Value.Stored.Revision);
+        var stored = new StoredObject(Served, StorageCodec.Encode(value), written.Value.Stored.Revision);
         return written.Value with { Stored = stored, Value = value };
     }
 }

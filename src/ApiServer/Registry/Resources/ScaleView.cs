@@ -18,11 +18,11 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     public static readonly ScaleView Instance = new();
 
     /// <summary>Null unless the object is a custom one that does not say how many replicas it wants.</summary>
-    public static StatusError? FaultOf(KubernetesObject value) =>
+    public static StatusError? Validate(KubernetesObject value) =>
         value is CustomObject { Kind.Custom.Scale.SpecReplicasPath: var path } custom
-        && DottedPaths.ReadNumber(custom.Content, path) is (null, var fault)
+        && DottedPaths.ReadNumber(custom.Content, path) is (null, var error)
             ? new StatusError(500, "InternalError", "Internal error occurred: "
-                + (fault ?? $"the spec replicas field \"{path}\" does not exist"))
+                + (error ?? $"the spec replicas field \"{path}\" does not exist"))
             : null;
 
     public override KubernetesObject FromStored(KubernetesObject value)

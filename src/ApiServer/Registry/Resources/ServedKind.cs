@@ -17,7 +17,7 @@ internal sealed class ServedKind(KindDescription description, ObjectStrategy str
     /// <summary>The warning for clients of a deprecated kind; else empty.</summary>
     public string Deprecation { get; init; } = "";
 
-    public StoredForm Form { get; init; } = new(description, view);
+    public StorageCodec Codec { get; init; } = new(description, view);
 
     /// <summary>The kind is no longer served, and its watches end.</summary>
     public bool IsWithdrawn => _isWithdrawn;
@@ -31,7 +31,7 @@ internal sealed class ServedKind(KindDescription description, ObjectStrategy str
     /// <summary>An object of this custom kind in another of its versions.</summary>
     public ValueTask<ApiResult<KubernetesObject>> ConvertAsync(
         KubernetesObject value, ServedKind target, CancellationToken cancellation) =>
-        ((CustomForm)Form).Versions.ConvertAsync((CustomObject)value, target.Description, cancellation);
+        ((CustomStorageCodec)Codec).Versions.ConvertAsync((CustomObject)value, target.Description, cancellation);
 
     /// <summary>The form of objects at a subresource's path; null for the main one.</summary>
     public ObjectView? ViewOf(string subresource) => subresource == "scale" ? ScaleView.Instance : view;

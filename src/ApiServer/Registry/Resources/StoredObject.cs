@@ -9,8 +9,8 @@ namespace Keelson.ApiServer.Registry.Resources;
 internal readonly record struct StoredObject(ServedKind Kind, ReadOnlyMemory<byte> Value, Revision Revision)
 {
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
-    public KubernetesObject Decode() => Kind.Form.Decode(Value.Span, Revision);
+    public KubernetesObject Decode() => Kind.Codec.Decode(Value.Span, Revision);
 
-    /// <inheritdoc cref="StoredForm.DecodeForTable"/>
-    public KubernetesObject DecodeForTable() => Kind.Form.DecodeForTable(Value.Span, Revision);
+    /// <inheritdoc cref="StorageCodec.DecodeForTable"/>
+    public KubernetesObject DecodeForTable() => Kind.Codec.DecodeForTable(Value.Span, Revision);
 }

@@ -47,7 +47,7 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     public Func<ValueTask<StatusError?>>? AuthorizeCreation { get; init; }
 
     /// <summary>Takes warnings for the client; null if there is none.</summary>
-    public AnswerWarnings? Warnings { get; init; }
+    public ResponseWarnings? Warnings { get; init; }
 
     /// <summary>Takes annotations for the audit log; null if the request is not recorded.</summary>
     public AuditNotes? Audit { get; init; }

@@ -138,5 +138,5 @@ internal sealed class AddressBook(ObjectStorage storage, StoredObjects<IPAddress
     private ObjectWrite Change(string address, IPAddress? found, IPAddress? next) => new(
         objects.KeyOf("", address),
         StoredObjects<IPAddress>.RevisionOf(found),
-        next is null ? default(ReadOnlyMemory<byte>?) : StoredForm.Encode(next));
+        next is null ? default(ReadOnlyMemory<byte>?) : StorageCodec.Encode(next));
 }

@@ -20,10 +20,10 @@ internal sealed class AddressRanges
     /// <param name="configured">Decide the families while the default ServiceCIDR is missing.</param>
     public AddressRanges(IReadOnlyList<ServiceCIDR> stored, IReadOnlyList<string> configured)
     {
-        ServiceCIDR? first = stored.FirstOrDefault(static one => one.Metadata.Name == DefaultName);
+        ServiceCIDR? first = stored.FirstOrDefault(static cidr => cidr.Metadata.Name == DefaultName);
         IReadOnlyList<string> deciding = first?.Spec.Cidrs is { Count: > 0 } named ? named : configured;
         Families = [.. deciding.Select(ServiceClaims.FamilyOf)];
-        _ready = [.. stored.Where(IsReady).OrderBy(one => one != first).SelectMany(RangesOf)];
+        _ready = [.. stored.Where(IsReady).OrderBy(cidr => cidr != first).SelectMany(RangesOf)];
     }
 
     /// <summary>The IP families of the cluster, the primary one first.</summary>
@@ -65,7 +65,7 @@ internal sealed class AddressRanges
     /// </summary>
     private static bool IsReady(ServiceCIDR value) =>
         value.Metadata.DeletionTimestamp is null
-        && value.Status.Conditions?.Find(static one => one.Type == "Ready")?.Status is null or "True";
+        && value.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.Status is null or "True";
 
     private static IEnumerable<NetworkRange> RangesOf(ServiceCIDR value)
     {

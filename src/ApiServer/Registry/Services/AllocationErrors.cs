@@ -9,14 +9,14 @@ namespace Keelson.ApiServer.Registry.Services;
 internal static class AllocationErrors
 {
     /// <summary>Null if there is no fault.</summary>
-    public static StatusError? Invalid(Service service, FieldFaults faults) =>
-        StatusErrors.InvalidIfAny(service, faults.All);
+    public static StatusError? Invalid(Service service, FieldFaults errors) =>
+        StatusErrors.InvalidIfAny(service, errors.All);
 
     public static StatusError Invalid(Service service, FieldPath field, FieldValue value, string why)
     {
-        var faults = new FieldFaults();
-        faults.Invalid(field, value, why);
-        return Invalid(service, faults)!;
+        var errors = new FieldFaults();
+        errors.Invalid(field, value, why);
+        return Invalid(service, errors)!;
     }
 
     public static StatusError Internal(string why) =>

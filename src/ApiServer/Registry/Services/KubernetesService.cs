@@ -36,8 +36,8 @@ internal sealed class KubernetesService(
         // A slice has one port and one family. The newest server decides, since it may replace one that has crashed.
         List<string> addresses =
         [
-            .. servers.Where(one => one.Port == newest.Port && one.AddressFamily == newest.AddressFamily)
-                .Select(static one => one.Address.ToString()).Order(StringComparer.Ordinal),
+            .. servers.Where(endpoint => endpoint.Port == newest.Port && endpoint.AddressFamily == newest.AddressFamily)
+                .Select(static endpoint => endpoint.Address.ToString()).Order(StringComparer.Ordinal),
         ];
         return await EnsureServiceAsync(newest.Port, cancellation)
             ?? await endpoints.EnsureAsync(
@@ -58,7 +58,7 @@ internal sealed class KubernetesService(
     };
 
     private static ServicePort? FindStalePort(Service service, int port) =>
-        service.Spec.Ports?.Find(one => one.Name == PortName && one.TargetPort.Number != port);
+        service.Spec.Ports?.Find(candidate => candidate.Name == PortName && candidate.TargetPort.Number != port);
 
     private static Service Retarget(Service service, int port)
     {

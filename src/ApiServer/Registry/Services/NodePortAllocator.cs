@@ -116,8 +116,8 @@ internal sealed class NodePortAllocator(PortRange range, HashSet<int> taken, Fun
         ServicePort port = service.Spec.Ports![index];
         if (port.NodePort != 0)
         {
-            return Take(port.NodePort) is { } fault
-                ? AllocationErrors.Invalid(service, Ports.At(index).Child("nodePort"), port.NodePort, fault)
+            return Take(port.NodePort) is { } error
+                ? AllocationErrors.Invalid(service, Ports.At(index).Child("nodePort"), port.NodePort, error)
                 : null;
         }
 
@@ -129,9 +129,9 @@ internal sealed class NodePortAllocator(PortRange range, HashSet<int> taken, Fun
     {
         if (spec.HealthCheckNodePort != 0)
         {
-            return Take(spec.HealthCheckNodePort) is { } fault
+            return Take(spec.HealthCheckNodePort) is { } error
                 ? AllocationErrors.Internal(
-                    $"failed to allocate requested HealthCheck NodePort {spec.HealthCheckNodePort}: {fault}")
+                    $"failed to allocate requested HealthCheck NodePort {spec.HealthCheckNodePort}: {error}")
                 : null;
         }
 

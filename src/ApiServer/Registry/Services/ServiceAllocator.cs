@@ -43,9 +43,9 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
         }
 
         ServiceFields.Align(service.Spec, before ?? new ServiceSpec());
-        var faults = new FieldFaults();
-        new ServiceFamilies(known.Value.Families).Decide(service.Spec, before, faults);
-        return AllocationErrors.Invalid(service, faults)
+        var errors = new FieldFaults();
+        new ServiceFamilies(known.Value.Families).Decide(service.Spec, before, errors);
+        return AllocationErrors.Invalid(service, errors)
             ?? await AssignAddressesAsync(service, before, known.Value, request)
             ?? await AssignPortsAsync(service, before, request);
     }

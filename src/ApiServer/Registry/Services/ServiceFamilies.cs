@@ -22,8 +22,8 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
 
     /// <param name="spec">Of a type that has addresses.</param>
     /// <param name="before">Null for a new service.</param>
-    /// <param name="faults">Receives why the cluster cannot have this service.</param>
-    public void Decide(ServiceSpec spec, ServiceSpec? before, FieldFaults faults)
+    /// <param name="errors">Receives why the cluster cannot have this service.</param>
+    public void Decide(ServiceSpec spec, ServiceSpec? before, FieldFaults errors)
     {
         if (before is not null && IsUnchanged(spec, before))
         {
@@ -32,20 +32,20 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         }
 
         spec.IpFamilyPolicy ??= before?.IpFamilyPolicy ?? (IsHeadlessSelectorless(spec) ? Require : Single);
-        CheckForm(spec, faults);
-        if (faults.Count == 0)
+        CheckForm(spec, errors);
+        if (errors.Count == 0)
         {
-            Reduce(spec, before, faults);
-            CheckSingle(spec, faults);
-            Infer(spec, faults);
+            Reduce(spec, before, errors);
+            CheckSingle(spec, errors);
+            Infer(spec, errors);
         }
 
-        if (faults.Count == 0 && !IsHeadlessSelectorless(spec))
+        if (errors.Count == 0 && !IsHeadlessSelectorless(spec))
         {
-            CheckConfigured(spec, faults);
+            CheckConfigured(spec, errors);
         }
 
-        if (faults.Count == 0)
+        if (errors.Count == 0)
         {
             Fill(spec);
         }
@@ -63,18 +63,18 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         && (spec.IpFamilies is not { Count: > 0 } || ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies))
         && (spec.IpFamilyPolicy ?? before.IpFamilyPolicy) == before.IpFamilyPolicy;
 
-    private static void CheckForm(ServiceSpec spec, FieldFaults faults)
+    private static void CheckForm(ServiceSpec spec, FieldFaults errors)
     {
         if (spec.IpFamilyPolicy is not (Single or Prefer or Require))
         {
-            faults.NotSupported(Policy, spec.IpFamilyPolicy, Prefer, Require, Single);
+            errors.NotSupported(Policy, spec.IpFamilyPolicy, Prefer, Require, Single);
         }
 
-        ServiceAddressRules.Check(spec, faults);
+        ServiceAddressRules.Check(spec, errors);
     }
 
     /// <summary>Only setting the policy to SingleStack releases the second family.</summary>
-    private static void Reduce(ServiceSpec spec, ServiceSpec? before, FieldFaults faults)
+    private static void Reduce(ServiceSpec spec, ServiceSpec? before, FieldFaults errors)
     {
         if (before is null)
         {
@@ -90,29 +90,29 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
 
         if (spec.ClusterIPs is [_] && before.ClusterIPs is [_, _])
         {
-            faults.Invalid(Policy, spec.IpFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP");
+            errors.Invalid(Policy, spec.IpFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP");
         }
 
         if (spec.IpFamilies is [_] && before.IpFamilies is [_, _])
         {
-            faults.Invalid(Policy, spec.IpFamilyPolicy, "must be 'SingleStack' to release the secondary IP family");
+            errors.Invalid(Policy, spec.IpFamilyPolicy, "must be 'SingleStack' to release the secondary IP family");
         }
     }
 
     private static List<string>? FirstIfUnchanged(List<string>? value, List<string>? before) =>
         value is [var first, _] && ServiceFields.AreEqual(value, before) ? [first] : value;
 
-    private static void CheckSingle(ServiceSpec spec, FieldFaults faults)
+    private static void CheckSingle(ServiceSpec spec, FieldFaults errors)
     {
         const string Dual = "must be 'RequireDualStack' or 'PreferDualStack' when multiple";
         if (spec is { IpFamilyPolicy: Single, ClusterIPs.Count: 2 })
         {
-            faults.Invalid(Policy, Single, $"{Dual} cluster IPs are specified");
+            errors.Invalid(Policy, Single, $"{Dual} cluster IPs are specified");
         }
 
         if (spec is { IpFamilyPolicy: Single, IpFamilies.Count: 2 })
         {
-            faults.Invalid(Policy, Single, $"{Dual} IP families are specified");
+            errors.Invalid(Policy, Single, $"{Dual} IP families are specified");
         }
     }
 
@@ -139,7 +139,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         }
     }
 
-    private void Infer(ServiceSpec spec, FieldFaults faults)
+    private void Infer(ServiceSpec spec, FieldFaults errors)
     {
         List<NetworkAddress> addresses = ServiceClaims.AddressesOf(spec);
         for (int index = spec.IpFamilies?.Count ?? 0; index < addresses.Count; index++)
@@ -148,23 +148,23 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
             spec.IpFamilies = [.. spec.IpFamilies ?? [], family];
             if (!configured.Contains(family))
             {
-                faults.Invalid(Addresses.At(index), spec.ClusterIPs, $"{family} is not configured on this cluster");
+                errors.Invalid(Addresses.At(index), spec.ClusterIPs, $"{family} is not configured on this cluster");
             }
         }
     }
 
-    private void CheckConfigured(ServiceSpec spec, FieldFaults faults)
+    private void CheckConfigured(ServiceSpec spec, FieldFaults errors)
     {
         if (spec.IpFamilyPolicy == Require && configured.Count < 2)
         {
-            faults.Invalid(Policy, Require, "this cluster is not configured for dual-stack services");
+            errors.Invalid(Policy, Require, "this cluster is not configured for dual-stack services");
         }
 
         foreach ((int index, string family) in (spec.IpFamilies ?? []).Index())
         {
             if (!configured.Contains(family))
             {
-                faults.Invalid(Families.At(index), family, "not configured on this cluster");
+                errors.Invalid(Families.At(index), family, "not configured on this cluster");
             }
         }
     }

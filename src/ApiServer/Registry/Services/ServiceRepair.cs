@@ -126,7 +126,7 @@ internal sealed class ServiceRepair(
             }
 
             var write = new ObjectWrite(
-                Services.KeyOf(ns, name), StoredObjects<Service>.RevisionOf(before), StoredForm.Encode(value));
+                Services.KeyOf(ns, name), StoredObjects<Service>.RevisionOf(before), StorageCodec.Encode(value));
             ApiResult<WriteOutcome> outcome = await writer.WriteAsync(write, request);
             if (outcome is not { IsOK: true, Value.Succeeded: false })
             {

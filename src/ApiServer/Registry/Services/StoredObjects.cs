@@ -89,7 +89,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         }
 
         value.Metadata.Generation += before is not null && Kind.Strategy.HasGeneration ? 1 : 0;
-        var write = new ObjectWrite(KeyOf(ns, name), stored?.ModRevision ?? default, StoredForm.Encode(value));
+        var write = new ObjectWrite(KeyOf(ns, name), stored?.ModRevision ?? default, StorageCodec.Encode(value));
         return (await storage.WriteAsync(write, cancellation)).Error;
     }
 
@@ -97,7 +97,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     {
         try
         {
-            return (T)Kind.Form.Decode(stored.Value.Span, stored.ModRevision);
+            return (T)Kind.Codec.Decode(stored.Value.Span, stored.ModRevision);
         }
         catch (ObjectFormatException exception)
         {

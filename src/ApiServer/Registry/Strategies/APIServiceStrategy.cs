@@ -14,7 +14,7 @@ internal sealed class APIServiceStrategy : StatusStrategy<APIService>
         _time = time;
         AllowsUnconditionalUpdate = false;
         StatusUpdatesMetadata = false;
-        FaultsOfName = Names.FaultsOfPathSegment;
+        ErrorsOfName = Names.FaultsOfPathSegment;
     }
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)

@@ -19,7 +19,7 @@ internal static class AppArmorProfiles
         AppArmorProfile? whole = pod.Spec.SecurityContext?.AppArmorProfile;
         List<Container> containers = [.. pod.Spec.InitContainers ?? [], .. pod.Spec.Containers ?? []];
         foreach (Container container in containers.Where(
-            static one => one.SecurityContext?.AppArmorProfile is null))
+            static container => container.SecurityContext?.AppArmorProfile is null))
         {
             if (annotations.TryGetValue(ProfileAnnotationRules.AppArmor + container.Name, out string? text)
                 && ProfileAnnotationRules.ReadAppArmor(text) is { } profile

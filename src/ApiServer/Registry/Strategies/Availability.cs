@@ -29,5 +29,5 @@ internal sealed record Availability(string Status, string Reason, string Message
     }
 
     private static APIServiceCondition? Find(APIService service) =>
-        service.Status.Conditions?.Find(static one => one.Type == Type);
+        service.Status.Conditions?.Find(static condition => condition.Type == Type);
 }

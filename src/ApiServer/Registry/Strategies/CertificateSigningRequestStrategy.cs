@@ -16,7 +16,7 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         : base(static (to, from) => to.Status = from.Status)
     {
         _time = time;
-        FaultsOfName = Names.FaultsOfPathSegment;
+        ErrorsOfName = Names.FaultsOfPathSegment;
     }
 
     /// <summary>Records the user that sends the request; signers rely on it.</summary>
@@ -50,7 +50,7 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         for (int index = 0; index < conditions.Count; index++)
         {
             CertificateSigningRequestCondition sent = conditions[index];
-            conditions[index] = IsDecision(sent) ? old.Find(one => one.Type == sent.Type) ?? sent : sent;
+            conditions[index] = IsDecision(sent) ? old.Find(condition => condition.Type == sent.Type) ?? sent : sent;
         }
 
         FillTimes(conditions, old);
@@ -79,18 +79,18 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
             return KindRules.CheckStatus(value, before);
         }
 
-        var faults = new FieldFaults();
+        var errors = new FieldFaults();
         foreach (CertificateSigningRequestCondition sent in ConditionsOf(value).Where(IsDecision))
         {
             if (!ConditionsOf(before).Exists(old => old.Type == sent.Type))
             {
-                faults.Forbidden(
+                errors.Forbidden(
                     FieldPath.Of("status").Child("conditions"),
                     $"updates may not add a condition of type \"{sent.Type}\"");
             }
         }
 
-        return faults.All;
+        return errors.All;
     }
 
     private static List<CertificateSigningRequestCondition> ConditionsOf(KubernetesObject value) =>

@@ -16,16 +16,16 @@ internal static class KeyPairs
     /// <summary>The algorithms that can be checked: RSA and elliptic curves.</summary>
     private static readonly string[] Algorithms = ["1.2.840.113549.1.1.1", "1.2.840.10045.2.1"];
 
-    public static string? FaultOf(byte[] certificate, byte[] key)
+    public static string? Validate(byte[] certificate, byte[] key)
     {
         string certificateText = Encoding.UTF8.GetString(certificate);
         string keyText = Encoding.UTF8.GetString(key);
-        return FaultOfCertificate(TypesIn(certificateText))
-            ?? FaultOfKey(TypesIn(keyText))
-            ?? FaultOfPair(certificateText, keyText);
+        return ValidateCertificate(TypesIn(certificateText))
+            ?? ValidateKey(TypesIn(keyText))
+            ?? ValidatePair(certificateText, keyText);
     }
 
-    private static string? FaultOfCertificate(List<string> types) =>
+    private static string? ValidateCertificate(List<string> types) =>
         types.Contains(Certificate) ? null
         : types.Count == 0 ? "tls: failed to find any PEM data in certificate input"
         : types is [var only] && only.EndsWith(PrivateKey, StringComparison.Ordinal)
@@ -34,14 +34,14 @@ internal static class KeyPairs
         : $"tls: failed to find \"{Certificate}\" PEM block in certificate input after skipping PEM blocks of the "
             + $"following types: [{string.Join(' ', types)}]";
 
-    private static string? FaultOfKey(List<string> types) =>
+    private static string? ValidateKey(List<string> types) =>
         types.Exists(static type => type.EndsWith(PrivateKey, StringComparison.Ordinal)) ? null
         : types.Count == 0 ? "tls: failed to find any PEM data in key input"
         : types is [Certificate] ? "tls: found a certificate rather than a key in the PEM for the private key"
         : $"tls: failed to find PEM block with type ending in \"{PrivateKey}\" in key input after skipping PEM blocks "
             + $"of the following types: [{string.Join(' ', types)}]";
 
-    private static string? FaultOfPair(string certificate, string key)
+    private static string? ValidatePair(string certificate, string key)
     {
         try
         {

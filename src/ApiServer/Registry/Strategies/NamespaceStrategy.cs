@@ -17,7 +17,7 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
     public NamespaceStrategy()
         : base(static (to, from) => to.Status = from.Status)
     {
-        FaultsOfName = Names.FaultsOfDnsLabel;
+        ErrorsOfName = Names.FaultsOfDnsLabel;
         ReturnsDeleted = true;
     }
 

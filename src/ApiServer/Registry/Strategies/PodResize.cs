@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Registry.Strategies;
 /// </summary>
 internal static class PodResize
 {
-    public const string Part = "resize";
+    public const string Subresource = "resize";
 
     private const string Sidecar = "Always";
 
@@ -39,34 +39,34 @@ internal static class PodResize
 
     public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before)
     {
-        var faults = new FieldFaults();
-        if (FaultOf(before) is { } fault)
+        var errors = new FieldFaults();
+        if (Validate(before) is { } error)
         {
-            faults.Forbidden(FieldPath.Of("[]"), fault);
-            return faults.All;
+            errors.Forbidden(FieldPath.Of("[]"), error);
+            return errors.All;
         }
 
         if (QosClass.Of(pod.Spec) != QosClass.Of(before.Spec))
         {
-            faults.Invalid(Spec, before.Status.QosClass, "Pod QOS Class may not change as a result of resizing");
+            errors.Invalid(Spec, before.Status.QosClass, "Pod QOS Class may not change as a result of resizing");
         }
 
         if (!IsSupported(before))
         {
-            faults.Forbidden(Spec, "Pod running on node without support for resize");
+            errors.Forbidden(Spec, "Pod running on node without support for resize");
         }
 
-        if (AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", faults)
-            && AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", faults))
+        if (AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors)
+            && AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors))
         {
-            CheckAll(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", faults);
-            CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", faults);
+            CheckAll(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors);
+            CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
         }
 
-        return [.. KindRules.CheckResources(pod, before), .. faults.All];
+        return [.. KindRules.CheckResources(pod, before), .. errors.All];
     }
 
-    private static string? FaultOf(Pod pod) =>
+    private static string? Validate(Pod pod) =>
         PodStrategy.IsStatic(pod) ? "static pods cannot be resized"
         : pod.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
         : pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
@@ -78,11 +78,11 @@ internal static class PodResize
         pod.Status.ContainerStatuses?.Find(static status => status.State.Running is not null)
             is not { Resources: null };
 
-    private static bool AreSame(List<Container> containers, List<Container> before, string name, FieldFaults faults)
+    private static bool AreSame(List<Container> containers, List<Container> before, string name, FieldFaults errors)
     {
         if (containers.Count != before.Count)
         {
-            faults.Forbidden(Spec.Child(name), $"{name} may not be added or removed on resize");
+            errors.Forbidden(Spec.Child(name), $"{name} may not be added or removed on resize");
             return false;
         }
 
@@ -92,7 +92,7 @@ internal static class PodResize
             if (containers[index].Name != before[index].Name)
             {
                 areSame = false;
-                faults.Forbidden(
+                errors.Forbidden(
                     Spec.Child(name).At(index).Child("name"), $"{name} may not be renamed or reordered on resize");
             }
         }
@@ -100,7 +100,7 @@ internal static class PodResize
         return areSame;
     }
 
-    private static void CheckAll(List<Container> containers, List<Container> before, string name, FieldFaults faults)
+    private static void CheckAll(List<Container> containers, List<Container> before, string name, FieldFaults errors)
     {
         for (int index = 0; index < containers.Count; index++)
         {
@@ -111,31 +111,31 @@ internal static class PodResize
             {
                 if (!container.DeepEquals(old))
                 {
-                    faults.Forbidden(Spec, "resources for non-sidecar init containers are immutable");
+                    errors.Forbidden(Spec, "resources for non-sidecar init containers are immutable");
                 }
 
                 continue;
             }
 
             FieldPath field = Spec.Child(name).At(index).Child("resources");
-            CheckKept(container.Resources.Requests, old.Resources.Requests, field.Child("requests"), faults);
-            CheckKept(container.Resources.Limits, old.Resources.Limits, field.Child("limits"), faults);
+            CheckKept(container.Resources.Requests, old.Resources.Requests, field.Child("requests"), errors);
+            CheckKept(container.Resources.Limits, old.Resources.Limits, field.Child("limits"), errors);
             if (!WithoutChangeable(container, old).DeepEquals(old))
             {
                 string whose = isInitial ? " for sidecar containers" : "";
-                faults.Forbidden(Spec, $"only cpu and memory resources{whose} are mutable");
+                errors.Forbidden(Spec, $"only cpu and memory resources{whose} are mutable");
             }
         }
     }
 
     private static void CheckKept(
         Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? before, FieldPath field,
-            FieldFaults faults)
+            FieldFaults errors)
     {
         if (before?.Keys.Any(name => amounts?.ContainsKey(name) != true) == true)
         {
             string what = field.ToString().EndsWith("limits", StringComparison.Ordinal) ? "limits" : "requests";
-            faults.Forbidden(field, $"resource {what} cannot be removed");
+            errors.Forbidden(field, $"resource {what} cannot be removed");
         }
     }
 

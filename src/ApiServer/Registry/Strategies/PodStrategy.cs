@@ -65,7 +65,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
 
     public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
     {
-        if (part == PodBinding.Part)
+        if (part == PodBinding.Subresource)
         {
             return value;
         }
@@ -96,7 +96,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         string part, KubernetesObject value, KubernetesObject before) => part switch
         {
             EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before),
-            PodResize.Part => PodResize.Check((Pod)value, (Pod)before),
+            PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before),
             _ => [],
         };
 
@@ -116,7 +116,8 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     {
         status.ObservedGeneration =
             status.ObservedGeneration == 0 ? before.ObservedGeneration : status.ObservedGeneration;
-        foreach (PodCondition condition in (status.Conditions ?? []).Where(static one => one.ObservedGeneration == 0))
+        foreach (PodCondition condition in (status.Conditions ?? [])
+            .Where(static condition => condition.ObservedGeneration == 0))
         {
             condition.ObservedGeneration =
                 before.Conditions?.Find(old => old.Type == condition.Type)?.ObservedGeneration ?? 0;

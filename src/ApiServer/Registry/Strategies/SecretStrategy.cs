@@ -20,9 +20,9 @@ internal sealed class SecretStrategy : ObjectStrategy
     {
         if (value is Secret { Type: "kubernetes.io/tls", Data: { } data }
             && data.TryGetValue("tls.crt", out byte[]? certificate) && data.TryGetValue("tls.key", out byte[]? key)
-            && KeyPairs.FaultOf(certificate, key) is { } fault)
+            && KeyPairs.Validate(certificate, key) is { } error)
         {
-            yield return fault;
+            yield return error;
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class ServiceStrategy : StatusStrategy<Service>
     {
         CreatesOnUpdate = true;
         ReturnsDeleted = true;
-        FaultsOfName = Names.FaultsOfDns1035Label;
+        ErrorsOfName = Names.FaultsOfDns1035Label;
     }
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)

@@ -11,7 +11,7 @@ internal sealed class DecryptedSecrets(KmsPlugin plugin, EncryptionMetrics metri
     private const int CountMax = 10_000;
 
     /// <summary>How long a failure is cached for all callers that need the same secret.</summary>
-    private static readonly TimeSpan FaultTtl = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ErrorTtl = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<SealedValue, DecryptedSecret> _known = [];
@@ -26,7 +26,7 @@ internal sealed class DecryptedSecrets(KmsPlugin plugin, EncryptionMetrics metri
         lock (_lock)
         {
             return _known.TryGetValue(head, out DecryptedSecret? known)
-                && (known.Fault is null || time.GetElapsedTime(known.Timestamp) < FaultTtl) ? known : null;
+                && (known.Error is null || time.GetElapsedTime(known.Timestamp) < ErrorTtl) ? known : null;
         }
     }
 
@@ -71,10 +71,10 @@ internal sealed class DecryptedSecrets(KmsPlugin plugin, EncryptionMetrics metri
         // The caller holds the lock, so continue outside it.
         await Task.Yield();
         metrics.Miss();
-        (DecryptResponse? answer, string? fault) = await plugin.DecryptAsync(head);
-        IValueCipher? cipher = answer is null ? null : CipherOf(head, answer.Plaintext.ToByteArray());
-        fault = cipher is not null ? null
-            : $"failed to decrypt DEK, error: {fault ?? $"the plugin gave {answer!.Plaintext.Length} bytes"}";
-        Add(head, new DecryptedSecret(cipher, SealedValues.HashOf(head.KeyId), fault, time.GetTimestamp()));
+        (DecryptResponse? response, string? error) = await plugin.DecryptAsync(head);
+        IValueCipher? cipher = response is null ? null : CipherOf(head, response.Plaintext.ToByteArray());
+        error = cipher is not null ? null
+            : $"failed to decrypt DEK, error: {error ?? $"the plugin gave {response!.Plaintext.Length} bytes"}";
+        Add(head, new DecryptedSecret(cipher, SealedValues.HashOf(head.KeyId), error, time.GetTimestamp()));
     }
 }

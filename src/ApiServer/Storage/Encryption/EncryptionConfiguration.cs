@@ -30,7 +30,7 @@ internal sealed partial class EncryptionConfiguration
             YamlReader.CopyTo(new JsonWriter(json), text);
             EncryptionConfiguration read =
                 JsonSerializer.Deserialize(json.Written, EncryptionJson.Default.EncryptionConfiguration) ?? new();
-            return read.FindFaults().ToList() is [_, ..] faults ? throw Invalid(string.Join("; ", faults)) : read;
+            return read.FindErrors().ToList() is [_, ..] errors ? throw Invalid(string.Join("; ", errors)) : read;
         }
         catch (JsonException exception)
         {
@@ -50,12 +50,12 @@ internal sealed partial class EncryptionConfiguration
     }
 
     /// <summary>The faults of a list that must not be empty, each with its field path.</summary>
-    public static IEnumerable<string> FaultsOf<T>(string name, T[]? list, Func<T, IEnumerable<string>> check)
+    public static IEnumerable<string> Validate<T>(string name, T[]? list, Func<T, IEnumerable<string>> check)
         where T : new() => list is null or []
         ? [$"{name}: at least one is required"]
-        : list.SelectMany((one, index) => check(one ?? new()).Select(fault => $"{name}[{index}]{fault}"));
+        : list.SelectMany((one, index) => check(one ?? new()).Select(error => $"{name}[{index}]{error}"));
 
-    private static FormatException Invalid(string fault) => new($"the encryption configuration is invalid: {fault}");
+    private static FormatException Invalid(string error) => new($"the encryption configuration is invalid: {error}");
 
     /// <summary>Matches a JSON path up to the first name that is long enough to be a secret key.</summary>
     [GeneratedRegex(@"^\$(\.[A-Za-z]{1,12}(?=$|[.\[])|\[\d+\])*")]
@@ -64,7 +64,7 @@ internal sealed partial class EncryptionConfiguration
     [GeneratedRegex(@"^yaml(: line \d+)")]
     private static partial Regex Line();
 
-    private IEnumerable<string> FindFaults()
+    private IEnumerable<string> FindErrors()
     {
         // The second pair was in upstream's documentation for years.
         if ((ApiVersion, Kind) is not ((Version, nameof(EncryptionConfiguration)) or ("v1", "EncryptionConfig")))
@@ -74,6 +74,6 @@ internal sealed partial class EncryptionConfiguration
 
         HashSet<ResourceName> earlier = [];
         HashSet<string> plugins = [];
-        return FaultsOf("resources", Resources, entry => entry.FindFaults(earlier, plugins));
+        return Validate("resources", Resources, entry => entry.FindErrors(earlier, plugins));
     }
 }

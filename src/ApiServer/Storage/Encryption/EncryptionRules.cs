@@ -37,7 +37,7 @@ internal sealed class EncryptionRules
                  let keys = entry.Providers!.SelectMany(provider => KeysOf(provider, connect)).ToList()
                  from name in entry.Resources!
                  from key in keys
-                 select (Name: ResourceName.Parse(name), Key: key)).ToLookup(one => one.Name, one => one.Key);
+                 select (Name: ResourceName.Parse(name), Key: key)).ToLookup(entry => entry.Name, entry => entry.Key);
     }
 
     /// <summary>Of the file.</summary>

@@ -17,16 +17,16 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
     /// <summary>Keeps the deadline within the range of a date.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
 
-    public Task<(StatusResponse? Answer, string? Fault)> StatusAsync() =>
+    public Task<(StatusResponse? Response, string? Error)> StatusAsync() =>
         CallAsync("Status", static (client, options) => client.StatusAsync(new StatusRequest(), options));
 
-    public Task<(EncryptResponse? Answer, string? Fault)> EncryptAsync(byte[] secret)
+    public Task<(EncryptResponse? Response, string? Error)> EncryptAsync(byte[] secret)
     {
         var request = new EncryptRequest { Plaintext = ByteString.CopyFrom(secret), Uid = $"{Guid.NewGuid()}" };
         return CallAsync("Encrypt", (client, options) => client.EncryptAsync(request, options));
     }
 
-    public Task<(DecryptResponse? Answer, string? Fault)> DecryptAsync(SealedValue head)
+    public Task<(DecryptResponse? Response, string? Error)> DecryptAsync(SealedValue head)
     {
         var request = new DecryptRequest
         {
@@ -41,7 +41,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
     /// <summary>As Go names it.</summary>
     private static string NameOf(StatusCode code) => code == StatusCode.Cancelled ? "Canceled" : $"{code}";
 
-    private async Task<(T? Answer, string? Fault)> CallAsync<T>(
+    private async Task<(T? Response, string? Error)> CallAsync<T>(
         string method, Func<Calls, CallOptions, AsyncUnaryCall<T>> call)
         where T : class
     {

@@ -34,7 +34,7 @@ internal sealed class KmsProvider : IValueCipher
     private volatile Seed? _seed;
     private Task<string?>? _probe;
     private long _probedAt;
-    private string? _fault;
+    private string? _error;
     private string? _version;
 
     public KmsProvider(KmsSettings settings, EncryptionMetrics metrics, TimeProvider time, ILogger logger)
@@ -53,7 +53,7 @@ internal sealed class KmsProvider : IValueCipher
         if (_seed is not { } seed || _time.GetElapsedTime(seed.ConfirmedAt) > SeedTtl)
         {
             return Transformed.Failed(
-                $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_fault ?? "no answer"}");
+                $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_error ?? "no answer"}");
         }
 
         _metrics.UseKey(EncryptionMetrics.ToStorage, Name, seed.Secret.KeyHash);
@@ -74,7 +74,7 @@ internal sealed class KmsProvider : IValueCipher
         DecryptedSecret? secret = _secrets.Find(head);
         if (secret?.Cipher is null)
         {
-            return (secret?.Fault ?? head.FindFault()) is { } fault ? Transformed.Failed(fault)
+            return (secret?.Error ?? head.FindError()) is { } error ? Transformed.Failed(error)
                 : Transformed.Failed("failed to decrypt DEK") with { FetchKey = () => _secrets.FetchAsync(head) };
         }
 
@@ -98,7 +98,7 @@ internal sealed class KmsProvider : IValueCipher
         {
             bool isDue = _probe is null
                 || (_probe.IsCompleted
-                    && _time.GetElapsedTime(_probedAt) >= (_fault is null ? whenHealthy : whenUnhealthy));
+                    && _time.GetElapsedTime(_probedAt) >= (_error is null ? whenHealthy : whenUnhealthy));
             return _probe = isDue ? ProbeAsync() : _probe!;
         }
     }
@@ -108,24 +108,24 @@ internal sealed class KmsProvider : IValueCipher
         // The caller holds the lock, so continue outside it.
         await Task.Yield();
         long requestedAt = _time.GetTimestamp();
-        (StatusResponse? status, string? fault) = await _plugin.StatusAsync();
+        (StatusResponse? status, string? error) = await _plugin.StatusAsync();
         if (status is not null)
         {
             // A plugin that reports itself unhealthy may still report its key.
-            fault = SealedValues.FaultOfKeyId(status.KeyId) ?? await RotateSeedAsync(status.KeyId, requestedAt);
-            fault = FindFault(status) ?? fault;
+            error = SealedValues.ValidateKeyId(status.KeyId) ?? await RotateSeedAsync(status.KeyId, requestedAt);
+            error = FindError(status) ?? error;
         }
 
-        if (fault != _fault)
+        if (error != _error)
         {
-            _logger.KmsPluginChanged(Name, fault ?? "it works");
+            _logger.KmsPluginChanged(Name, error ?? "it works");
         }
 
-        (_fault, _probedAt) = (fault, _time.GetTimestamp());
-        return fault is null ? null : $"the KMS plugin \"{Name}\" does not work: {fault}";
+        (_error, _probedAt) = (error, _time.GetTimestamp());
+        return error is null ? null : $"the KMS plugin \"{Name}\" does not work: {error}";
     }
 
-    private string? FindFault(StatusResponse status) =>
+    private string? FindError(StatusResponse status) =>
         status.Healthz != "ok" ? $"got unexpected healthz status: {status.Healthz}"
         : status.Version is not ("v2" or "v2beta1") ? $"expected KMSv2 API version v2, got {status.Version}"
         : (_version ??= status.Version) != status.Version
@@ -144,18 +144,18 @@ internal sealed class KmsProvider : IValueCipher
         }
 
         byte[] random = RandomNumberGenerator.GetBytes(SeedCipher.Bytes);
-        (EncryptResponse? answer, string? fault) = await _plugin.EncryptAsync(random);
-        SealedValue? head = answer is null ? null : new()
+        (EncryptResponse? response, string? error) = await _plugin.EncryptAsync(random);
+        SealedValue? head = response is null ? null : new()
         {
-            KeyId = answer.KeyId,
-            SealedSecret = answer.Ciphertext,
-            Annotations = { answer.Annotations },
+            KeyId = response.KeyId,
+            SealedSecret = response.Ciphertext,
+            Annotations = { response.Annotations },
             SecretType = SealedValue.Types.SecretType.Seed,
         };
-        fault ??= head!.FindFault() ?? (head!.KeyId == keyId ? null : "Encrypt and Status name different keys");
-        if (fault is not null)
+        error ??= head!.FindError() ?? (head!.KeyId == keyId ? null : "Encrypt and Status name different keys");
+        if (error is not null)
         {
-            return $"failed to encrypt DEK, error: {fault}";
+            return $"failed to encrypt DEK, error: {error}";
         }
 
         var secret = new DecryptedSecret(new SeedCipher(random), SealedValues.HashOf(keyId));

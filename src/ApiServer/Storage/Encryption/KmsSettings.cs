@@ -33,7 +33,7 @@ internal sealed record KmsSettings
     }
 
     /// <param name="plugins">The names of earlier plugins; gets this one's.</param>
-    public IEnumerable<string> FindFaults(HashSet<string> plugins)
+    public IEnumerable<string> FindErrors(HashSet<string> plugins)
     {
         if (ApiVersion is null or "" or "v1")
         {
@@ -44,7 +44,7 @@ internal sealed record KmsSettings
             ];
         }
 
-        (string Field, string? Fault)[] all =
+        (string Field, string? Error)[] all =
         [
             ("apiVersion", ApiVersion == "v2" ? null : "expected v2"),
             ("name", string.IsNullOrEmpty(Name) ? "name is a mandatory field for a provider"
@@ -55,6 +55,7 @@ internal sealed record KmsSettings
             ("timeout", ReadTimeout() > TimeSpan.Zero ? null : "timeout should be a positive value, such as 3s"),
             ("cachesize", Cachesize is null ? null : "cachesize is not supported in v2"),
         ];
-        return all.Where(static one => one.Fault is not null).Select(static one => $".kms.{one.Field}: {one.Fault}");
+        return all.Where(static entry => entry.Error is not null)
+            .Select(static entry => $".kms.{entry.Field}: {entry.Error}");
     }
 }

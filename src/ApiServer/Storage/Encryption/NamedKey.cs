@@ -16,20 +16,20 @@ internal sealed class NamedKey
         ? Convert.FromBase64String(Secret)
         : null;
 
-    public IEnumerable<string> FindFaults(int[] sizes)
+    public IEnumerable<string> FindErrors(int[] sizes)
     {
         if (string.IsNullOrEmpty(Name))
         {
             yield return ".name: name is a mandatory field for a key";
         }
 
-        string? fault = string.IsNullOrEmpty(Secret) ? "secret is a mandatory field for a key"
+        string? error = string.IsNullOrEmpty(Secret) ? "secret is a mandatory field for a key"
             : Decode() is not { Length: var size } ? "secrets must be base64 encoded"
             : sizes.Contains(size) ? null
             : $"secret is not of the expected length, got {size}, expected one of [{string.Join(' ', sizes)}]";
-        if (fault is not null)
+        if (error is not null)
         {
-            yield return $".secret: {fault}";
+            yield return $".secret: {error}";
         }
     }
 }

@@ -7,6 +7,6 @@ internal sealed class NamedKeys
 
     /// <param name="path">The provider's field.</param>
     /// <param name="sizes">The lengths that a key may have.</param>
-    public IEnumerable<string> FindFaults(string path, int[] sizes) =>
-        EncryptionConfiguration.FaultsOf($"{path}.keys", Keys, key => key.FindFaults(sizes));
+    public IEnumerable<string> FindErrors(string path, int[] sizes) =>
+        EncryptionConfiguration.Validate($"{path}.keys", Keys, key => key.FindErrors(sizes));
 }

@@ -13,8 +13,8 @@ internal sealed class ProviderChain(string resource, ProviderKey[] keys, Encrypt
         long began = Stopwatch.GetTimestamp();
         ProviderKey first = keys[0];
         Transformed rest = first.Cipher.Encrypt(key, plain);
-        metrics.Transform(resource, EncryptionMetrics.ToStorage, first.Provider, rest.Fault is null, began);
-        return rest.Fault is not null || first.Prefix.Length == 0
+        metrics.Transform(resource, EncryptionMetrics.ToStorage, first.Provider, rest.Error is null, began);
+        return rest.Error is not null || first.Prefix.Length == 0
             ? rest
             : new((byte[])[.. first.Prefix, .. rest.Value.Span]);
     }
@@ -25,7 +25,7 @@ internal sealed class ProviderChain(string resource, ProviderKey[] keys, Encrypt
         (Transformed plain, string provider) = Read(key, stored);
         if (plain.FetchKey is null)
         {
-            metrics.Transform(resource, EncryptionMetrics.FromStorage, provider, plain.Fault is null, began);
+            metrics.Transform(resource, EncryptionMetrics.FromStorage, provider, plain.Error is null, began);
         }
 
         return plain;
@@ -34,21 +34,23 @@ internal sealed class ProviderChain(string resource, ProviderKey[] keys, Encrypt
     private (Transformed Plain, string Provider) Read(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
     {
         (Transformed, string)? failed = null;
-        foreach (ProviderKey one in keys)
+        foreach (ProviderKey candidate in keys)
         {
-            if (one.Prefix.Length == 0 ? IdentityCipher.IsEncrypted(stored.Span) : !stored.Span.StartsWith(one.Prefix))
+            if (candidate.Prefix.Length == 0
+                ? IdentityCipher.IsEncrypted(stored.Span)
+                : !stored.Span.StartsWith(candidate.Prefix))
             {
                 continue;
             }
 
-            Transformed plain = one.Cipher.Decrypt(key, stored[one.Prefix.Length..]);
-            if (plain.Fault is null)
+            Transformed plain = candidate.Cipher.Decrypt(key, stored[candidate.Prefix.Length..]);
+            if (plain.Error is null)
             {
-                return (plain with { IsStale = plain.IsStale || one != keys[0] }, one.Provider);
+                return (plain with { IsStale = plain.IsStale || candidate != keys[0] }, candidate.Provider);
             }
 
             // Two keys may have the same name, so keep trying.
-            failed ??= (plain, one.Provider);
+            failed ??= (plain, candidate.Provider);
         }
 
         return failed ?? ExplainMiss(stored.Span);
@@ -56,11 +58,11 @@ internal sealed class ProviderChain(string resource, ProviderKey[] keys, Encrypt
 
     private (Transformed Plain, string Provider) ExplainMiss(ReadOnlySpan<byte> stored)
     {
-        foreach (ProviderKey one in keys)
+        foreach (ProviderKey key in keys)
         {
-            if (one.ExplainMiss(stored) is { } fault)
+            if (key.ExplainMiss(stored) is { } error)
             {
-                return (Transformed.Failed(fault), one.Provider);
+                return (Transformed.Failed(error), key.Provider);
             }
         }
 

@@ -17,12 +17,12 @@ internal sealed class ProviderChoice
     public KmsSettings? Kms { get; set; }
 
     /// <param name="plugins">The names of earlier plugins; gets this one's.</param>
-    public IEnumerable<string> FindFaults(HashSet<string> plugins) =>
-        new object?[] { Aesgcm, Aescbc, Secretbox, Identity, Kms }.Count(static one => one is not null) switch
+    public IEnumerable<string> FindErrors(HashSet<string> plugins) =>
+        new object?[] { Aesgcm, Aescbc, Secretbox, Identity, Kms }.Count(static item => item is not null) switch
         {
             0 => [": expected one of aesgcm, aescbc, secretbox, kms and `identity: {}`"],
-            1 => Aesgcm?.FindFaults(".aesgcm", AesBytes) ?? Aescbc?.FindFaults(".aescbc", AesBytes)
-                ?? Secretbox?.FindFaults(".secretbox", SecretboxBytes) ?? Kms?.FindFaults(plugins) ?? [],
+            1 => Aesgcm?.FindErrors(".aesgcm", AesBytes) ?? Aescbc?.FindErrors(".aescbc", AesBytes)
+                ?? Secretbox?.FindErrors(".secretbox", SecretboxBytes) ?? Kms?.FindErrors(plugins) ?? [],
             _ => [": more than one provider specified in a single element, should split into different list elements"],
         };
 

@@ -44,7 +44,7 @@ internal sealed class ResourceEncryption : IValueTransformer
         _rules = options is null ? null : Load(File.ReadAllBytes(options.ConfigurationFile));
     }
 
-    public string? LastFault { get; private set; }
+    public string? LastError { get; private set; }
 
     /// <summary>A reloaded file may add a plugin, but a server's set of health checks cannot change.</summary>
     public bool HasHealthCheck => _options?.Reloads == true || _rules?.Plugins.Count > 0;
@@ -53,13 +53,13 @@ internal sealed class ResourceEncryption : IValueTransformer
         IdentityCipher.IsEncrypted(value) || _rules?.Find(key) is not null;
 
     public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain) =>
-        RecordFault(key, CipherOf(key).Encrypt(key, plain));
+        RecordError(key, CipherOf(key).Encrypt(key, plain));
 
     public Transformed Decrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored) =>
-        RecordFault(key, CipherOf(key).Decrypt(key, stored));
+        RecordError(key, CipherOf(key).Decrypt(key, stored));
 
     public async Task<bool> IsHealthyAsync(CancellationToken cancellation) =>
-        _rules is not { } rules || await FindFaultAsync(rules).WaitAsync(cancellation) is null;
+        _rules is not { } rules || await FindErrorAsync(rules).WaitAsync(cancellation) is null;
 
     /// <summary>
     /// Fetches the first keys from the plugins. If that fails the server still starts, but is not ready.
@@ -73,7 +73,7 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
 
         _metrics.Describe(() => _rules.Hash);
-        return await FindFaultAsync(rules) is null;
+        return await FindErrorAsync(rules) is null;
     }
 
     public Task RunAsync(ServerLoops loops) => _options is null ? Task.CompletedTask : Task.WhenAll(
@@ -99,9 +99,9 @@ internal sealed class ResourceEncryption : IValueTransformer
             }
 
             EncryptionRules next = _waiting = _waiting?.Hash == hash ? _waiting : Load(text);
-            if (await FindFaultAsync(next) is { } fault)
+            if (await FindErrorAsync(next) is { } error)
             {
-                Refuse(fault);
+                Refuse(error);
                 return;
             }
 
@@ -115,8 +115,9 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
     }
 
-    private static async Task<string?> FindFaultAsync(EncryptionRules rules) =>
-        (await Task.WhenAll(rules.Plugins.Select(static one => one.CheckAsync()))).OfType<string>().FirstOrDefault();
+    private static async Task<string?> FindErrorAsync(EncryptionRules rules) =>
+        (await Task.WhenAll(rules.Plugins.Select(static provider => provider.CheckAsync()))).OfType<string>()
+            .FirstOrDefault();
 
     private IValueCipher CipherOf(ReadOnlySpan<byte> key) =>
         (IValueCipher?)_rules?.Find(key) ?? IdentityCipher.Instance;
@@ -125,7 +126,8 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     /// <summary>A plugin that stays in the file keeps its keys.</summary>
     private KmsProvider Connect(KmsSettings settings) =>
-        _rules?.Plugins.FirstOrDefault(one => one.Settings == settings) ?? new(settings, _metrics, _time, _logger);
+        _rules?.Plugins.FirstOrDefault(provider => provider.Settings == settings)
+        ?? new(settings, _metrics, _time, _logger);
 
     /// <summary>No plugin waits for another.</summary>
     private Task PollAsync()
@@ -156,27 +158,27 @@ internal sealed class ResourceEncryption : IValueTransformer
         }
     }
 
-    private Transformed RecordFault(ReadOnlySpan<byte> key, Transformed result)
+    private Transformed RecordError(ReadOnlySpan<byte> key, Transformed result)
     {
-        if (result is { Fault: { } fault, FetchKey: null })
+        if (result is { Error: { } error, FetchKey: null })
         {
-            Report(Encoding.UTF8.GetString(key), fault);
+            Report(Encoding.UTF8.GetString(key), error);
         }
 
         return result;
     }
 
-    private void Report(string key, string fault)
+    private void Report(string key, string error)
     {
         lock (_reporting)
         {
-            if (LastFault is null || _time.GetElapsedTime(_loggedAt) >= LogInterval)
+            if (LastError is null || _time.GetElapsedTime(_loggedAt) >= LogInterval)
             {
                 _loggedAt = _time.GetTimestamp();
-                _logger.ValueNotTransformed(key, fault);
+                _logger.ValueNotTransformed(key, error);
             }
 
-            LastFault = $"{key}: {fault}";
+            LastError = $"{key}: {error}";
         }
     }
 }

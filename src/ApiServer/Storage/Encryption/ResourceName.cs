@@ -14,7 +14,7 @@ internal readonly record struct ResourceName(string Plural, string Group)
         text.Split('.', 2) is [var plural, var group] ? new(plural, group) : new(text, "");
 
     /// <summary>Null if the text may stand in a configuration.</summary>
-    public static string? FindFault(string? text) => text is null ? "expected the name of a resource"
+    public static string? FindError(string? text) => text is null ? "expected the name of a resource"
         : text.Any(char.IsUpper) ? "resource name should not contain capital letters"
         : text is Any ? "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources"
         : text is "apiserveripinfo" or "serviceipallocations" or "servicenodeportallocations"

@@ -10,19 +10,19 @@ internal sealed class ResourceProviders
 
     /// <param name="earlier">The resources of earlier entries; gets this one's.</param>
     /// <param name="plugins">Likewise the names of plugins.</param>
-    public IEnumerable<string> FindFaults(HashSet<ResourceName> earlier, HashSet<string> plugins)
+    public IEnumerable<string> FindErrors(HashSet<ResourceName> earlier, HashSet<string> plugins)
     {
-        List<string> faults =
+        List<string> errors =
         [
-            .. from one in (Resources ?? []).Index()
-               let fault = ResourceName.FindFault(one.Item) ?? FindMask(ResourceName.Parse(one.Item), earlier)
-               where fault is not null
-               select $".resources[{one.Index}]: {fault}",
+            .. from item in (Resources ?? []).Index()
+               let error = ResourceName.FindError(item.Item) ?? FindMask(ResourceName.Parse(item.Item), earlier)
+               where error is not null
+               select $".resources[{item.Index}]: {error}",
             .. FindOverlap() is { } overlap ? [$".resources: {overlap}"] : Array.Empty<string>(),
-            .. EncryptionConfiguration.FaultsOf(".providers", Providers, provider => provider.FindFaults(plugins)),
+            .. EncryptionConfiguration.Validate(".providers", Providers, provider => provider.FindErrors(plugins)),
         ];
         earlier.UnionWith(Names());
-        return faults;
+        return errors;
     }
 
     private static string? FindMask(ResourceName name, HashSet<ResourceName> earlier) => name.Wildcards

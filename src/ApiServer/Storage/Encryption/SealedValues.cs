@@ -26,23 +26,23 @@ internal static class SealedValues
         }
     }
 
-    public static string? FaultOfKeyId(string id) => FaultOfSize("keyID", Encoding.UTF8.GetByteCount(id));
+    public static string? ValidateKeyId(string id) => ValidateSize("keyID", Encoding.UTF8.GetByteCount(id));
 
-    public static string? FindFault(this SealedValue head) => !Enum.IsDefined(head.SecretType)
+    public static string? FindError(this SealedValue head) => !Enum.IsDefined(head.SecretType)
         ? $"unknown encryptedDEKSourceType: {(int)head.SecretType}"
-        : FaultOfSize("encrypted DEK source", head.SealedSecret.Length) ?? FaultOfKeyId(head.KeyId)
-            ?? FaultOfAnnotations(head);
+        : ValidateSize("encrypted DEK source", head.SealedSecret.Length) ?? ValidateKeyId(head.KeyId)
+            ?? ValidateAnnotations(head);
 
     public static string HashOf(string keyId) => EncryptionRules.HashOf(Encoding.UTF8.GetBytes(keyId));
 
-    private static string? FaultOfSize(string name, int bytes) => bytes == 0 ? $"{name} is empty"
+    private static string? ValidateSize(string name, int bytes) => bytes == 0 ? $"{name} is empty"
         : bytes > FieldBytesMax ? $"{name} is {bytes} bytes, which exceeds the max size of {FieldBytesMax}"
         : null;
 
-    private static string? FaultOfAnnotations(SealedValue head) =>
+    private static string? ValidateAnnotations(SealedValue head) =>
         head.Annotations.Keys.Any(static name => Names.FaultsOfFullDomain(name).Count > 0)
             ? "the name of an annotation is no fully qualified domain name"
-        : head.Annotations.Sum(static one => one.Key.Length + one.Value.Length) is > AnnotationBytesMax and var bytes
+        : head.Annotations.Sum(static pair => pair.Key.Length + pair.Value.Length) is > AnnotationBytesMax and var bytes
             ? $"total size of annotations is {bytes}, which exceeds the max size of {AnnotationBytesMax}"
         : null;
 }

@@ -21,7 +21,7 @@ internal sealed class StoredResources(ServedKinds builtIn)
             (Folder: "pendingipaddresses", Name: new ResourceName("ipaddresses", "networking.k8s.io")),
         ])
         .Distinct()
-        .ToFrozenDictionary(static one => one.Folder, static one => one.Name);
+        .ToFrozenDictionary(static entry => entry.Folder, static entry => entry.Name);
 
     /// <summary>As <see cref="ObjectKeys.FolderIn"/>, without a copy; empty for a key in no folder.</summary>
     public static ReadOnlySpan<byte> FolderIn(ReadOnlySpan<byte> key)

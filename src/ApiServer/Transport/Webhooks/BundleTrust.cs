@@ -57,22 +57,25 @@ internal sealed class BundleTrust
     {
         bool isAddress = Uri.CheckHostName(host) is UriHostNameType.IPv4 or UriHostNameType.IPv6;
         string names = string.Join(", ", presented.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(
-            one => isAddress ? one.EnumerateIPAddresses().Select(static ip => $"{ip}") : one.EnumerateDnsNames()));
+            extension => isAddress
+                ? extension.EnumerateIPAddresses().Select(static ip => $"{ip}")
+                : extension.EnumerateDnsNames()));
         return names.Length > 0 ? $"certificate is valid for {names}, not {host}"
             : isAddress ? $"cannot validate certificate for {host} because it doesn't contain any IP SANs"
             : isCommonName ? "certificate relies on legacy Common Name field, use SANs instead"
             : $"certificate is not valid for any names, but wanted to match {host}";
     }
 
-    private static X509ChainStatusFlags FaultsOf(X509ChainStatus[] all) =>
+    private static X509ChainStatusFlags ErrorsOf(X509ChainStatus[] all) =>
         all.Aggregate(X509ChainStatusFlags.NoError, static (sum, one) => sum | one.Status);
 
     private static bool MaySign(X509Certificate2 anchor, DateTime now) =>
         anchor.NotBefore <= now && now <= anchor.NotAfter
         && anchor.Extensions[NameConstraints] is null
-        && anchor.Extensions.OfType<X509BasicConstraintsExtension>().Any(static one => one.CertificateAuthority)
+        && anchor.Extensions.OfType<X509BasicConstraintsExtension>()
+            .Any(static extension => extension.CertificateAuthority)
         && anchor.Extensions.OfType<X509KeyUsageExtension>()
-            .All(static one => one.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
+            .All(static extension => extension.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
 
     private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 presented)
     {
@@ -114,14 +117,14 @@ internal sealed class BundleTrust
             return true;
         }
 
-        X509ChainStatusFlags faults = FaultsOf(chain.ChainStatus);
-        return faults.HasFlag(X509ChainStatusFlags.NotTimeValid)
+        X509ChainStatusFlags failures = ErrorsOf(chain.ChainStatus);
+        return failures.HasFlag(X509ChainStatusFlags.NotTimeValid)
                 ? throw Refuse("certificate has expired or is not yet valid")
-            : faults.HasFlag(X509ChainStatusFlags.NotValidForUsage)
+            : failures.HasFlag(X509ChainStatusFlags.NotValidForUsage)
                 ? throw Refuse("certificate specifies an incompatible key usage")
-            : (faults & ~Unanchored) == 0 && HasAnchor(chain) ? true
+            : (failures & ~Unanchored) == 0 && HasAnchor(chain) ? true
             // OpenSSL took it for self-signed, and checked the signature with the certificate's own key.
-            : (faults & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(presented) ? true
+            : (failures & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(presented) ? true
             : throw Refuse("certificate signed by unknown authority");
     }
 

@@ -35,7 +35,7 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
                 : Failed("MissingEndpoints", $"the externalName of {name} is neither a DNS name nor an IP address");
         }
 
-        if (service.Spec.Ports?.Find(one => one.Port == wanted.Port) is not { } port)
+        if (service.Spec.Ports?.Find(port => port.Port == wanted.Port) is not { } port)
         {
             return Failed(NoPort, $"{name} is not listening on port {wanted.Port}");
         }

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// <summary>Reads a service and its slices.</summary>
 internal sealed class ServiceLookup(ObjectStorage storage)
 {
-    private static readonly StoredForm Slices = new(EndpointSlice.Definition);
+    private static readonly StorageCodec Slices = new(EndpointSlice.Definition);
 
     /// <summary>Null if the store does not answer, or has an object that cannot be read.</summary>
     public async Task<ResolvedService?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
@@ -39,9 +39,10 @@ internal sealed class ServiceLookup(ObjectStorage storage)
             Cancellation = cancellation,
         };
         StatusError? error =
-            await pages.VisitAsync(one => slices.AddRange(Slices.DecodeReadable<EndpointSlice>([one])));
+            await pages.VisitAsync(page => slices.AddRange(Slices.DecodeReadable<EndpointSlice>([page])));
         return error is null
-            ? slices.FindAll(one => one.Metadata.Labels?.GetValueOrDefault(ResolvedService.ServiceLabel) == wanted.Name)
+            ? slices.FindAll(
+                slice => slice.Metadata.Labels?.GetValueOrDefault(ResolvedService.ServiceLabel) == wanted.Name)
             : null;
     }
 }

@@ -19,7 +19,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, TimeProvider time) : IDisposable
 {
     /// <summary>A patch may replace an object of 3 MiB, and is sent in base64.</summary>
-    public const int AnswerBytesMax = 8 << 20;
+    public const int ResponseBytesMax = 8 << 20;
 
     /// <summary>Upstream's. One client serves all webhooks with the same bundle.</summary>
     private const int ClientsMax = 200;
@@ -70,7 +70,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             _endpoints.Forget(address.Service);
             return limit.IsCancellationRequested ? call.Failed("context deadline exceeded") with { IsTimeout = true }
                 : cancellation.IsCancellationRequested ? call.Failed("context canceled")
-                : call.Failed(CallFaults.Of(exception));
+                : call.Failed(CallErrors.Of(exception));
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             bool isText =
                 response.Content.Headers.ContentType?.MediaType?.StartsWith("text/", StringComparison.Ordinal) ?? true;
             string shown = isText ? Encoding.UTF8.GetString(text, 0, length).Trim() : "unknown";
-            return new(null, CallFaults.Of(code, shown)) { Code = code };
+            return new(null, CallErrors.Of(code, shown)) { Code = code };
         }
 
         try
@@ -120,7 +120,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             cancellation.ThrowIfCancellationRequested();
             if (endpoints is not { Authorities.Count: > 0 })
             {
-                return call.Failed(CallFaults.Of(service, endpoints));
+                return call.Failed(CallErrors.Of(service, endpoints));
             }
 
             string[] left = endpoints.Authorities.Except(tried).ToArray() is { Length: > 0 } untried

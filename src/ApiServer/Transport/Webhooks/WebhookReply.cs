@@ -2,8 +2,8 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 
 /// <summary>The result of a webhook call.</summary>
 /// <param name="Body">Null if the call failed.</param>
-/// <param name="Fault">Why, in the words of client-go.</param>
-internal sealed record WebhookReply(byte[]? Body, string Fault = "")
+/// <param name="Error">Why, in the words of client-go.</param>
+internal sealed record WebhookReply(byte[]? Body, string Error = "")
 {
     /// <summary>The HTTP status; zero if none arrived.</summary>
     public int Code { get; init; }

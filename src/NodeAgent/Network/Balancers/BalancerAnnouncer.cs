@@ -65,12 +65,13 @@ internal sealed class BalancerAnnouncer
     {
         using var kernel = new KernelNetwork();
         Dictionary<int, Link> links = kernel.Links.List()
-            .Where(static one => one is { IsUp: true, Mac.Length: MacDigits, Index: not LocalAddresses.Loopback })
-            .ToDictionary(static one => one.Index);
+            .Where(static link => link is { IsUp: true, Mac.Length: MacDigits, Index: not LocalAddresses.Loopback })
+            .ToDictionary(static link => link.Index);
         return (links,
         [
-            .. kernel.Addresses.List().Where(one => links.ContainsKey(one.Link) && !one.Address.IsIPv6LinkLocal)
-                .Select(static one => new LinkNetwork(one.Link, one.Address, one.PrefixLength)),
+            .. kernel.Addresses.List()
+            .Where(address => links.ContainsKey(address.Link) && !address.Address.IsIPv6LinkLocal)
+                .Select(static address => new LinkNetwork(address.Link, address.Address, address.PrefixLength)),
         ]);
     }
 
@@ -108,7 +109,7 @@ internal sealed class BalancerAnnouncer
     private async Task<Dictionary<Announcement, Candidacy>> PlanAsync(
         Service[] services, LinkNetwork[] machine, CancellationToken cancellation)
     {
-        if (!Array.Exists(services, one => AnnouncementPlan.Reachable(one, machine).Any()))
+        if (!Array.Exists(services, service => AnnouncementPlan.Reachable(service, machine).Any()))
         {
             return [];
         }
@@ -123,13 +124,14 @@ internal sealed class BalancerAnnouncer
         }
 
         return AnnouncementPlan.Of(_options.NodeName, machine, _nodes.Lister.List(), services.Select(
-            one => (one, _byService.Of(ObjectKey.Of(one)).AsEnumerable())));
+            service => (service, _byService.Of(ObjectKey.Of(service)).AsEnumerable())));
     }
 
     private async Task SyncAsync(Dictionary<Announcement, Candidacy> plan, Dictionary<int, Link> links)
     {
         var wanted = plan.ToLookup(
-            one => (Link: links[one.Key.Link], one.Key.Address.Family), static one => (one.Key.Address, one.Value));
+            pair => (Link: links[pair.Key.Link], pair.Key.Address.Family),
+            static pair => (pair.Key.Address, pair.Value));
         await CloseAsync(_responders.Keys.Where(key => !wanted.Contains(key) || _responders[key].HasFailed));
         foreach (var addresses in wanted)
         {
@@ -139,7 +141,7 @@ internal sealed class BalancerAnnouncer
                 _responders.Add(addresses.Key, responder);
             }
 
-            responder.Set(addresses.ToDictionary(), [.. links.Values.Select(static one => one.Mac)]);
+            responder.Set(addresses.ToDictionary(), [.. links.Values.Select(static link => link.Mac)]);
         }
     }
 

@@ -47,7 +47,7 @@ internal sealed class LinkResponder : IAsyncDisposable
         _frames.Blocking = false;
         _clock = new SteadyClock(time);
         _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _answering = AnswerAsync();
+        _answering = RespondAsync();
     }
 
     /// <summary>After its link was down, for example.</summary>
@@ -114,9 +114,9 @@ internal sealed class LinkResponder : IAsyncDisposable
                     Apply(address, claim.Receive(message, winsTie, _clock.Now));
                 }
             }
-            else if (NeighbourFrames.Answer(frame, _mac, _held) is { } answer)
+            else if (NeighbourFrames.Respond(frame, _mac, _held) is { } response)
             {
-                Send(answer);
+                Send(response);
             }
         }
     }
@@ -159,7 +159,7 @@ internal sealed class LinkResponder : IAsyncDisposable
         }
     }
 
-    private async Task AnswerAsync()
+    private async Task RespondAsync()
     {
         byte[] frame = new byte[FrameBytes];
         try

@@ -14,7 +14,7 @@ internal sealed class CniCall(Func<string, string?> environment, JsonObject conf
     /// <summary>The name of the interface inside the pod.</summary>
     public string PodLink => Require("CNI_IFNAME") is var name
         && Encoding.UTF8.GetByteCount(name) <= 15 && name is not ("." or "..")
-        && !name.Any(static one => one is '/' or ':' or '%' || char.IsWhiteSpace(one))
+        && !name.Any(static character => character is '/' or ':' or '%' || char.IsWhiteSpace(character))
         ? name
         : throw Invalid($"CNI_IFNAME: expected the name of an interface, of at most 15 bytes, found {name}");
 

@@ -11,7 +11,8 @@ internal sealed record CniFile(string Path, CniFileKind Kind)
     {
         try
         {
-            string text = string.Concat(File.ReadAllText(path).Where(static one => !char.IsWhiteSpace(one)));
+            string text =
+                string.Concat(File.ReadAllText(path).Where(static character => !char.IsWhiteSpace(character)));
             bool Has(string part) => text.Contains(part, StringComparison.Ordinal);
             return new CniFile(
                 path,

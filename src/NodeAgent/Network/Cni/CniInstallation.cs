@@ -39,7 +39,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     private string Loopback => Path.Combine(folders.Programs, LoopbackCommands.Type);
 
     /// <summary>The configuration of another plugin; null if there is none.</summary>
-    public string? FindOther() => ReadOthers().Find(static one => one.Kind == CniFileKind.PodNetwork)?.Path;
+    public string? FindOther() => ReadOthers().Find(static file => file.Kind == CniFileKind.PodNetwork)?.Path;
 
     /// <summary>Writes only what differs. Plugins that somebody has chained behind ours stay.</summary>
     /// <returns>Whether the configuration was written.</returns>
@@ -66,7 +66,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         {
             ["cniVersion"] = "1.0.0",
             ["name"] = CniSettings.Type,
-            ["plugins"] = new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static one => one?.DeepClone())]),
+            ["plugins"] = new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static item => item?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
         Replace(ChoosePath(), path => File.WriteAllText(path, $"{list}\n"));

@@ -24,7 +24,7 @@ public static class CniPlugin
         {
             if (command == "VERSION")
             {
-                var all = new JsonArray([.. Versions.Select(static one => (JsonNode)one)]);
+                var all = new JsonArray([.. Versions.Select(static version => (JsonNode)version)]);
                 Write(output, new JsonObject { ["cniVersion"] = version, ["supportedVersions"] = all });
                 return 0;
             }
@@ -79,9 +79,9 @@ public static class CniPlugin
         }
     }
 
-    private static void Write(Stream output, JsonObject? answer)
+    private static void Write(Stream output, JsonObject? response)
     {
         using var writer = new Utf8JsonWriter(output);
-        answer?.WriteTo(writer);
+        response?.WriteTo(writer);
     }
 }

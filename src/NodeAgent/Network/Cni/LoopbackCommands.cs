@@ -33,8 +33,8 @@ internal static class LoopbackCommands
             if (call.Configuration["prevResult"] is null)
             {
                 result.AddInterface(pod.Links.Read(Name), isInPod: true);
-                pod.Addresses.List().FindAll(static one => one.Link == LocalAddresses.Loopback)
-                    .ForEach(one => result.AddAddress(one, gateway: null));
+                pod.Addresses.List().FindAll(static address => address.Link == LocalAddresses.Loopback)
+                    .ForEach(address => result.AddAddress(address, gateway: null));
             }
         });
         return result.Json;

@@ -76,7 +76,8 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
             pod => result.AddInterface(PodInterfaces.SetUpPodEnd(pod, call.PodLink, addresses), isInPod: true));
         // Reading a link lets the kernel notice at once that its other end is up.
         _ = node.Links.Read(call.NodeLink);
-        Array.ForEach(addresses, one => result.AddAddress(LinkAddress.ForHost(0, one.Address), one.Gateway));
+        Array.ForEach(
+            addresses, address => result.AddAddress(LinkAddress.ForHost(0, address.Address), address.Gateway));
         return result.Json;
     }
 
@@ -103,7 +104,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
 
         PodInterfaces.Check(node, call.NodeLink, [], addresses.Select(PodRanges.Only));
         using OpenFile sandbox = call.OpenSandbox();
-        IEnumerable<IPNetwork> defaults = addresses.Select(static one => one.Family.AnyNetwork);
+        IEnumerable<IPNetwork> defaults = addresses.Select(static address => address.Family.AnyNetwork);
         sandbox.Inside(pod => PodInterfaces.Check(pod, call.PodLink, addresses, defaults));
     }
 
@@ -112,7 +113,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         const string field = "cni.dev/valid-attachments";
         // Go writes an empty list as null. Without the field, nothing says that the pods are gone.
         if (!call.Configuration.TryGetPropertyValue(field, out JsonNode? given) || given is not (null or JsonArray)
-            || given?.AsArray().Any(static one => one is not JsonObject) == true)
+            || given?.AsArray().Any(static item => item is not JsonObject) == true)
         {
             throw CniSettings.Invalid(call.Configuration, field, "a list of containerID and ifname");
         }
@@ -120,7 +121,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         HashSet<string> valid =
         [
             .. (given?.AsArray() ?? [])
-                .Select(static one => PodInterfaces.NameOf($"{one!["containerID"]}", $"{one["ifname"]}")),
+                .Select(static item => PodInterfaces.NameOf($"{item!["containerID"]}", $"{item["ifname"]}")),
         ];
         PodInterfaces.RemoveAll(node, CniSettings.DataDirectoryOf(call.Configuration), link => !valid.Contains(link));
     }

@@ -69,10 +69,12 @@ internal static class PodInterfaces
         string[] missing =
         [
             .. addresses
-                .Except(kernel.Addresses.List().Where(one => one.Link == link.Index).Select(static one => one.Address))
+                .Except(kernel.Addresses.List().Where(address => address.Link == link.Index)
+                .Select(static address => address.Address))
                 .Select(static address => $"the address {address}"),
             .. routes
-                .Except(kernel.Routes.List().Where(one => one.Link == link.Index).Select(static one => one.Destination))
+                .Except(kernel.Routes.List().Where(route => route.Link == link.Index)
+                .Select(static route => route.Destination))
                 .Select(static network => $"the route to {network}"),
         ];
         if (missing.Length > 0)
@@ -94,7 +96,7 @@ internal static class PodInterfaces
 
     private static Link SetUp(KernelNetwork kernel, string name, IReadOnlyList<PodAddress> addresses)
     {
-        if (addresses.Any(static one => one.Address.Family == IPFamily.IPv6))
+        if (addresses.Any(static address => address.Address.Family == IPFamily.IPv6))
         {
             NetworkSysctls.Set($"ipv6/conf/{name}/disable_ipv6", "0");
         }

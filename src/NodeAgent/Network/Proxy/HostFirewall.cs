@@ -78,7 +78,7 @@ internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogg
         string chains, IReadOnlyList<ProxyNode> open, CancellationToken cancellation)
     {
         FirewallOpening[] OpeningsOf(Func<IPFamily, bool> filters) =>
-            [.. open.Where(one => filters(one.Family)).SelectMany(FirewallOpening.Of)];
+            [.. open.Where(node => filters(node.Family)).SelectMany(FirewallOpening.Of)];
         foreach (NftFirewall table in NftFirewall.FindAll(chains))
         {
             yield return ($"table {table.Family} {table.Name}", () =>
@@ -90,7 +90,8 @@ internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogg
         foreach (IPFamily family in Enum.GetValues<IPFamily>().Where(HasLegacyTable))
         {
             yield return ($"{family.Keyword}tables-legacy", () =>
-                WriteAsync(Iptables(family.Keyword, "legacy"), OpeningsOf(one => one == family), cancellation));
+                WriteAsync(
+                    Iptables(family.Keyword, "legacy"), OpeningsOf(candidate => candidate == family), cancellation));
         }
     }
 

@@ -10,18 +10,18 @@ namespace Keelson.NodeAgent.Network.Proxy;
 internal sealed class PageServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     private readonly HttpServer _server;
-    private readonly RequestDelegate _answer;
+    private readonly RequestDelegate _response;
 
-    private PageServer(IPEndPoint address, RequestDelegate answer)
+    private PageServer(IPEndPoint address, RequestDelegate response)
     {
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(address)] });
-        _answer = answer;
+        _response = response;
     }
 
     /// <exception cref="IOException">The address is in use.</exception>
-    public static async Task<IAsyncDisposable> StartAsync(IPEndPoint address, RequestDelegate answer)
+    public static async Task<IAsyncDisposable> StartAsync(IPEndPoint address, RequestDelegate response)
     {
-        var pages = new PageServer(address, answer);
+        var pages = new PageServer(address, response);
         try
         {
             await pages._server.StartAsync(pages, CancellationToken.None);
@@ -36,7 +36,7 @@ internal sealed class PageServer : IHttpApplication<HttpContext>, IAsyncDisposab
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => _answer(context);
+    public Task ProcessRequestAsync(HttpContext context) => _response(context);
 
     public void DisposeContext(HttpContext context, Exception? exception)
     {

@@ -24,7 +24,7 @@ internal sealed class ProxyHealth(TimeProvider time)
 
     /// <summary>Balancers stop using a node that is about to go.</summary>
     public void Observe(Node? node) => _isNodeLeaving = node?.Metadata.DeletionTimestamp is not null
-        || node?.Spec.Taints?.Exists(static one => one.Key == "ToBeDeletedByClusterAutoscaler") == true;
+        || node?.Spec.Taints?.Exists(static taint => taint.Key == "ToBeDeletedByClusterAutoscaler") == true;
 
     public void BeginWriting() => _state = _state with { LagsSince = _state.LagsSince ?? time.GetTimestamp() };
 
@@ -32,17 +32,17 @@ internal sealed class ProxyHealth(TimeProvider time)
     public void EndWriting(IEnumerable<HealthCheckPort> checks) => _state = new State(
         time.GetUtcNow(),
         null,
-        checks.GroupBy(static one => one.Port)
-            .ToDictionary(static same => same.Key, static same => same.MaxBy(static one => one.LocalEndpoints)!));
+        checks.GroupBy(static port => port.Port)
+            .ToDictionary(static same => same.Key, static same => same.MaxBy(static port => port.LocalEndpoints)!));
 
-    public Task AnswerAsync(HttpContext context) => context.Request.Path.Value switch
+    public Task RespondAsync(HttpContext context) => context.Request.Path.Value switch
     {
-        "/healthz" => AnswerProxyAsync(context, IsHealthy && !_isNodeLeaving),
-        "/livez" => AnswerProxyAsync(context, IsHealthy),
+        "/healthz" => RespondToProxyAsync(context, IsHealthy && !_isNodeLeaving),
+        "/livez" => RespondToProxyAsync(context, IsHealthy),
         _ => WriteAsync(context, StatusCodes.Status404NotFound, "{}"),
     };
 
-    public Task AnswerServiceAsync(HttpContext context, int port)
+    public Task RespondToServiceAsync(HttpContext context, int port)
     {
         HealthCheckPort check = _state.Checks.GetValueOrDefault(port) ?? new HealthCheckPort(port, "", "", 0);
         bool isHealthy = IsHealthy;
@@ -67,7 +67,8 @@ internal sealed class ProxyHealth(TimeProvider time)
         return context.Response.WriteAsync(json + "\n");
     }
 
-    private Task AnswerProxyAsync(HttpContext context, bool isHealthy) => WriteAsync(context, CodeOf(isHealthy), $$"""
+    private Task RespondToProxyAsync(HttpContext context, bool isHealthy) => WriteAsync(context, CodeOf(
+        isHealthy), $$"""
         {
           "lastUpdated": "{{LastWritten:O}}",
           "currentTime": "{{time.GetUtcNow():O}}",

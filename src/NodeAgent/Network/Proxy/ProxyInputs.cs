@@ -42,7 +42,7 @@ internal sealed class ProxyInputs
             _slices.AddHandler(
                 new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(ServiceSlices.KeyOf(slice)))));
             options.Services.AddHandler(
-                new ChangeHandler<Service>(one => Mark(all => all.Services.Add(ObjectKey.Of(one)))));
+                new ChangeHandler<Service>(service => Mark(all => all.Services.Add(ObjectKey.Of(service)))));
             _serviceRanges = options.Informers.For<ServiceCIDR>();
             _serviceRanges.AddHandler(new ChangeHandler<ServiceCIDR>(_ => Wake()));
         }
@@ -67,9 +67,9 @@ internal sealed class ProxyInputs
     /// </summary>
     public async Task WaitForSyncAsync(CancellationToken cancellation)
     {
-        foreach (IInformer? one in (IInformer?[])[_nodes, _options.OwnPods, _options.Services, _slices, _policies])
+        foreach (IInformer? informer in (IInformer?[])[_nodes, _options.OwnPods, _options.Services, _slices, _policies])
         {
-            await (one?.WaitForSyncAsync(cancellation) ?? Task.CompletedTask);
+            await (informer?.WaitForSyncAsync(cancellation) ?? Task.CompletedTask);
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class ProxyInputs
         if (policies.Count > 0 && !written.IsCompleted)
         {
             MarkPolicies();
-            bool isIsolated = policies.Any(one => PolicyPlan.Selects(one, pod));
+            bool isIsolated = policies.Any(policy => PolicyPlan.Selects(policy, pod));
             await (isIsolated ? written.WaitAsync(cancellation) : Task.CompletedTask);
         }
     }
@@ -158,7 +158,7 @@ internal sealed class ProxyInputs
         await ((IInformer)_namespaces).WaitForSyncAsync(cancellation);
     }
 
-    private static bool HasHostPorts(Pod pod) => PodAddresses.PortsOf(pod).Any(static one => one.HostPort > 0);
+    private static bool HasHostPorts(Pod pod) => PodAddresses.PortsOf(pod).Any(static port => port.HostPort > 0);
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
 
@@ -166,14 +166,14 @@ internal sealed class ProxyInputs
     private static IEnumerable<object?> FieldsOf(Node node) =>
     [
         node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
-        .. node.Spec.Taints?.Select(static one => one.Key) ?? [], .. Addresses.OfNode(node),
+        .. node.Spec.Taints?.Select(static taint => taint.Key) ?? [], .. Addresses.OfNode(node),
         RoutedNode.IsReady(node), node.Spec.Unschedulable,
     ];
 
     private static IEnumerable<object?> FieldsOf(Pod pod) =>
     [
         pod.Metadata.Uid, pod.Metadata.DeletionTimestamp, pod.Spec.NodeName, PodAddresses.IsInNetwork(pod),
-        .. pod.Status.PodIPs?.Select(static one => one.Ip) ?? [], .. pod.Metadata.Labels ?? [],
+        .. pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [], .. pod.Metadata.Labels ?? [],
     ];
 
     private void PlanPorts(FamilyRules rules, Changes changes, bool hasPodNetwork)
@@ -195,7 +195,7 @@ internal sealed class ProxyInputs
         new([.. RangesOf(OwnNode)], hasPodNetwork ? [.. _nodes.Lister.List().SelectMany(RangesOf)] : null);
 
     private IEnumerable<IPNetwork> ReadServiceRanges() =>
-        Addresses.ParseNetworks(_serviceRanges?.Lister.List().SelectMany(static one => one.Spec.Cidrs ?? []));
+        Addresses.ParseNetworks(_serviceRanges?.Lister.List().SelectMany(static cidr => cidr.Spec.Cidrs ?? []));
 
     private PolicyInputs? ReadPolicies()
     {

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Keelson.NodeAgent.Network.Names;
+using Keelson.NodeAgent.Network.Dns;
 using Keelson.Rpc.Metrics;
 using Microsoft.AspNetCore.Http;
 
@@ -40,7 +40,7 @@ internal sealed class ProxyMetrics : IDisposable
 
     public void CountFailure() => _failures.Add(1);
 
-    public void Add(NameCounters names)
+    public void Add(DnsCounters names)
     {
         Add("coredns_dns_requests_total", "Messages that came.", () => names.Queries);
         Add("coredns_cache_hits_total", "Answers from the cache.", () => names.CacheHits);
@@ -50,14 +50,14 @@ internal sealed class ProxyMetrics : IDisposable
         {
             _meter.CreateObservableCounter(
                 "coredns_dns_responses_total",
-                () => names.Responses.First(one => one.Code == code).Count,
+                () => names.Responses.First(response => response.Code == code).Count,
                 null,
                 "Responses by their code.",
                 [new("rcode", code)]);
         }
     }
 
-    public Task AnswerAsync(HttpContext context)
+    public Task RespondAsync(HttpContext context)
     {
         bool isPage = context.Request.Path == "/metrics";
         context.Response.StatusCode = isPage ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;

@@ -19,11 +19,13 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
     {
         lock (_lock)
         {
-            if (_assignments.Find(one => one.Uid == pod.Metadata.Uid && one.Addresses.SequenceEqual(addresses))
+            if (_assignments.Find(
+                assignment => assignment.Uid == pod.Metadata.Uid && assignment.Addresses.SequenceEqual(addresses))
                 is not { } assignment)
             {
-                _assignments.RemoveAll(one =>
-                    one.Uid == pod.Metadata.Uid || one.Addresses.Intersect(addresses).Any() || Find(one) is null);
+                _assignments.RemoveAll(assignment =>
+                    assignment.Uid == pod.Metadata.Uid || assignment.Addresses.Intersect(addresses).Any()
+                    || Find(assignment) is null);
                 _assignments.Add(assignment = new Assignment(ObjectKey.Of(pod), pod.Metadata.Uid, addresses));
             }
 
@@ -41,15 +43,15 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
 
         return
         [
-            .. from one in _planned
-               let pod = Find(one)
+            .. from item in _planned
+               let pod = Find(item)
                where pod is not null
-               select WithAddresses(pod, one.Addresses),
+               select WithAddresses(pod, item.Addresses),
         ];
     }
 
     /// <summary>The kernel has the rules of the last plan.</summary>
-    public void MarkWritten() => Array.ForEach(_planned, static one => one.Written.TrySetResult());
+    public void MarkWritten() => Array.ForEach(_planned, static assignment => assignment.Written.TrySetResult());
 
     private static Pod WithAddresses(Pod pod, IReadOnlyList<string> addresses) => new()
     {
@@ -59,7 +61,7 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
         {
             Phase = pod.Status.Phase,
             PodIP = addresses[0],
-            PodIPs = [.. addresses.Select(static one => new PodIP { Ip = one })],
+            PodIPs = [.. addresses.Select(static address => new PodIP { Ip = address })],
         },
     };
 

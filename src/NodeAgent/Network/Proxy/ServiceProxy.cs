@@ -99,12 +99,12 @@ internal sealed class ServiceProxy : IAsyncDisposable
     /// <exception cref="IOException">They stay.</exception>
     public async Task RemoveAsync()
     {
-        foreach (KernelTable table in _tables.Where(static one => one.IsWritten))
+        foreach (KernelTable table in _tables.Where(static table => table.IsWritten))
         {
             await table.RemoveAsync(CancellationToken.None);
         }
 
-        if (_tables.Any(static one => one.IsWritten))
+        if (_tables.Any(static table => table.IsWritten))
         {
             await _firewall.SetAsync(await _firewall.ListChainsAsync(default), [], default);
         }
@@ -172,7 +172,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         long start = Time.GetTimestamp();
         Health.BeginWriting();
         Plan();
-        if (_lock.IsHeld || _tables.Any(static one => one.Rules.IsNeeded))
+        if (_lock.IsHeld || _tables.Any(static table => table.Rules.IsNeeded))
         {
             _lock.Take();
             await WriteAsync(cancellation);
@@ -180,9 +180,9 @@ internal sealed class ServiceProxy : IAsyncDisposable
 
         _inputs.MarkWritten();
         _written.TrySetResult();
-        Health.EndWriting(_tables.SelectMany(static one => one.Rules.Services.HealthChecks));
+        Health.EndWriting(_tables.SelectMany(static table => table.Rules.Services.HealthChecks));
         _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
-        await _relays.SetAsync(_tables.SelectMany(static one => one.Rules.Services.Relays).ToHashSet());
+        await _relays.SetAsync(_tables.SelectMany(static table => table.Rules.Services.Relays).ToHashSet());
         await _healthChecks.SetAsync(Health.Ports);
         if (_lock.IsHeld && IsDue(_firewallCheckedAt, FirewallPeriod))
         {
@@ -211,7 +211,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         }
 
         _planned = now;
-        _inputs.Plan([.. _tables.Select(static one => one.Rules)], now.HasPodNetwork, plansAll);
+        _inputs.Plan([.. _tables.Select(static table => table.Rules)], now.HasPodNetwork, plansAll);
     }
 
     private async Task WriteAsync(CancellationToken cancellation)
@@ -241,9 +241,10 @@ internal sealed class ServiceProxy : IAsyncDisposable
     /// <summary>A reload of the machine's firewall removes our rules in it, and often our own tables too.</summary>
     private async Task CheckFirewallAsync(CancellationToken cancellation)
     {
-        ProxyNode[] written = [.. _tables.Where(static one => one.IsWritten).Select(static one => one.Rules.Node)];
+        ProxyNode[] written =
+            [.. _tables.Where(static table => table.IsWritten).Select(static table => table.Rules.Node)];
         string chains = await _firewall.ListChainsAsync(cancellation);
-        if (written.Any(one => new TableListing(one.Family, chains).IsEmpty))
+        if (written.Any(node => new TableListing(node.Family, chains).IsEmpty))
         {
             _checkedAt = null;
         }
@@ -269,5 +270,5 @@ internal sealed class ServiceProxy : IAsyncDisposable
 
     private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PageServer.StartAsync(
         new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, healthCheckPort),
-        context => Health.AnswerServiceAsync(context, healthCheckPort));
+        context => Health.RespondToServiceAsync(context, healthCheckPort));
 }

@@ -25,7 +25,8 @@ internal static class StaleFlows
         [
             .. NetworkInterface.GetAllNetworkInterfaces()
                 .SelectMany(static nic => nic.GetIPProperties().UnicastAddresses)
-                .Select(static one => one.Address).Where(one => one.Family == family && !IPAddress.IsLoopback(one)),
+                .Select(static address => address.Address)
+                .Where(address => address.Family == family && !IPAddress.IsLoopback(address)),
         ];
         Conntrack.DeleteUdp(flow =>
         {

@@ -19,18 +19,18 @@ public static class MachineRoutes
     {
         using var kernel = new KernelNetwork();
         List<LinkAddress> own = kernel.Addresses.List();
-        Dictionary<IPNetwork, string> faults = [];
+        Dictionary<IPNetwork, string> errors = [];
         HashSet<Route> wanted = [];
         foreach ((IPNetwork destination, IPAddress gateway) in
-            routes.Where(route => !own.Exists(one => one.Address.Equals(route.Gateway))))
+            routes.Where(route => !own.Exists(address => address.Address.Equals(route.Gateway))))
         {
-            if (own.Find(one => new IPNetwork(one.Address, one.PrefixLength).Contains(gateway)) is { } near)
+            if (own.Find(address => new IPNetwork(address.Address, address.PrefixLength).Contains(gateway)) is { } near)
             {
                 wanted.Add(new Route(destination, near.Link, gateway) { Metric = Metric, Protocol = Protocol });
             }
             else
             {
-                faults[destination] = $"{gateway} is in none of this machine's networks";
+                errors[destination] = $"{gateway} is in none of this machine's networks";
             }
         }
 
@@ -44,10 +44,10 @@ public static class MachineRoutes
             }
             catch (NetlinkException exception) when (!exception.IsForbidden)
             {
-                faults[missing.Destination] = exception.Message;
+                errors[missing.Destination] = exception.Message;
             }
         }
 
-        return faults;
+        return errors;
     }
 }

@@ -205,7 +205,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
         using var kernel = new KernelNetwork();
         return _clock.Now - goneAt >= ReturnDelay
-            || kernel.Links.List().Exists(static one => PodInterfaces.IsName(one.Name));
+            || kernel.Links.List().Exists(static link => PodInterfaces.IsName(link.Name));
     }
 
     private void Leave(string? other)

@@ -24,13 +24,14 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             .ToDictionary(static link => link.Index);
         return
         [
-            .. kernel.Addresses.List().Where(one => links.ContainsKey(one.Link) && !one.Address.IsIPv6LinkLocal)
-                .Select(one => new MachineAddress(
-                    links[one.Link].Name,
+            .. kernel.Addresses.List()
+            .Where(address => links.ContainsKey(address.Link) && !address.Address.IsIPv6LinkLocal)
+                .Select(address => new MachineAddress(
+                    links[address.Link].Name,
                     // An address on lo says nothing of the links that packets take.
-                    one.Link == LocalAddresses.Loopback ? RoutePlan.EthernetMtu : links[one.Link].Mtu,
-                    one.Address,
-                    one.PrefixLength)),
+                    address.Link == LocalAddresses.Loopback ? RoutePlan.EthernetMtu : links[address.Link].Mtu,
+                    address.Address,
+                    address.PrefixLength)),
         ];
     }
 
@@ -39,11 +40,11 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
     {
         foreach (string name in Tunnel.Names)
         {
-            Try(() => WriteTunnel(name, tunnels.FirstOrDefault(one => one.Name == name), settings));
+            Try(() => WriteTunnel(name, tunnels.FirstOrDefault(tunnel => tunnel.Name == name), settings));
         }
 
         Dictionary<string, int> links = kernel.Links.List()
-            .ToDictionary(static one => one.Name, static one => one.Index);
+            .ToDictionary(static link => link.Name, static link => link.Index);
         Reconcile(
             kernel.Routes.List().Where(static route => route.Protocol == Protocol),
             routes.Where(route => route.Link is null || links.ContainsKey(route.Link)).Select(route =>
@@ -93,12 +94,12 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
     private void WriteEnds(int link, Tunnel tunnel)
     {
         Reconcile(
-            kernel.Addresses.List().Where(one => one.Link == link && !one.Address.IsIPv6LinkLocal),
+            kernel.Addresses.List().Where(address => address.Link == link && !address.Address.IsIPv6LinkLocal),
             tunnel.Addresses.Select(address => LinkAddress.ForHost(link, address)),
             kernel.Addresses.Remove,
             kernel.Addresses.Add);
         Reconcile(
-            kernel.Neighbours.List().Where(one => one.Link == link),
+            kernel.Neighbours.List().Where(neighbour => neighbour.Link == link),
             tunnel.Peers.SelectMany(peer => (Neighbour[])
             [
                 new(link, peer.Gateway, peer.Mac, IsForwarding: false),

@@ -62,7 +62,8 @@ internal sealed class CsiExpansion(AgentContext agent, PodVolume volume, CsiMoun
         {
             if (exception.IsFinal)
             {
-                await WriteAsync(one => ExpansionRules.Fail(one, exception, agent.Time.GetUtcNow()), cancellation);
+                await WriteAsync(
+                    status => ExpansionRules.Fail(status, exception, agent.Time.GetUtcNow()), cancellation);
             }
 
             _isRefusedInUse = exception.Code == StatusCode.FailedPrecondition;

@@ -104,7 +104,7 @@ internal sealed class CsiNodeInfo(AgentContext agent)
     private async Task ListAsync(string driver, CSINodeDriver? entry, CancellationToken cancellation)
     {
         CSINode node = await ReadAsync(cancellation);
-        CSINodeDriver? listed = node.Spec.Drivers?.Find(one => one.Name == driver);
+        CSINodeDriver? listed = node.Spec.Drivers?.Find(candidate => candidate.Name == driver);
         if (listed is not null && entry?.DeepEquals(listed) != true)
         {
             node.Spec.Drivers!.Remove(listed);
@@ -126,7 +126,7 @@ internal sealed class CsiNodeInfo(AgentContext agent)
         string uid = agent.Node.Latest.Metadata.Uid;
         if (await agent.Client.FindAsync<CSINode>("", agent.NodeName, cancellation) is { } found)
         {
-            if (found.Metadata.OwnerReferences?.Exists(one => one.Uid == uid) == true)
+            if (found.Metadata.OwnerReferences?.Exists(reference => reference.Uid == uid) == true)
             {
                 return found;
             }

@@ -33,7 +33,7 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         }
 
         if (!CsiRecord.AllOf(record.Folder.Data)
-            .Any(one => one.Staging == record.Staging && one.RecordFolder != record.RecordFolder))
+            .Any(candidate => candidate.Staging == record.Staging && candidate.RecordFolder != record.RecordFolder))
         {
             LeaveToNode();
         }

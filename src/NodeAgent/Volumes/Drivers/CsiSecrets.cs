@@ -23,7 +23,7 @@ internal sealed class CsiSecrets(AgentContext agent)
             Secret? secret = reference is null ? null
                 : await agent.Client.GetAsync<Secret>(reference.Namespace, reference.Name, cancellation);
             return (secret?.Data ?? []).ToDictionary(
-                static one => one.Key, static one => Encoding.UTF8.GetString(one.Value));
+                static pair => pair.Key, static pair => Encoding.UTF8.GetString(pair.Value));
         }
         catch (ApiException exception)
         {
@@ -37,18 +37,18 @@ internal sealed class CsiSecrets(AgentContext agent)
     {
         TokenPurpose[] wanted =
         [
-            .. (source.Settings?.TokenRequests ?? []).Select(static one =>
-                new TokenPurpose(one.Audience, one.ExpirationSeconds ?? TokenPurpose.DefaultSeconds)),
+            .. (source.Settings?.TokenRequests ?? []).Select(static request =>
+                new TokenPurpose(request.Audience, request.ExpirationSeconds ?? TokenPurpose.DefaultSeconds)),
         ];
         Dictionary<TokenPurpose, string> tokens = await _tokens.ReadAsync(source.Volume.Pod, wanted, cancellation);
         var json = new JsonObject();
-        foreach (TokenPurpose one in wanted)
+        foreach (TokenPurpose purpose in wanted)
         {
-            json[one.Audience] = new JsonObject
+            json[purpose.Audience] = new JsonObject
             {
-                ["token"] = tokens[one],
+                ["token"] = tokens[purpose],
                 ["expirationTimestamp"] =
-                    _tokens.EndOf(one).UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
+                    _tokens.EndOf(purpose).UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
             };
         }
 

@@ -32,7 +32,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
     private string Mode => IsInline ? "Ephemeral" : "Persistent";
 
     /// <summary>Why the driver cannot have such a volume; null if it can.</summary>
-    public string? Fault =>
+    public string? Error =>
         (Settings?.VolumeLifecycleModes ?? ["Persistent"]) is var modes && modes.Contains(Mode) ? null
         : $"volume mode \"{Mode}\" not supported by driver {Spec.Driver} "
             + (Settings is null ? "(no CSIDriver object)" : $"(only supports [\"{string.Join("\" \"", modes)}\"])");
@@ -45,7 +45,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
             "None" => false,
             "File" => true,
             _ => Spec.FsType.Length > 0 && (Volume.Persistent?.Spec.AccessModes ?? ["ReadWriteOnce"])
-                .Exists(static one => one is "ReadWriteOnce" or "ReadWriteOncePod"),
+                .Exists(static item => item is "ReadWriteOnce" or "ReadWriteOncePod"),
         };
 
     public VolumeCapability CapabilityOf(IReadOnlySet<NodeCall> capabilities)

@@ -60,7 +60,8 @@ internal sealed class CsiUnstaging(AgentContext agent)
     /// <summary>A new pod of the volume stages it again, and hands it back at its own end.</summary>
     private async Task UnstageAsync(CsiRecord record, CancellationToken stop)
     {
-        if (record.MayBeStaged && !CsiRecord.AllOf(record.Folder.Data).Any(one => one.Staging == record.Staging))
+        if (record.MayBeStaged
+            && !CsiRecord.AllOf(record.Folder.Data).Any(candidate => candidate.Staging == record.Staging))
         {
             DriverClient driver = agent.Drivers.Get(record.Driver);
             var request = new NodeUnstageVolumeRequest

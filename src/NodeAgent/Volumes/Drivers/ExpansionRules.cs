@@ -49,7 +49,7 @@ internal static class ExpansionRules
     {
         (status.Capacity ??= [])[Storage] = size;
         status.AllocatedResourceStatuses?.Remove(Storage);
-        status.Conditions?.RemoveAll(static one => Conditions.Contains(one.Type));
+        status.Conditions?.RemoveAll(static condition => Conditions.Contains(condition.Type));
     }
 
     /// <summary>A size that the driver can never give is not requested again.</summary>
@@ -60,7 +60,7 @@ internal static class ExpansionRules
             Set(status, "NodeResizeInfeasible");
         }
 
-        if (!(status.Conditions ??= []).Exists(static one => one.Type == Error))
+        if (!(status.Conditions ??= []).Exists(static condition => condition.Type == Error))
         {
             status.Conditions.Add(new PersistentVolumeClaimCondition
             {

@@ -25,7 +25,8 @@ internal sealed class NodeAttachments(AgentContext agent)
     {
         DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;
         TimeSpan delay = Backoff.First;
-        while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(one => one.Name == record.UniqueName) != true)
+        while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(volume => volume.Name == record.UniqueName)
+            != true)
         {
             if (agent.Clock.Now >= end)
             {

@@ -42,13 +42,13 @@ internal sealed class PluginWatcher(AgentContext agent)
         {
             while (agent.Settings.KeepsFiles)
             {
-                string? fault = await FaultOfAsync(() => CompareAsync(cancellation));
-                if (fault is not null)
+                string? error = await ValidateAsync(() => CompareAsync(cancellation));
+                if (error is not null)
                 {
-                    agent.Logger.PluginFailed(_paths.Registry, fault);
+                    agent.Logger.PluginFailed(_paths.Registry, error);
                 }
 
-                await Task.Delay(fault is null ? Period : RetryDelays.AfterLastingFailure, agent.Time, cancellation);
+                await Task.Delay(error is null ? Period : RetryDelays.AfterLastingFailure, agent.Time, cancellation);
             }
         }
         finally
@@ -58,9 +58,9 @@ internal sealed class PluginWatcher(AgentContext agent)
     }
 
     /// <summary>Null for a plugin that this node can use.</summary>
-    private static string? FaultOf(PluginInfo info) =>
+    private static string? Validate(PluginInfo info) =>
         info.Type != "CSIPlugin" ? $"no handler registered for plugin type: {info.Type}"
-        : !info.SupportedVersions.Any(static one => one.TrimStart('v').Split('.')[0] == "1")
+        : !info.SupportedVersions.Any(static version => version.TrimStart('v').Split('.')[0] == "1")
             ? $"could not find a supported version among [{string.Join(' ', info.SupportedVersions)}]: 1.x is needed"
         : null;
 
@@ -105,12 +105,12 @@ internal sealed class PluginWatcher(AgentContext agent)
         try
         {
             string logged = "";
-            while (await FaultOfAsync(() => RegisterAsync(path, made => client = made, stop)) is { } fault)
+            while (await ValidateAsync(() => RegisterAsync(path, made => client = made, stop)) is { } error)
             {
                 Forget();
-                if (fault != logged)
+                if (error != logged)
                 {
-                    agent.Logger.PluginFailed(path, logged = fault);
+                    agent.Logger.PluginFailed(path, logged = error);
                 }
 
                 await Task.Delay(RetryDelays.AfterLastingFailure, agent.Time, stop);
@@ -136,25 +136,25 @@ internal sealed class PluginWatcher(AgentContext agent)
             info.Name,
             new PluginSocket(_paths.ToMachine(endpoint), agent.Settings.DriverTimeout, agent.Time),
             _paths.IsOwn(endpoint) ? null : _paths);
-        string? fault = FaultOf(info) ?? await FaultOfAsync(async () =>
+        string? error = Validate(info) ?? await ValidateAsync(async () =>
         {
             NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
             agent.Drivers.Add(client);
             made(client);
             await _info.AddAsync(client.Name, node, cancellation);
         });
-        var status = new RegistrationStatus { PluginRegistered = fault is null, Error = fault ?? "" };
+        var status = new RegistrationStatus { PluginRegistered = error is null, Error = error ?? "" };
         // A registrar exits on being told of a failure, before it answers.
-        string? notifyFault = await FaultOfAsync(() => socket.CallAsync(
+        string? notifyError = await ValidateAsync(() => socket.CallAsync(
             (channel, options) => new RegistrationClient(channel).NotifyRegistrationStatusAsync(status, options),
             cancellation));
-        if ((fault ?? notifyFault) is { } reason)
+        if ((error ?? notifyError) is { } reason)
         {
             throw new IOException(reason);
         }
     }
 
-    private static async Task<string?> FaultOfAsync(Func<Task> work)
+    private static async Task<string?> ValidateAsync(Func<Task> work)
     {
         try
         {

@@ -24,16 +24,16 @@ internal sealed class BlockPool : MemoryPool<byte>
     private int _count;
     private int _allocated;
 
-    public BlockPool(long memoryBytes, AdmissionGate answers)
+    public BlockPool(long memoryBytes, AdmissionGate responses)
     {
-        Answers = answers;
+        Responses = responses;
         _keptMax = (int)(Math.Min(KeptBytesMax, memoryBytes / MemoryDivisor) / BlockBytes);
     }
 
     public override int MaxBufferSize => BlockBytes;
 
     /// <summary>The budget for unsent responses.</summary>
-    public AdmissionGate Answers { get; }
+    public AdmissionGate Responses { get; }
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Rent(minBufferSize, null);
 
@@ -62,7 +62,7 @@ internal sealed class BlockPool : MemoryPool<byte>
         int above = Math.Min(blocks, Interlocked.Add(ref _allocated, blocks) - _keptMax);
         if (above > 0)
         {
-            Answers.Take((long)above * BlockBytes);
+            Responses.Take((long)above * BlockBytes);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class BlockPool : MemoryPool<byte>
         int above = Math.Min(blocks, Interlocked.Add(ref _allocated, -blocks) + blocks - _keptMax);
         if (above > 0)
         {
-            Answers.GiveBack((long)above * BlockBytes);
+            Responses.GiveBack((long)above * BlockBytes);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class BlockPool : MemoryPool<byte>
     {
         if (Interlocked.Increment(ref _allocated) > _keptMax)
         {
-            Answers.Take(BlockBytes);
+            Responses.Take(BlockBytes);
         }
 
         return new PooledBlock(this);
@@ -110,7 +110,7 @@ internal sealed class BlockPool : MemoryPool<byte>
     {
         if (Interlocked.Decrement(ref _allocated) >= _keptMax)
         {
-            Answers.GiveBack(BlockBytes);
+            Responses.GiveBack(BlockBytes);
         }
     }
 

@@ -95,7 +95,7 @@ internal sealed class ConnectionMemory(
     public void Hold(long bytes)
     {
         Add(bytes);
-        blocks.Answers.Take(bytes);
+        blocks.Responses.Take(bytes);
         stuck?.CloseBusiestIfFull();
     }
 
@@ -103,7 +103,7 @@ internal sealed class ConnectionMemory(
     public void Free(long bytes)
     {
         Remove(bytes);
-        blocks.Answers.GiveBack(bytes);
+        blocks.Responses.GiveBack(bytes);
     }
 
     /// <summary>

@@ -39,27 +39,27 @@ internal sealed class StuckClients : IDisposable
     /// </summary>
     public void CloseBusiestIfFull()
     {
-        AdmissionGate answers = _options.UnsentAnswers;
-        if (answers.Free < 0
+        AdmissionGate responses = _options.UnsentAnswers;
+        if (responses.Free < 0
             && Environment.TickCount64 - Volatile.Read(ref _checkedAt) >= CheckMilliseconds
             && Interlocked.Exchange(ref _isChecking, 1) == 0)
         {
-            CloseBusiest(answers);
+            CloseBusiest(responses);
             Volatile.Write(ref _checkedAt, Environment.TickCount64);
             Volatile.Write(ref _isChecking, 0);
         }
     }
 
-    private void CloseBusiest(AdmissionGate answers)
+    private void CloseBusiest(AdmissionGate responses)
     {
         ConnectionMemory[] open = [.. _connections.Open];
         // A closed connection needs some time to give its memory back.
         long leaving = open.Where(static memory => memory.IsEnded).Sum(static memory => memory.Bytes);
-        long missing = -answers.Free - Math.Min(leaving, answers.Capacity / 2);
+        long missing = -responses.Free - Math.Min(leaving, responses.Capacity / 2);
         ConnectionMemory? busiest =
             open.Where(static memory => !memory.IsEnded).MaxBy(static memory => memory.Calls);
         // The memory may be full of long responses. A few hundred calls are then no reason to close a connection.
-        long share = missing < answers.Capacity / 2 ? answers.Capacity / BusyDivisor : 0;
+        long share = missing < responses.Capacity / 2 ? responses.Capacity / BusyDivisor : 0;
         if (missing > 0 && busiest is not null && busiest.Calls * ConnectionMemory.CallBytes >= share)
         {
             busiest.EndIfFlooded();

@@ -44,7 +44,7 @@ internal sealed class Http2Stream<TContext>(Http2Connection connection, IHttpApp
 
     private async Task FinishAsync(TContext context, Task running)
     {
-        Exception? fault = null;
+        Exception? error = null;
         try
         {
             await running;
@@ -57,11 +57,11 @@ internal sealed class Http2Stream<TContext>(Http2Connection connection, IHttpApp
         }
         catch (Exception exception)
         {
-            fault = exception;
+            error = exception;
             await FailAsync();
         }
 
-        application.DisposeContext(context, fault);
+        application.DisposeContext(context, error);
         Connection.Finish(this);
     }
 

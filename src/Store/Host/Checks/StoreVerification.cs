@@ -95,7 +95,7 @@ internal sealed class StoreVerification
     {
         string name = $"root {root.Sequence}, keys and history";
         var comparison = new TreeHistoryComparison(
-            pages, history, state, fault => _damages.Add($"{name}: {fault}"), _sliceEntries);
+            pages, history, state, error => _damages.Add($"{name}: {error}"), _sliceEntries);
         comparison.Run(line => _progress($"{name}: {line}"));
     }
 
@@ -117,7 +117,7 @@ internal sealed class StoreVerification
                         pages.Evict();
                     }
                 });
-                _damages.AddRange(report.Faults.Select(fault => $"{name}: page in frame {fault.Frame}: {fault.Kind}"));
+                _damages.AddRange(report.Errors.Select(error => $"{name}: page in frame {error.Frame}: {error.Kind}"));
                 _progress($"{name}: {report.LeafPages + report.InnerPages} pages, {top.EntryCount} entries");
             });
         }
@@ -203,9 +203,9 @@ internal sealed class StoreVerification
     private void Chain(HistoryChain chain, HistoryFrame frame, HistorySegment? segment)
     {
         Invariant.Require(segment is not null);
-        if (chain.Add(frame, segment) is { } fault)
+        if (chain.Add(frame, segment) is { } error)
         {
-            _damages.Add($"{segment.FileName}: {fault}");
+            _damages.Add($"{segment.FileName}: {error}");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class TreeHistoryComparison
     public const int SliceEntriesDefault = 1 << 20;
 
     /// <summary>A store that lost a file has very many faults; the first ones are enough.</summary>
-    private const int FaultsMax = 100;
+    private const int ErrorsMax = 100;
 
     private const int EntriesPerPin = 16 * 1024;
 
@@ -33,7 +33,7 @@ internal sealed class TreeHistoryComparison
     private readonly HistoryCursor _frames;
     private readonly List<ChangeRevision> _orphans = [];
     private readonly ProtoBuffer _key = new();
-    private int _faults;
+    private int _errors;
 
     public TreeHistoryComparison(
         PageStore pages, HistoryStore history, StoreState state, Action<string> damaged, int sliceEntries)
@@ -57,7 +57,7 @@ internal sealed class TreeHistoryComparison
     public void Run(Action<string> progress)
     {
         long from = 0;
-        while (from < long.MaxValue && _faults < FaultsMax)
+        while (from < long.MaxValue && _errors < ErrorsMax)
         {
             _slice.Begin(from);
             WalkTree((cursor, revision) => _slice.Add(new RevisionSlice.HashedChange(revision, HashOf(cursor))));
@@ -157,7 +157,7 @@ internal sealed class TreeHistoryComparison
             return;
         }
 
-        HashSet<ChangeRevision> wanted = [.. _orphans.Take(FaultsMax)];
+        HashSet<ChangeRevision> wanted = [.. _orphans.Take(ErrorsMax)];
         WalkTree((cursor, revision) =>
         {
             if (wanted.Contains(revision))
@@ -232,11 +232,11 @@ internal sealed class TreeHistoryComparison
         return segment < 0 ? "history" : view.Segments[segment].FileName;
     }
 
-    private void Report(string fault)
+    private void Report(string error)
     {
-        if (_faults++ < FaultsMax)
+        if (_errors++ < ErrorsMax)
         {
-            _damaged(fault);
+            _damaged(error);
         }
     }
 }

@@ -189,7 +189,7 @@ internal sealed class ApplyLoop
         }
 
         batch.PassLate(_completeLate);
-        batch.Answer(_threads, _answered);
+        batch.Respond(_threads, _answered);
     }
 
     private void Answered(Batch batch)

@@ -82,7 +82,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
         foreach ((Proposal proposal, LateResponse late) in _late)
         {
             Proposals.Remove(proposal);
-            proposal.BeginAnswer();
+            proposal.BeginResponse();
             complete(proposal, late);
         }
 
@@ -127,7 +127,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
     /// <summary>
     /// Completes the callers, each on the thread it requested. <paramref name="answered"/> then gets the batch back.
     /// </summary>
-    public void Answer(IEngineThreads threads, Action<Batch> answered)
+    public void Respond(IEngineThreads threads, Action<Batch> answered)
     {
         if (Proposals is [{ ContinuesOn: ContinuesOn.OwnThread } only])
         {

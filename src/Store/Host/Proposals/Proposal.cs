@@ -79,7 +79,7 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
     /// <summary>
     /// The request is applied, and only reading for its response takes time: the caller does not time out any more.
     /// </summary>
-    public void BeginAnswer() => _isBeingAnswered = true;
+    public void BeginResponse() => _isBeingAnswered = true;
 
     public void Complete()
     {

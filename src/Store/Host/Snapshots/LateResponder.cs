@@ -33,24 +33,24 @@ internal sealed class LateResponder(
     /// <summary>Completes a caller. Returns how long to sleep unless woken.</summary>
     public TimeSpan Step()
     {
-        if (!_waiting.TryDequeue(out PendingResponse? answer))
+        if (!_waiting.TryDequeue(out PendingResponse? response))
         {
             return Timeout.InfiniteTimeSpan;
         }
 
         try
         {
-            Read(answer);
-            Complete(answer.Proposal);
+            Read(response);
+            Complete(response.Proposal);
         }
         catch (Exception exception)
         {
-            answer.Proposal.Fail(exception);
+            response.Proposal.Fail(exception);
         }
         finally
         {
-            answer.Versions.Dispose();
-            answer.Late.Release();
+            response.Versions.Dispose();
+            response.Late.Release();
         }
 
         return TimeSpan.Zero;
@@ -59,9 +59,9 @@ internal sealed class LateResponder(
     /// <summary>Fails all waiting callers after the loop has ended.</summary>
     public void Abandon(Exception failure)
     {
-        while (_waiting.TryDequeue(out PendingResponse? answer))
+        while (_waiting.TryDequeue(out PendingResponse? response))
         {
-            answer.Proposal.Fail(failure);
+            response.Proposal.Fail(failure);
         }
     }
 
@@ -78,19 +78,19 @@ internal sealed class LateResponder(
         }
     }
 
-    private void Read(PendingResponse answer)
+    private void Read(PendingResponse reply)
     {
-        Proposal proposal = answer.Proposal;
+        Proposal proposal = reply.Proposal;
         // A caller that timed out or cancelled will not read the response.
         if (!proposal.IsAbandoned && proposal.Response is { } response)
         {
             using EpochPin pin = readers.Enter();
-            answer.Late.Complete(proposal.Operation, response, bytesMax);
+            reply.Late.Complete(proposal.Operation, response, bytesMax);
             StoreError error = response.IsOverflown ? StoreError.AnswerTooLarge : proposal.Outcome.Error;
             proposal.Outcome = proposal.Outcome with { Error = error };
         }
 
-        answer.Versions.Renew();
+        reply.Versions.Renew();
     }
 
     private sealed record PendingResponse(Proposal Proposal, LateResponse Late, RevisionPin Versions);

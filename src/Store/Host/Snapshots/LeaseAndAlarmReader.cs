@@ -44,14 +44,14 @@ internal sealed class LeaseAndAlarmReader(Snapshot snapshot)
 
     public IReadOnlyList<SnapshotAlarm> ReadAlarms()
     {
-        var answer = new ProtoBuffer();
+        var response = new ProtoBuffer();
         using (EpochPin pin = snapshot.Enter())
         {
-            AlarmApplier.Write(_cursor, snapshot.State.Settings, AlarmKind.None, answer);
+            AlarmApplier.Write(_cursor, snapshot.State.Settings, AlarmKind.None, response);
         }
 
         List<SnapshotAlarm> alarms = [];
-        var reader = new ProtoReader(answer.Written);
+        var reader = new ProtoReader(response.Written);
         while (reader.Next())
         {
             Invariant.Require(reader.Field == AlarmsField);
@@ -60,7 +60,7 @@ internal sealed class LeaseAndAlarmReader(Snapshot snapshot)
             alarms.Add(alarm);
         }
 
-        answer.Release();
+        response.Release();
         return alarms;
     }
 

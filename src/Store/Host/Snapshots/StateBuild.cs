@@ -183,9 +183,9 @@ internal sealed class StateBuild : IDisposable
         {
             using (_parts.Epochs.Enter())
             {
-                if (AddPortion(ref frames) is { } fault)
+                if (AddPortion(ref frames) is { } error)
                 {
-                    return fault;
+                    return error;
                 }
             }
 

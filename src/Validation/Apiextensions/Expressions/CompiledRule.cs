@@ -33,20 +33,20 @@ internal sealed class CompiledRule
         CelEnvironment environment =
             functions.With(Self, self).With(OldSelf, source.OptionalOldSelf == true ? CelType.OptionalOf(self) : self);
         CelCompilation rule = environment.Compile(source.Rule);
-        Fault = rule.Program is null
+        Error = rule.Program is null
             ? $"{(rule.IsWellTyped ? "program instantiation" : "compilation")} failed: {rule.Error}"
             : rule.Program.OutputType != CelType.Bool ? "cel expression must evaluate to a bool"
             : null;
-        Program = Fault is null ? rule.Program : null;
+        Program = Error is null ? rule.Program : null;
         Steps = rule.Steps + (source.Rule.Length + source.MessageExpression.Length) / CharactersPerStep;
         FieldPath = RuleFieldPath.Resolve(source.FieldPath, view.Schema) ?? "";
         if (Program is not null && source.MessageExpression.Length > 0)
         {
             CelCompilation message = environment.Compile(source.MessageExpression);
-            MessageFault = message.Program is null
+            MessageError = message.Program is null
                 ? $"messageExpression {(message.IsWellTyped ? "instantiation" : "compilation")} failed: {message.Error}"
                 : message.Program.OutputType != CelType.String ? "messageExpression must evaluate to a string" : null;
-            Message = MessageFault is null ? message.Program : null;
+            Message = MessageError is null ? message.Program : null;
             Steps += message.Steps;
         }
     }
@@ -56,11 +56,11 @@ internal sealed class CompiledRule
     /// <summary>Null if the rule is empty or has a fault.</summary>
     public CelProgram? Program { get; }
 
-    public string? Fault { get; }
+    public string? Error { get; }
 
     public CelProgram? Message { get; }
 
-    public string? MessageFault { get; }
+    public string? MessageError { get; }
 
     /// <summary>Below the value; empty for the value itself.</summary>
     public string FieldPath { get; } = "";

@@ -12,11 +12,11 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 /// pkg/apiserver/schema/cel/validation.go). A method returns false when the budget is used up; no rule runs after that.
 /// </summary>
 /// <param name="budget">For all rules together.</param>
-/// <param name="faults">Receives the errors.</param>
+/// <param name="errors">Receives the errors.</param>
 /// <param name="ratcheted">
 /// Receives the failures of values that an update leaves unchanged; null turns ratcheting off.
 /// </param>
-internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, FieldFaults? ratcheted = null)
+internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, FieldFaults? ratcheted = null)
 {
     private const string NoFurtherRules = "no further validation rules will be run";
     private const int MessageBytesMax = 5 * 1024;
@@ -26,10 +26,10 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
     /// <param name="value">A whole object; of its metadata, only the names.</param>
     /// <param name="before">Null for a new one.</param>
     /// <param name="schema">Of its version.</param>
-    /// <param name="faults">Has the errors of the schema's other checks, and receives those of the rules.</param>
+    /// <param name="errors">Has the errors of the schema's other checks, and receives those of the rules.</param>
     /// <returns>Warnings: the rules that fail only for what has not changed.</returns>
     public static IReadOnlyList<string> Check(
-        DocumentObject value, DocumentObject? before, Schema schema, FieldFaults faults)
+        DocumentObject value, DocumentObject? before, Schema schema, FieldFaults errors)
     {
         if (!schema.HasRules)
         {
@@ -37,10 +37,10 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         }
 
         // Costs were estimated for values within the schema's limits, and rules expect what is required.
-        if (faults.All.Any(static fault => fault.Reason is "FieldValueNotSupported" or "FieldValueRequired"
+        if (errors.All.Any(static error => error.Reason is "FieldValueNotSupported" or "FieldValueRequired"
             or "FieldValueTooLong" or "FieldValueTooMany" or "FieldValueTypeInvalid"))
         {
-            faults.Invalid(
+            errors.Invalid(
                 ValueWalker.Root, FieldValue.Null,
                 "some validation rules were not checked because the object was invalid; correct the existing errors to "
                     + "complete validation");
@@ -48,29 +48,29 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         }
 
         var ratcheted = new FieldFaults();
-        new ExpressionCheck(new CelBudget(CelBudget.ForRules), faults, ratcheted)
+        new ExpressionCheck(new CelBudget(CelBudget.ForRules), errors, ratcheted)
             .Visit(new ValueLocation(value, before, new SchemaView(schema, IsResource: true), null));
-        return [.. ratcheted.All.Select(static fault => $"{fault.Field}: {fault.Message}")];
+        return [.. ratcheted.All.Select(static error => $"{error.Field}: {error.Message}")];
     }
 
     public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field) =>
         Visit(new ValueLocation(value, before, view, field));
 
-    private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults faults)
+    private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults errors)
     {
         switch (rule.Source.Reason)
         {
             case "FieldValueForbidden":
-                faults.Forbidden(field, message);
+                errors.Forbidden(field, message);
                 break;
             case "FieldValueRequired":
-                faults.Required(field, message);
+                errors.Required(field, message);
                 break;
             case "FieldValueDuplicate":
-                faults.Duplicate(field, type);
+                errors.Duplicate(field, type);
                 break;
             default:
-                faults.Invalid(field, type, message);
+                errors.Invalid(field, type, message);
                 break;
         }
     }
@@ -124,18 +124,18 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
             budget.Spend(0, 16);
             bool isOptional = rule.Source.OptionalOldSelf == true;
             bindings.Set(CompiledRule.OldSelf, isOptional ? new CelOptional(old) : old ?? NoOldSelf);
-            if (rule.Fault is not null)
+            if (rule.Error is not null)
             {
-                faults.Invalid(location.ErrorPath, location.View.TypeName, $"rule compile error: {rule.Fault}");
+                errors.Invalid(location.ErrorPath, location.View.TypeName, $"rule compile error: {rule.Error}");
             }
 
             bool applies = old is not null || isOptional || !rule.UsesOldSelf;
             CelResult result = applies && rule.Program is { } program
                 ? program.Evaluate(bindings, budget)
                 : new(CelBool.True, 0);
-            if (FaultOf(result, rule) is { } fault)
+            if (Validate(result, rule) is { } error)
             {
-                faults.Invalid(location.ErrorPath, location.View.TypeName, fault);
+                errors.Invalid(location.ErrorPath, location.View.TypeName, error);
             }
 
             if (budget.IsExceeded || result.IsTooExpensive
@@ -149,7 +149,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         return true;
     }
 
-    private string? FaultOf(CelResult result, CompiledRule rule) => result.Error switch
+    private string? Validate(CelResult result, CompiledRule rule) => result.Error switch
     {
         _ when budget.IsExceeded => $"validation failed due to running out of cost budget, {NoFurtherRules}",
         null => null,
@@ -165,7 +165,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
     {
         FieldFaults target = ratcheted is not null && !rule.UsesOldSelf && location.Nearest?.IsUnchanged == true
             ? ratcheted
-            : faults;
+            : errors;
         FieldPath field = rule.FieldPath.Length == 0
             ? location.ErrorPath
             : FieldPath.Of(location.Field is null ? rule.FieldPath : $"{location.Field}.{rule.FieldPath}");
@@ -173,7 +173,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults faults, Fiel
         if (budget.IsExceeded || written?.IsTooExpensive == true)
         {
             // Never ratcheted: the remaining rules would not be checked, and the object would pass.
-            faults.Invalid(field, location.View.TypeName, budget.IsExceeded
+            errors.Invalid(field, location.View.TypeName, budget.IsExceeded
                 ? $"messageExpression evaluation failed due to running out of cost budget, {NoFurtherRules}"
                 : $"{NoFurtherRules} due to call cost exceeds limit for messageExpression: "
                     + GoStrings.Quote(rule.Source.MessageExpression));

@@ -23,32 +23,32 @@ internal sealed class ExpressionRules
     private static readonly string[] Reasons =
         ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
-    private readonly FieldFaults _faults;
+    private readonly FieldFaults _errors;
     private readonly SchemaSizes _sizes = new();
     private readonly List<(FieldPath Field, ulong Cost)> _costs = [];
     private long _steps;
 
-    private ExpressionRules(FieldFaults faults) => _faults = faults;
+    private ExpressionRules(FieldFaults errors) => _errors = errors;
 
     /// <param name="root">Of a version.</param>
     /// <param name="field">Where it stands in the definition.</param>
     /// <param name="isSound">Nothing else is wrong with the schema; only then are its rules compiled.</param>
-    /// <param name="faults">Receives the errors.</param>
-    public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults errors)
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
-        int start = faults.Count;
+        int start = errors.Count;
         if (isSound)
         {
-            CheckDefaults(top, new CelBudget(CelBudget.ForRules), faults);
+            CheckDefaults(top, new CelBudget(CelBudget.ForRules), errors);
         }
 
-        isSound &= faults.Count == start;
+        isSound &= errors.Count == start;
         List<RuleLocation> wellFormed = [];
-        CheckWellFormed(top, wellFormed, faults);
+        CheckWellFormed(top, wellFormed, errors);
         if (isSound)
         {
-            var rules = new ExpressionRules(faults);
+            var rules = new ExpressionRules(errors);
             wellFormed.ForEach(rules.Compile);
             rules.CheckTotal(field);
         }
@@ -59,14 +59,14 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(RuleLocation location, CelBudget budget, FieldFaults faults)
+    private static void CheckDefaults(RuleLocation location, CelBudget budget, FieldFaults errors)
     {
         if (location.View.Schema.Default is { } value)
         {
-            int start = faults.Count;
-            var check = new ExpressionCheck(budget, faults);
+            int start = errors.Count;
+            var check = new ExpressionCheck(budget, errors);
             if (check.CheckDefault(value, value, location.View, location.Field.Child("default"))
-                && faults.Count == start)
+                && errors.Count == start)
             {
                 check.CheckDefault(value, null, location.View, location.Field.Child("default"));
             }
@@ -76,44 +76,44 @@ internal sealed class ExpressionRules
         {
             if (!budget.IsExceeded)
             {
-                CheckDefaults(below, budget, faults);
+                CheckDefaults(below, budget, errors);
             }
         }
     }
 
     /// <param name="location">Checked with its descendants, which come first.</param>
     /// <param name="wellFormed">Receives the locations with rules at and below which nothing is wrong.</param>
-    /// <param name="faults">Receives the errors.</param>
-    private static void CheckWellFormed(RuleLocation location, List<RuleLocation> wellFormed, FieldFaults faults)
+    /// <param name="errors">Receives the errors.</param>
+    private static void CheckWellFormed(RuleLocation location, List<RuleLocation> wellFormed, FieldFaults errors)
     {
-        int start = faults.Count;
+        int start = errors.Count;
         foreach (RuleLocation below in location.Below())
         {
-            CheckWellFormed(below, wellFormed, faults);
+            CheckWellFormed(below, wellFormed, errors);
         }
 
         foreach ((int index, ValidationRule rule) in location.View.Schema.Rules.Index())
         {
-            CheckTexts(rule, location.Field.Child(Name).At(index), faults);
-            CheckReport(rule, location.View.Schema, location.Field.Child(Name).At(index), faults);
+            CheckTexts(rule, location.Field.Child(Name).At(index), errors);
+            CheckReport(rule, location.View.Schema, location.Field.Child(Name).At(index), errors);
         }
 
-        if (faults.Count == start && location.View.Schema.Rules.Count > 0)
+        if (errors.Count == start && location.View.Schema.Rules.Count > 0)
         {
             wellFormed.Add(location);
         }
     }
 
-    private static void CheckTexts(ValidationRule rule, FieldPath field, FieldFaults faults)
+    private static void CheckTexts(ValidationRule rule, FieldPath field, FieldFaults errors)
     {
         string message = rule.Message.Trim();
         if (string.IsNullOrWhiteSpace(rule.Rule))
         {
-            faults.Required(field.Child("rule"), "rule is not specified");
+            errors.Required(field.Child("rule"), "rule is not specified");
         }
         else if (rule.Message.Length > 0)
         {
-            faults.InvalidIf(
+            errors.InvalidIf(
                 field.Child("message"), rule.Message,
                 message.Length == 0
                     ? "must be non-empty if specified"
@@ -121,28 +121,28 @@ internal sealed class ExpressionRules
         }
         else if (HasLineBreak(rule.Rule.Trim()))
         {
-            faults.Required(field.Child("message"), "message must be specified if rule contains line breaks");
+            errors.Required(field.Child("message"), "message must be specified if rule contains line breaks");
         }
 
         if (rule.MessageExpression.Length > 0 && string.IsNullOrWhiteSpace(rule.MessageExpression))
         {
-            faults.Required(field.Child("messageExpression"), "messageExpression must be non-empty if specified");
+            errors.Required(field.Child("messageExpression"), "messageExpression must be non-empty if specified");
         }
     }
 
-    private static void CheckReport(ValidationRule rule, Schema schema, FieldPath field, FieldFaults faults)
+    private static void CheckReport(ValidationRule rule, Schema schema, FieldPath field, FieldFaults errors)
     {
         if (rule.Reason is { } reason && !Reasons.Contains(reason))
         {
-            faults.NotSupported(field.Child("reason"), reason, Reasons);
+            errors.NotSupported(field.Child("reason"), reason, Reasons);
         }
 
         string path = rule.FieldPath;
         field = field.Child("fieldPath");
-        faults.InvalidIf(
+        errors.InvalidIf(
             field, path, path.Length > 0 && string.IsNullOrWhiteSpace(path) ? "must be non-empty if specified" : null);
-        faults.InvalidIf(field, path, HasLineBreak(path) ? "must not contain line breaks" : null);
-        faults.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
+        errors.InvalidIf(field, path, HasLineBreak(path) ? "must not contain line breaks" : null);
+        errors.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
     }
 
     /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
@@ -192,7 +192,7 @@ internal sealed class ExpressionRules
         FieldPath field = location.Field.Child(Name);
         if (!location.View.HasType)
         {
-            _faults.Internal(
+            _errors.Internal(
                 field,
                 $"internal error: failed to construct type information for {Name} rules: unable to convert structural "
                     + "schema to CEL declarations");
@@ -209,31 +209,31 @@ internal sealed class ExpressionRules
 
     private void CheckCompiled(CompiledRule rule, RuleLocation location, FieldPath field)
     {
-        CheckExpression(rule.Program, rule.Fault, "rule", location.CountMax ?? (ulong)_sizes.CountMax(location.View));
-        CheckExpression(rule.Message, rule.MessageFault, "messageExpression", 1);
+        CheckExpression(rule.Program, rule.Error, "rule", location.CountMax ?? (ulong)_sizes.CountMax(location.View));
+        CheckExpression(rule.Message, rule.MessageError, "messageExpression", 1);
         if (rule.UsesOldSelf && location.Uncorrelated is { } list)
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 field.Child("rule"), rule.Source.Rule,
                 $"oldSelf cannot be used on the uncorrelatable portion of the schema within {list}");
         }
         else if (!rule.UsesOldSelf && rule.Source.OptionalOldSelf is { } isOptional)
         {
-            _faults.Invalid(
+            _errors.Invalid(
                 field.Child("optionalOldSelf"), isOptional, "may not be set if oldSelf is not used in rule");
         }
 
-        void CheckExpression(CelProgram? program, string? fault, string name, ulong count)
+        void CheckExpression(CelProgram? program, string? error, string name, ulong count)
         {
             ulong cost = Times(program?.EstimateCost(path => _sizes.At(location.View, path)).Max ?? 0, count);
             _costs.Add((field.Child(name), cost));
-            if (fault is not null)
+            if (error is not null)
             {
-                _faults.Invalid(field.Child(name), ToFieldValue(rule.Source), fault);
+                _errors.Invalid(field.Child(name), ToFieldValue(rule.Source), error);
             }
             else if (cost > RuleCostMax)
             {
-                _faults.Forbidden(field.Child(name), Excess($"estimated {name} cost", cost, RuleCostMax));
+                _errors.Forbidden(field.Child(name), Excess($"estimated {name} cost", cost, RuleCostMax));
             }
         }
     }
@@ -242,7 +242,7 @@ internal sealed class ExpressionRules
     {
         if (_steps > StepsMax)
         {
-            _faults.Forbidden(root, $"the {Name} rules take more than {StepsMax} steps to compile; simplify them");
+            _errors.Forbidden(root, $"the {Name} rules take more than {StepsMax} steps to compile; simplify them");
         }
 
         ulong total = ulong.CreateSaturating(_costs.Aggregate(UInt128.Zero, static (sum, rule) => sum + rule.Cost));
@@ -254,11 +254,11 @@ internal sealed class ExpressionRules
         foreach ((FieldPath field, _) in _costs.Where(static rule => rule.Cost >= TotalCostMax / 100)
             .OrderByDescending(static rule => rule.Cost).Take(ContributorsMax))
         {
-            _faults.Forbidden(
+            _errors.Forbidden(
                 field, "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema");
         }
 
-        _faults.Forbidden(
+        _errors.Forbidden(
             root, Excess($"{Name} estimated rule cost total for entire OpenAPIv3 schema", total, TotalCostMax));
     }
 

@@ -26,11 +26,11 @@ internal sealed class SchemaListValue : CelList
         SchemaValues.Wrap(
             _source?.Elements[index] ?? DocumentScalar.Null, _view.Element ?? SchemaView.Of(Schema.Anything));
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
         if (IsOrdered || other is not CelList list || list.Count != Count)
         {
-            return base.IsEqualTo(other, meter);
+            return base.IsEqualTo(other, tracker);
         }
 
         // Both ways, since a list that an expression made can have an item twice.
@@ -38,23 +38,23 @@ internal sealed class SchemaListValue : CelList
 
         bool HasAll(CelList all, CelList sought)
         {
-            Dictionary<string, CelList> byKey = all.Items.GroupBy(item => KeyOf(item, meter))
+            Dictionary<string, CelList> byKey = all.Items.GroupBy(item => KeyOf(item, tracker))
                 .ToDictionary(static group => group.Key, Of);
-            return sought.Items.All(item => byKey.GetValueOrDefault(KeyOf(item, meter))?.IndexOf(item, meter) >= 0);
+            return sought.Items.All(item => byKey.GetValueOrDefault(KeyOf(item, tracker))?.IndexOf(item, tracker) >= 0);
         }
     }
 
     /// <summary>An item of the other list takes the place of the one with its key, or goes to the end.</summary>
-    public override CelList Concat(CelList other, Meter meter)
+    public override CelList Concat(CelList other, CostTracker tracker)
     {
         if (IsOrdered)
         {
-            return base.Concat(other, meter);
+            return base.Concat(other, tracker);
         }
 
         List<CelValue> items = [.. Items];
         ILookup<string, int> positions = Enumerable.Range(0, Count + other.Count)
-            .ToLookup(index => KeyOf(index < Count ? this[index] : other[index - Count], meter));
+            .ToLookup(index => KeyOf(index < Count ? this[index] : other[index - Count], tracker));
         items.AddRange(other.Items);
         var isMerged = new bool[items.Count];
         foreach (IGrouping<string, int> group in positions)
@@ -68,13 +68,13 @@ internal sealed class SchemaListValue : CelList
 
         return new SchemaListValue([.. items.Where((_, index) => !isMerged[index])], _view);
 
-        bool IsSame(int left, int right) => left == right || items[left].IsEqualTo(items[right], meter);
+        bool IsSame(int left, int right) => left == right || items[left].IsEqualTo(items[right], tracker);
     }
 
     /// <summary>
     /// Equal items have the same key. Lists and maps, which a set can contain too, all share one key.
     /// </summary>
-    private string KeyOf(CelValue item, Meter meter)
+    private string KeyOf(CelValue item, CostTracker meter)
     {
         meter.AllocateValues(1);
         return _view.Schema.ListType == ListType.Set ? TextOf(item, meter) : string.Concat(
@@ -82,7 +82,7 @@ internal sealed class SchemaListValue : CelList
                 name => TextOf((item as CelMap)?.Find(new CelString(PropertyNames.Escape(name) ?? name)), meter)));
     }
 
-    private static string TextOf(CelValue? value, Meter meter)
+    private static string TextOf(CelValue? value, CostTracker meter)
     {
         string text = value is CelTimestamp time ? $"{time.Nanoseconds}" : value?.ToString() ?? "";
         meter.AllocateText(16 + text.Length);

@@ -21,21 +21,21 @@ internal sealed class SchemaMapValue(DocumentObject value, SchemaView view) : Ce
     public override CelValue? Find(CelValue key) =>
         key is CelString { Value: var text } ? Member(view.HasFields ? PropertyNames.Unescape(text) : text) : null;
 
-    public override bool IsEqualTo(CelValue other, Meter meter)
+    public override bool IsEqualTo(CelValue other, CostTracker tracker)
     {
         if (other is not SchemaMapValue same || same.Count != Count)
         {
-            return other is not SchemaMapValue && base.IsEqualTo(other, meter);
+            return other is not SchemaMapValue && base.IsEqualTo(other, tracker);
         }
 
         foreach ((string name, DocumentNode member) in value.Members)
         {
-            meter.Descend();
-            meter.Read(name.Length);
+            tracker.Descend();
+            tracker.Read(name.Length);
             bool isEqual = same.Value.Find(name) is { } theirs
                 && ((Member(name), same.Member(name)) is ({ } left, { } right)
-                ? left.IsEqualTo(right, meter)
-                : CelDocument.Wrap(member).IsEqualTo(CelDocument.Wrap(theirs), meter));
+                ? left.IsEqualTo(right, tracker)
+                : CelDocument.Wrap(member).IsEqualTo(CelDocument.Wrap(theirs), tracker));
             if (!isEqual)
             {
                 return false;

@@ -25,7 +25,8 @@ internal sealed class GenericClientTests : ClientFixture
         V1DeploymentList page = await deployments.ListNamespacedAsync<V1DeploymentList>(Namespace, limit: 1);
         V1DeploymentList rest = await deployments.ListNamespacedAsync<V1DeploymentList>(
             Namespace, limit: 1, continueToken: page.Continue());
-        Assert.That(page.Items.Concat(rest.Items).Select(one => one.Name()), Is.EqualTo(new[] { "copy", "web" }));
+        Assert.That(
+            page.Items.Concat(rest.Items).Select(deployment => deployment.Name()), Is.EqualTo(new[] { "copy", "web" }));
 
         V1Status deleted = await deployments.DeleteNamespacedAsync<V1Status>(Namespace, "copy");
         Assert.That(deleted.Status, Is.EqualTo("Success"));

@@ -190,10 +190,10 @@ internal sealed class TypedCallTests : ClientFixture
     public async Task Delete_InTheForeground_ReturnsTheObjectThatIsStillThere()
     {
         await CreateDeploymentAsync("web");
-        V1Status answer = await Client.AppsV1.DeleteNamespacedDeploymentAsync(
+        V1Status response = await Client.AppsV1.DeleteNamespacedDeploymentAsync(
             "web", Namespace, propagationPolicy: "Foreground");
-        Assert.That(answer.HasObject, Is.True);
-        V1Deployment deleted = answer.ObjectView<V1Deployment>();
+        Assert.That(response.HasObject, Is.True);
+        V1Deployment deleted = response.ObjectView<V1Deployment>();
         Assert.That(deleted.Metadata.DeletionTimestamp, Is.Not.Null);
         Assert.That(deleted.Finalizers(), Is.EqualTo(new[] { "foregroundDeletion" }));
     }
@@ -203,10 +203,10 @@ internal sealed class TypedCallTests : ClientFixture
     {
         await CreateMapAsync("a");
         await CreateMapAsync("b", "back");
-        V1Status answer = await Client.CoreV1.DeleteCollectionNamespacedConfigMapAsync(
+        V1Status response = await Client.CoreV1.DeleteCollectionNamespacedConfigMapAsync(
             Namespace, labelSelector: "tier=front");
         // The server answers with what it deleted, and the client shows that as a Status.
-        Assert.That(answer.Kind, Is.EqualTo("ConfigMapList"));
+        Assert.That(response.Kind, Is.EqualTo("ConfigMapList"));
         Assert.That(NamesIn(await Client.CoreV1.ListNamespacedConfigMapAsync(Namespace)), Is.EqualTo("b"));
     }
 

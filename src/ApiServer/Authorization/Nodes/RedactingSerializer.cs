@@ -1,0 +1,81 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.Selection;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Authorization.Nodes;
+
+/// <summary>Gives a response format only <see cref="RedactedPods"/>, so that no format can show more.</summary>
+internal sealed class RedactingSerializer : Serializer
+{
+    /// <summary>Every node may impersonate this user.</summary>
+    private const string NetworkUser = "system:keelson-network";
+
+    private readonly Serializer _inner;
+    private readonly string? _reader;
+
+    private RedactingSerializer(Serializer inner, string? reader) =>
+        (_inner, _reader, IsMetadataOnly) = (inner, reader, inner.IsMetadataOnly);
+
+    public override string ContentType => _inner.ContentType;
+
+    public override string StreamContentType => _inner.StreamContentType;
+
+    public override bool IsStreamed => _inner.IsStreamed;
+
+    public override long BufferedBytes => _inner.BufferedBytes;
+
+    public override ReadOnlySpan<byte> Terminator => _inner.Terminator;
+
+    /// <summary>The format itself, unless the request could show a node the pods of others.</summary>
+    public static ApiResult<Serializer> Wrap(Serializer form, RequestInfo info, UserInfo user, HttpRequest http)
+    {
+        if (info is not { Group: "", Resource: "pods" })
+        {
+            return form;
+        }
+
+        // A node may list and watch a pod of its own by name, which at another revision is another node's pod.
+        bool isByName = NodeUser.TryRead(user, out string node) && info is { Verb: "list" or "watch", Name: not "" };
+        return !isByName && user.Name != NetworkUser ? form
+            : FindHiddenField(http.Parameter("fieldSelector")) is { } field
+                ? StatusErrors.Forbidden("", "pods", info.Name, $"User \"{user.Name}\" cannot select pods by {field}")
+            : new RedactingSerializer(form, isByName ? node : null);
+    }
+
+    public override void StopBuffering() => _inner.StopBuffering();
+
+    public override void WriteObject(PooledBuffer output, in StoredObject value) =>
+        _inner.WriteObject(output, RedactedPods.Of(value, _reader));
+
+    public override void BeginList(PooledBuffer output, ServedKind kind) => _inner.BeginList(output, kind);
+
+    public override void WriteItem(PooledBuffer output, in StoredObject value) =>
+        _inner.WriteItem(output, RedactedPods.Of(value, _reader));
+
+    public override void EndList(PooledBuffer output, ListMetadata facts) => _inner.EndList(output, facts);
+
+    public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
+        _inner.WriteEvent(output, type, RedactedPods.Of(value, _reader));
+
+    public override void WriteBookmark(
+        PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents) =>
+        _inner.WriteBookmark(output, kind, revision, endsInitialEvents);
+
+    public override void WriteError(PooledBuffer output, StatusError error) => _inner.WriteError(output, error);
+
+    private static string? FindHiddenField(string selector)
+    {
+        try
+        {
+            return FieldSelectorText.Parse(selector).Select(static requirement => requirement.Field)
+                .FirstOrDefault(static field => !RedactedPods.HasField(field));
+        }
+        catch (FormatException)
+        {
+            // The verb refuses it.
+            return null;
+        }
+    }
+}

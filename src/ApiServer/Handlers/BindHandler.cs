@@ -1,0 +1,42 @@
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>
+/// Binds a pod to a node. The binding is sent to the pod's subresource or, by older clients, to the collection of
+/// bindings.
+/// </summary>
+/// <param name="pods">The pod kind.</param>
+/// <param name="binding">Carries it out.</param>
+/// <param name="sent">Reads the binding.</param>
+internal sealed class BindHandler(ServedKind pods, PodBinding binding, SentDocuments sent) : IResourceHandler
+{
+    public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
+    {
+        ApiResult<WriteRequest> request = call.ReadWrite(pods);
+        if (!request.IsOK)
+        {
+            return request.Error;
+        }
+
+        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Binding.Definition);
+        if (!body.IsOK)
+        {
+            return body.Error;
+        }
+
+        string name = body.Value.Metadata.Name;
+        if (call.Info.Name.Length > 0 && name != call.Info.Name)
+        {
+            return StatusErrors.BadRequest("name in URL does not match name in Binding object");
+        }
+
+        ApiResult<WriteResult> bound =
+            await binding.BindAsync((Binding)body.Value, request.Value with { Name = name, Path = null });
+        return bound.IsOK ? StatusResponses.Created : bound.Error;
+    }
+}

@@ -1,0 +1,37 @@
+using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.PolicyV1;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>Deletes a pod if its disruption budget allows it.</summary>
+internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : IResourceHandler
+{
+    public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
+    {
+        ApiResult<WriteRequest> request = call.ReadWrite(kind);
+        if (!request.IsOK)
+        {
+            return request.Error;
+        }
+
+        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Eviction.Definition);
+        if (!body.IsOK)
+        {
+            return body.Error;
+        }
+
+        if (body.Value.Metadata.Name != call.Info.Name)
+        {
+            return StatusErrors.BadRequest("name in URL does not match name in Eviction object");
+        }
+
+        DeleteOptions options = ((Eviction)body.Value).DeleteOptions ?? new DeleteOptions();
+        StatusError? error = RequestOptions.Check(options)
+            ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });
+        return error is null ? StatusResponses.Created : error;
+    }
+}

@@ -1,0 +1,70 @@
+using Keelson.ApiServer.Admission.Plugins;
+using Keelson.ApiServer.Authentication.Tokens;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Objects.AuthenticationV1;
+using Keelson.Objects.CoreV1;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>Gives out a token of a service account: kubectl create token.</summary>
+internal sealed class TokenHandler(TokenIssuer issuer, ObjectReader objects, SentDocuments sent) : IResourceHandler
+{
+    public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
+    {
+        ApiResult<WriteRequest> write = call.ReadWrite(kind);
+        ApiResult<KubernetesObject> body =
+            write.IsOK ? await sent.ReadAsync(call, kind, write.Value, TokenRequest.Definition) : write.Error;
+        if (!body.IsOK)
+        {
+            return body.Error;
+        }
+
+        if (NodeUser.TryRead(call.User, out string node)
+            && await CheckAsync(node, (TokenRequest)body.Value, call) is { } refusal)
+        {
+            return refusal;
+        }
+
+        ApiResult<KubernetesObject> issued = await issuer.IssueAsync(
+            (TokenRequest)body.Value, call.Info.Namespace, call.Info.Name, call.Cancellation);
+        return issued.IsOK
+            ? new NegotiatedResponse(issued.Value) { Code = StatusCodes.Status201Created }
+            : issued.Error;
+    }
+
+    /// <summary>Null if the node may have the token.</summary>
+    private async ValueTask<StatusError?> CheckAsync(string node, TokenRequest request, ApiCall call)
+    {
+        string? error = NodeTokenRules.Validate(request);
+        if (error is null)
+        {
+            ApiResult<KubernetesObject> pod = await objects.ReadAsync(
+                Pod.Definition, call.Info.Namespace, request.Spec.BoundObjectRef!.Name, call.Cancellation);
+            if (!pod.IsOK)
+            {
+                return pod.Error;
+            }
+
+            var bound = (Pod)pod.Value;
+            string audience = request.Spec.Audiences is [var first, ..] ? first : "";
+            error = NodeTokenRules.Validate(node, request, bound)
+                ?? (await MayUseAsync(audience, bound, call) ? null : NodeTokenRules.RefuseAudience(node, audience));
+        }
+
+        return error is null ? null
+            : StatusErrors.Forbidden("", ServiceAccount.Definition.Plural, call.Info.Name, error);
+    }
+
+    /// <summary>In a role, the audience stands as the resource and the account as its name.</summary>
+    private async ValueTask<bool> MayUseAsync(string audience, Pod pod, ApiCall call)
+    {
+        RequestInfo request =
+            call.Info with { Verb = "request-serviceaccounts-token-audience", Resource = audience, Subresource = "" };
+        return NodeTokenRules.AudiencesOf(pod).Contains(audience)
+            || (await new DriverAudiences(objects).ReadAsync(pod, call.Cancellation)).Contains(audience)
+            || await call.Authorize(call.User, request, call.Cancellation) is null;
+    }
+}

@@ -1,0 +1,246 @@
+using System.IO.Pipelines;
+using System.Text;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Storage;
+using Keelson.ApiServer.WatchCache;
+using Keelson.Etcd;
+using Microsoft.AspNetCore.Http;
+
+namespace Keelson.ApiServer.Handlers;
+
+/// <summary>
+/// Sends a stream of events. If a change makes an object match the selectors, the event is ADDED; if the object stops
+/// matching, it is DELETED, with the event's revision. For a slow client the server keeps a position, not a backlog.
+/// </summary>
+internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParameters parameters) : Response
+{
+    /// <summary>Interval of bookmarks (apiserver, pkg/storage/cacher: bookmarkFrequency).</summary>
+    private const int BookmarkMilliseconds = 60_000;
+
+    /// <summary>A last bookmark shortly before the end lets the client resume from there.</summary>
+    private const int LastBookmarkMilliseconds = 2000;
+
+    /// <summary>Bytes sent at a time.</summary>
+    private const int PieceBytes = 64 << 10;
+
+    private readonly PooledBuffer _frames = new();
+    private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
+    private long _bookmarkAt;
+
+    /// <summary>In the hub's milliseconds.</summary>
+    public required long EndsAt { get; init; }
+
+    private Serializer Serializer => call.Serializer;
+
+    private ObjectEncoder Encoder => field ??= new(call, _frames);
+
+    private SelectionPredicate Selection => parameters.Selection;
+
+    public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
+    {
+        bool isSingleScope = call.Info.Namespace.Length > 0 || !source.Kind.Description.IsNamespaced;
+        string? exact = Selection.Name is { } name && isSingleScope ? source.Prefix + name : null;
+        var watcher = new WatchSignal(source.Prefix, exact);
+        source.Cache.Log.Register(watcher);
+        try
+        {
+            await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
+            http.Response.ContentType = Serializer.StreamContentType;
+            // Clients wait for the headers, not for the first event.
+            await http.Response.BodyWriter.FlushAsync(cancellation);
+            await FollowAsync(watcher, http.Response.BodyWriter, cancellation);
+        }
+        catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            // The server is stopping. The stream ends after a whole event, and the client resumes on another server.
+        }
+        finally
+        {
+            source.Cache.Log.Unregister(watcher);
+            _frames.Release();
+        }
+    }
+
+    private async Task FollowAsync(WatchSignal watcher, PipeWriter output, CancellationToken cancellation)
+    {
+        source.Position = parameters.Version;
+        bool sendsExisting = parameters.SendsInitialEvents ?? parameters.Version.Value == 0;
+        if (sendsExisting && !await SendExistingAsync(output, cancellation))
+        {
+            return;
+        }
+
+        // Without a version and without initial events, the watch begins now.
+        source.Position = source.Position.Value == 0 ? source.Cacher.Reached : source.Position;
+        _bookmarkAt = FindNextBookmark();
+        // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
+        for (long last = long.MaxValue; source.Cacher.Now < EndsAt && source.Position.Value < last;)
+        {
+            last = source.Kind.IsWithdrawn ? Math.Min(last, source.Cacher.Reached.Value) : last;
+            cancellation.ThrowIfCancellationRequested();
+            if (await source.ReadAsync() is { } error)
+            {
+                Serializer.WriteError(_frames, error);
+                await FlushAsync(output, cancellation);
+                return;
+            }
+
+            if (!await SendEventsAsync(output, cancellation))
+            {
+                return;
+            }
+
+            if (source.IsIdle && last == long.MaxValue)
+            {
+                await watcher.WaitAsync(Math.Min(_bookmarkAt, EndsAt));
+            }
+        }
+    }
+
+    /// <summary>Sends the existing objects as ADDED events. Returns false if the stream has ended.</summary>
+    private async ValueTask<bool> SendExistingAsync(PipeWriter output, CancellationToken cancellation)
+    {
+        ObjectPages pages = source.ReadExisting();
+        var reader = new AttributesReader(source.Kind.Description, Selection);
+        while (pages.HasMore)
+        {
+            if (await WriteExistingAsync(pages, reader) is { } error)
+            {
+                Serializer.WriteError(_frames, error);
+                await FlushAsync(output, cancellation);
+                return false;
+            }
+
+            if (!await FlushAsync(output, cancellation))
+            {
+                return false;
+            }
+        }
+
+        source.Position = pages.Revision;
+        if (parameters.SendsInitialEvents == true && _wantsBookmarks)
+        {
+            Serializer.WriteBookmark(_frames, source.Kind, source.Position, endsInitialEvents: true);
+        }
+
+        return await FlushAsync(output, cancellation);
+    }
+
+    /// <summary>Writes the next page; null on success.</summary>
+    private async ValueTask<StatusError?> WriteExistingAsync(ObjectPages pages, AttributesReader reader)
+    {
+        ApiResult<RangeReply> read = await call.Turns.RunAsync(pages, static pages => pages.ReadNextAsync());
+        using RangeReply? page = read.Value;
+        ApiResult<RangeReply> own = page is null ? read : await call.ConvertAsync(source.Kind, page);
+        using FlowTurn turn = await call.Turns.TakeAsync();
+        foreach (StoredValue stored in own.Value?.Values ?? [])
+        {
+            var value = new StoredObject(source.Kind, stored.Value, stored.ModRevision);
+            if (Selection.IsEmpty || Selection.Matches(reader.Read(Encoding.UTF8.GetString(stored.Key.Span), value)))
+            {
+                Encoder.TryWrite(stored.Key, value, "ADDED");
+            }
+        }
+
+        return own.Error;
+    }
+
+    /// <summary>
+    /// Sends events in pieces, because the backlog may be large. Returns false if the stream has ended.
+    /// </summary>
+    private async ValueTask<bool> SendEventsAsync(PipeWriter output, CancellationToken cancellation)
+    {
+        for (int next = 0; next < source.Events.Count;)
+        {
+            using (await call.Turns.TakeAsync())
+            {
+                next = WritePiece(next);
+            }
+
+            if (_frames.Length >= PieceBytes && !await FlushAsync(output, cancellation))
+            {
+                return false;
+            }
+        }
+
+        if (_wantsBookmarks && source.Cacher.Now >= _bookmarkAt)
+        {
+            Serializer.WriteBookmark(_frames, source.Kind, source.Position, endsInitialEvents: false);
+            _bookmarkAt = FindNextBookmark();
+        }
+
+        return await FlushAsync(output, cancellation);
+    }
+
+    /// <summary>Returns the index of the first event that is left.</summary>
+    private int WritePiece(int next)
+    {
+        for (; next < source.Events.Count && _frames.Length < PieceBytes; next++)
+        {
+            if (source.Events[next].KeyText.StartsWith(source.Prefix, StringComparison.Ordinal))
+            {
+                Write(source.Events[next]);
+            }
+        }
+
+        return next;
+    }
+
+    private void Write(StoreEvent storeEvent)
+    {
+        bool wasWanted = storeEvent.HadObject;
+        bool isWanted = !storeEvent.IsDelete;
+        if (!Selection.IsEmpty)
+        {
+            source.ReadAttributes(storeEvent);
+            wasWanted = storeEvent.PreviousAttributes is { } previous && Selection.MayHaveMatched(previous);
+            isWanted = storeEvent.Attributes is { } attributes && Selection.Matches(attributes);
+        }
+
+        // An object that becomes unreadable is not reported as deleted: controllers would delete what belongs to it.
+        if (isWanted)
+        {
+            Encoder.TryWrite(
+                storeEvent.Change.Current.Key, storeEvent.ObjectOf(source.Kind), wasWanted ? "MODIFIED" : "ADDED");
+        }
+        else if (wasWanted && storeEvent.Attributes is not { IsUnreadable: true })
+        {
+            WriteDeleted(storeEvent);
+        }
+    }
+
+    /// <summary>The client may still have an unreadable object from before, so it gets at least the name.</summary>
+    private void WriteDeleted(StoreEvent storeEvent)
+    {
+        ReadOnlyMemory<byte> key = storeEvent.Change.Current.Key;
+        StoredObject last = storeEvent.PreviousOf(source.Kind);
+        if (storeEvent.PreviousAttributes is { IsUnreadable: true } || !Encoder.TryWrite(key, last, "DELETED"))
+        {
+            KubernetesObject named = source.Kind.Codec.Salvage(new StoredValue { Key = key });
+            Encoder.TryWrite(key, last with { Value = StorageCodec.Encode(named) }, "DELETED");
+        }
+    }
+
+    /// <summary>After the regular interval, or shortly before the end.</summary>
+    private long FindNextBookmark()
+    {
+        long now = source.Cacher.Now;
+        long last = EndsAt - LastBookmarkMilliseconds;
+        return now < last ? Math.Min(now + BookmarkMilliseconds, last) : long.MaxValue;
+    }
+
+    /// <summary>False if the client has disconnected.</summary>
+    private async ValueTask<bool> FlushAsync(PipeWriter output, CancellationToken cancellation)
+    {
+        if (_frames.Length == 0)
+        {
+            return true;
+        }
+
+        FlushResult flushed = await output.WriteAsync(_frames.WrittenMemory, cancellation);
+        _frames.Clear();
+        return !flushed.IsCompleted;
+    }
+}

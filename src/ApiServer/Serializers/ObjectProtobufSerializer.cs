@@ -1,0 +1,185 @@
+using System.Buffers.Binary;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Protobuf;
+
+namespace Keelson.ApiServer.Serializers;
+
+/// <summary>
+/// Objects in protobuf, which Kubernetes' own components prefer (apimachinery, runtime/serializer/protobuf). A document
+/// begins with its length, so a short list is buffered. A long one is sent as JSON if the client accepts that, and is
+/// otherwise encoded twice: to measure it, and to send it.
+/// </summary>
+internal sealed class ObjectProtobufSerializer(MessageSource source) : Serializer
+{
+    private const int ListMetadataField = 1;
+    private const int ListItemField = 2;
+    private const int EventTypeField = 1;
+    private const int EventObjectField = 2;
+    private const int RawField = 1;
+
+    private readonly ProtoBuffer _items = new();
+    private readonly ProtoBuffer _document = new();
+    private TypeMeta _listType;
+    private ListMode _mode;
+    private Serializer? _activeFallback;
+
+    /// <summary>Bytes of the list that were measured and not yet written.</summary>
+    private long _measured;
+
+    private enum ListMode
+    {
+        Buffering,
+        Measuring,
+        Streaming,
+    }
+
+    /// <summary>Used for lists that are too long; null if the client accepts protobuf only.</summary>
+    public Serializer? Fallback { get; init; }
+
+    public override string ContentType => _activeFallback?.ContentType ?? MediaRange.Protobuf;
+
+    public override string StreamContentType => $"{MediaRange.Protobuf};stream=watch";
+
+    public override long BufferedBytes => _items.Length;
+
+    public override bool IsStreamed => _mode == ListMode.Streaming;
+
+    public override void StopBuffering()
+    {
+        _activeFallback = Fallback;
+        _mode = Fallback is null ? ListMode.Measuring : ListMode.Streaming;
+        _measured = _items.Length;
+        _items.Release();
+    }
+
+    public override void WriteObject(PooledBuffer output, in StoredObject value)
+    {
+        Copy(Encode(value), output);
+        _document.Release();
+    }
+
+    public override void BeginList(PooledBuffer output, ServedKind kind)
+    {
+        TypeMeta type = source.TypeOf(kind.Description);
+        _listType = type with { Kind = $"{type.Kind}List" };
+        _items.Clear();
+        if (_activeFallback is not null)
+        {
+            _activeFallback.BeginList(output, kind);
+        }
+        else if (_mode == ListMode.Streaming)
+        {
+            ProtobufDocument.Begin(output, _listType, _measured);
+        }
+    }
+
+    public override void WriteItem(PooledBuffer output, in StoredObject value)
+    {
+        if (_activeFallback is not null)
+        {
+            _activeFallback.WriteItem(output, value);
+            return;
+        }
+
+        // Encoded apart, so that an object that fails leaves nothing in the list.
+        _document.Clear();
+        source.Write(_document, value);
+        _items.Message(ListItemField, _document.Written);
+        Drain(output);
+    }
+
+    public override void EndList(PooledBuffer output, ListMetadata facts)
+    {
+        if (_activeFallback is not null)
+        {
+            _activeFallback.EndList(output, facts);
+            return;
+        }
+
+        ListMeta.WriteProto(_items, ListMetadataField, facts.ToMetadata());
+        Drain(output);
+        switch (_mode)
+        {
+            case ListMode.Buffering:
+                ProtobufDocument.Write(output, _listType, _items.Written);
+                break;
+            case ListMode.Measuring:
+                _mode = ListMode.Streaming;
+                break;
+            case ListMode.Streaming when _measured == 0:
+                ProtobufDocument.End(output);
+                break;
+            default:
+                throw new InvalidOperationException($"the list differs by {_measured} bytes from its measured length");
+        }
+
+        _items.Release();
+        _document.Release();
+    }
+
+    public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
+        WriteFrame(output, type, Encode(value));
+
+    public override void WriteBookmark(
+        PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents)
+    {
+        _items.Clear();
+        ObjectMeta.WriteProto(_items, ListMetadataField, new Bookmark(revision, endsInitialEvents).ToMetadata());
+        _document.Clear();
+        ProtobufDocument.Write(_document, source.TypeOf(kind.Description), _items.Written);
+        WriteFrame(output, "BOOKMARK", _document.Written);
+    }
+
+    public override void WriteError(PooledBuffer output, StatusError error)
+    {
+        _document.Clear();
+        ObjectProtobuf.Write(_document, error.ToStatus());
+        WriteFrame(output, "ERROR", _document.Written);
+    }
+
+    private static void Copy(ReadOnlySpan<byte> bytes, PooledBuffer output)
+    {
+        bytes.CopyTo(output.GetSpan(bytes.Length));
+        output.Advance(bytes.Length);
+    }
+
+    /// <summary>Encodes the object as a document of its own.</summary>
+    private ReadOnlySpan<byte> Encode(in StoredObject value)
+    {
+        _items.Clear();
+        source.Write(_items, value);
+        _document.Clear();
+        ProtobufDocument.Write(_document, source.TypeOf(value.Kind.Description), _items.Written);
+        return _document.Written;
+    }
+
+    /// <summary>Writes an event, preceded by its length in four bytes, big-endian.</summary>
+    private void WriteFrame(PooledBuffer output, string type, ReadOnlySpan<byte> document)
+    {
+        _items.Clear();
+        _items.Text(EventTypeField, type);
+        int mark = _items.BeginMessage(EventObjectField);
+        _items.Message(RawField, document);
+        _items.EndMessage(mark);
+        BinaryPrimitives.WriteInt32BigEndian(output.GetSpan(sizeof(int)), _items.Length);
+        output.Advance(sizeof(int));
+        Copy(_items.Written, output);
+    }
+
+    private void Drain(PooledBuffer output)
+    {
+        if (_mode == ListMode.Measuring)
+        {
+            _measured += _items.Length;
+            _items.Clear();
+        }
+        else if (_mode == ListMode.Streaming)
+        {
+            _measured -= _items.Length;
+            Copy(_items.Written, output);
+            _items.Clear();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+
+namespace Keelson.ApiServer.Serializers;
+
+/// <summary>
+/// A response format: JSON, protobuf or a table. Writes objects, lists and watch events. Each request has its own
+/// instance, because the first event of a stream can differ from the others.
+/// </summary>
+internal abstract class Serializer
+{
+    public abstract string ContentType { get; }
+
+    /// <summary>Of a watch response.</summary>
+    public virtual string StreamContentType => ContentType;
+
+    /// <summary>Parts of a list can be sent before the list is complete.</summary>
+    public virtual bool IsStreamed => true;
+
+    /// <summary>Nothing of an object but its metadata is shown.</summary>
+    public bool IsMetadataOnly { get; set; }
+
+    /// <summary>How many bytes of a list are buffered here until its end.</summary>
+    public virtual long BufferedBytes => 0;
+
+    /// <summary>What follows an object or a list that is a whole response. Go's JSON encoder ends the line.</summary>
+    public virtual ReadOnlySpan<byte> Terminator => ContentType == MediaRange.Json ? "\n"u8 : [];
+
+    /// <summary>
+    /// Drops the buffered items; the caller writes the list again, and it is streamed then. Unless
+    /// <see cref="IsStreamed"/> is true at once, the caller must first finish this list, which is only measured.
+    /// </summary>
+    public virtual void StopBuffering()
+    {
+    }
+
+    public abstract void WriteObject(PooledBuffer output, in StoredObject value);
+
+    /// <summary>Begins a list; its metadata follows at the end.</summary>
+    public abstract void BeginList(PooledBuffer output, ServedKind kind);
+
+    /// <summary>
+    /// Writes an item, after the last byte of the previous one. If the object cannot be decoded, the caller may remove
+    /// the partial output and go on.
+    /// </summary>
+    public abstract void WriteItem(PooledBuffer output, in StoredObject value);
+
+    public abstract void EndList(PooledBuffer output, ListMetadata facts);
+
+    /// <param name="output">The destination.</param>
+    /// <param name="type">"ADDED", "MODIFIED" or "DELETED".</param>
+    /// <param name="value">The object, with the event's revision.</param>
+    public abstract void WriteEvent(PooledBuffer output, string type, in StoredObject value);
+
+    /// <summary>Writes a bookmark, which reports the progress of a quiet watch.</summary>
+    /// <param name="output">The destination.</param>
+    /// <param name="kind">The watched kind.</param>
+    /// <param name="revision">All events up to this revision were sent.</param>
+    /// <param name="endsInitialEvents">All initial events were sent.</param>
+    public abstract void WriteBookmark(PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents);
+
+    /// <summary>Writes an error, the last event of a watch.</summary>
+    public abstract void WriteError(PooledBuffer output, StatusError error);
+}

@@ -1,0 +1,28 @@
+using Keelson.ApiServer.Registry.Resources;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>Several followers as one.</summary>
+internal sealed class CacheListeners(params ICacheListener[] all) : ICacheListener
+{
+    public async ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
+    {
+        foreach (ICacheListener listener in all)
+        {
+            if (!await listener.BeginAsync(revision, cancellation))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    public void Apply(ServedKind kind, StoreEvent storeEvent)
+    {
+        foreach (ICacheListener listener in all)
+        {
+            listener.Apply(kind, storeEvent);
+        }
+    }
+}

@@ -1,0 +1,309 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Rpc.Server;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>
+/// Follows the store with a single watch for all clients. Keeps the latest events for watches, and headers for label
+/// and field selectors, but no objects.
+/// </summary>
+/// <remarks>
+/// It watches all keys, not only objects. So it sees every revision, and a reader that needs a certain revision can
+/// wait for it without asking the store.
+/// </remarks>
+internal sealed class Cacher : IAsyncDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
+    private readonly ObjectStorage _storage;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Lock _applyLock = new();
+    private readonly Queue<(EventLog Log, int Bytes)> _kept = new();
+    private readonly RevisionWaiters _waiters;
+    private readonly LateObjects _late;
+    private readonly CancellationTokenSource _stopping = new();
+
+    /// <summary>Copy-on-write. A FrozenDictionary would take milliseconds to build for each new kind.</summary>
+    private volatile Dictionary<string, KindCache> _caches;
+    private CacheListeners _listeners = new();
+    private Task _running = Task.CompletedTask;
+    private long _keptBytes;
+    private long _reached;
+    private long _writtenBytes;
+
+    public Cacher(ObjectStorage storage, IEnumerable<ServedKind> kinds, TimeProvider time, ILogger logger)
+    {
+        _storage = storage;
+        _time = time;
+        _waiters = new RevisionWaiters(time);
+        _logger = logger;
+        _late =
+            new LateObjects(storage, _applyLock, (cache, storeEvent) => _listeners.Apply(cache.Kind, storeEvent), time);
+        _caches = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
+            group => group.Key,
+            group => new KindCache(group.First(), new EventLog(group.Key, default), storage));
+    }
+
+    /// <summary>
+    /// Memory for events. Watches that resume before the oldest one read the store's history instead.
+    /// </summary>
+    public required long WindowBytesMax { get; init; }
+
+    /// <summary>Every event up to this revision is in the logs.</summary>
+    public Revision Reached => new(Volatile.Read(ref _reached));
+
+    /// <summary>Keys and values of all events so far: the growth of the store's history.</summary>
+    public long WrittenBytes => Volatile.Read(ref _writtenBytes);
+
+    /// <summary>Cancelled when the hub stops.</summary>
+    public CancellationToken Stopping => _stopping.Token;
+
+    /// <summary>In milliseconds, for the deadlines of watchers.</summary>
+    public long Now => _time.GetTimestamp() * 1000 / _time.TimestampFrequency;
+
+    /// <summary>
+    /// The events of a kind. A kind that is new to the hub gets a feed that begins at the present revision.
+    /// </summary>
+    public KindCache CacheOf(ServedKind kind)
+    {
+        string prefix = ObjectKeys.PrefixOf(kind.Description);
+        return _caches.TryGetValue(prefix, out KindCache? cache) ? cache : AddCache(kind, prefix);
+    }
+
+    /// <summary>
+    /// Drops the feeds of kinds that are not in the set, and wakes watches so that they check whether their kind is
+    /// still served.
+    /// </summary>
+    public void Keep(ServedKinds kinds)
+    {
+        WakeAll();
+        lock (_applyLock)
+        {
+            ILookup<string, ServedKind> served =
+                kinds.All.ToLookup(static kind => ObjectKeys.PrefixOf(kind.Description));
+            _caches = _caches.Where(pair => served.Contains(pair.Key)).ToDictionary();
+            foreach ((string prefix, KindCache cache) in _caches.Where(static pair => pair.Value.Kind.IsWithdrawn))
+            {
+                cache.Kind = served[prefix].First();
+            }
+        }
+    }
+
+    /// <param name="listeners">Notified of every event in this order, before all watches.</param>
+    public void Start(params ICacheListener[] listeners)
+    {
+        _listeners = new CacheListeners(listeners);
+        var loops = new ServerLoops(_time, _logger, _stopping.Token);
+        _running = Task.WhenAll(loops.RunAsync(RunAsync), loops.RunAsync(TickAsync));
+    }
+
+    /// <summary>Waits until the hub has reached a revision; false after the timeout.</summary>
+    public ValueTask<bool> WaitAsync(Revision revision, TimeSpan timeout, CancellationToken cancellation) =>
+        Reached >= revision ? new ValueTask<bool>(true) : _waiters.WaitAsync(
+            revision, () => Reached, timeout, cancellation);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _running;
+        await _late.Reading;
+        _stopping.Dispose();
+    }
+
+    /// <summary>
+    /// Watches again after the last event whenever the watch ends: the store may have restarted, or replaced its state.
+    /// </summary>
+    private async Task RunAsync(CancellationToken cancellation)
+    {
+        // After a failure, a batch may have been distributed in part: the hub must begin anew.
+        Volatile.Write(ref _reached, 0);
+        while (true)
+        {
+            await FollowAsync(cancellation);
+            await Task.Delay(RetryDelays.UntilReady, _time, cancellation);
+        }
+    }
+
+    private async Task FollowAsync(CancellationToken cancellation)
+    {
+        if (_reached == 0 && !await BeginAsync(cancellation))
+        {
+            return;
+        }
+
+        bool isEstablished = false;
+        await foreach (WatchReply batch in _storage.WatchAsync(default, Reached, null, cancellation))
+        {
+            if (batch.End is { } end)
+            {
+                // A remote store also ends the watch because this hub is stopping.
+                cancellation.ThrowIfCancellationRequested();
+                _logger.HubInterrupted(end.ToString());
+                // Events were compacted before the hub read them: it must begin anew.
+                Volatile.Write(ref _reached, end == EtcdErrors.Compacted ? 0 : _reached);
+                return;
+            }
+
+            // The first response only confirms the watch. It has the store's present revision, but earlier events
+            // follow it.
+            if (isEstablished)
+            {
+                ApplyBatch(batch);
+            }
+
+            isEstablished = true;
+        }
+    }
+
+    /// <summary>Reads the state of the store from which the watch goes on.</summary>
+    private async ValueTask<bool> BeginAsync(CancellationToken cancellation)
+    {
+        _late.Clear();
+        if (await _storage.ReadRevisionAsync(cancellation) is not { IsOK: true, Value: var now }
+            || !await _listeners.BeginAsync(now.Revision, cancellation))
+        {
+            return false;
+        }
+
+        lock (_applyLock)
+        {
+            _kept.Clear();
+            _keptBytes = 0;
+            foreach (KindCache cache in _caches.Values)
+            {
+                cache.Reset(now.Revision);
+            }
+
+            Publish(now.Revision);
+        }
+
+        // Watches read the events they missed from the store's history, or end if it is compacted.
+        WakeAll();
+        return true;
+    }
+
+    private void WakeAll()
+    {
+        foreach (KindCache cache in _caches.Values)
+        {
+            cache.Log.WakeAll();
+        }
+    }
+
+    private KindCache AddCache(ServedKind kind, string prefix)
+    {
+        // No batch is being distributed now, so the feed will get every event after the hub's revision.
+        lock (_applyLock)
+        {
+            if (_caches.TryGetValue(prefix, out KindCache? cache))
+            {
+                return cache;
+            }
+
+            cache = new KindCache(kind, new EventLog(prefix, Reached), _storage);
+            if (!kind.IsWithdrawn)
+            {
+                _caches = new(_caches) { [prefix] = cache };
+            }
+
+            return cache;
+        }
+    }
+
+    private void ApplyBatch(WatchReply batch)
+    {
+        lock (_applyLock)
+        {
+            Distribute(batch);
+        }
+    }
+
+    private void Distribute(WatchReply batch)
+    {
+        Dictionary<KindCache, List<StoreEvent>> byCache = [];
+        foreach (WatchEvent change in batch.Events)
+        {
+            _writtenBytes += change.Current.Key.Length + change.Current.Value.Length;
+            var storeEvent = new StoreEvent(change);
+            if (FindCache(storeEvent.KeyText) is { } cache)
+            {
+                storeEvent = storeEvent.DecryptNow(_storage.Transformer);
+                _late.Take(cache, storeEvent, _stopping.Token);
+                cache.Log.Add(storeEvent);
+                Keep(cache.Log, storeEvent.Bytes);
+                if (!byCache.TryGetValue(cache, out List<StoreEvent>? events))
+                {
+                    byCache.Add(cache, events = []);
+                }
+
+                events.Add(storeEvent);
+            }
+        }
+
+        foreach ((KindCache cache, List<StoreEvent> events) in byCache)
+        {
+            cache.Index.Apply(events);
+        }
+
+        Publish(batch.Events.Count == 0 ? batch.Header.Revision : batch.Events[^1].Current.ModRevision);
+        foreach ((KindCache cache, List<StoreEvent> events) in byCache)
+        {
+            events.ForEach(cache.Log.Wake);
+        }
+    }
+
+    private void Publish(Revision revision)
+    {
+        Volatile.Write(ref _reached, Math.Max(_reached, revision.Value));
+        _waiters.Release(Reached);
+    }
+
+    private void Keep(EventLog log, int bytes)
+    {
+        _kept.Enqueue((log, bytes));
+        _keptBytes += bytes;
+        while (_keptBytes > WindowBytesMax)
+        {
+            (EventLog oldest, int freed) = _kept.Dequeue();
+            oldest.RemoveFirst();
+            _keptBytes -= freed;
+        }
+    }
+
+    /// <summary>A prefix has two or three segments: "/registry/pods/", "/registry/services/specs/".</summary>
+    private KindCache? FindCache(string key)
+    {
+        int root = key.IndexOf('/', 1);
+        int end = root < 0 ? -1 : key.IndexOf('/', root + 1);
+        while (end > 0)
+        {
+            if (_caches.GetAlternateLookup<ReadOnlySpan<char>>()
+                .TryGetValue(key.AsSpan(0, end + 1), out KindCache? cache))
+            {
+                return cache;
+            }
+
+            end = key.IndexOf('/', end + 1);
+        }
+
+        return null;
+    }
+
+    /// <summary>One timer for the deadlines of all watchers.</summary>
+    private async Task TickAsync(CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(Tick, _time);
+        while (await timer.WaitForNextTickAsync(cancellation))
+        {
+            foreach (KindCache cache in _caches.Values)
+            {
+                cache.Log.WakeDue(Now);
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using Keelson.Objects.Selection;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>Label and field selectors of a request.</summary>
+internal sealed class SelectionPredicate
+{
+    private const int NameIndex = -1;
+    private const int NamespaceIndex = -2;
+
+    private readonly LabelRequirement[] _labels;
+    private readonly (int Index, FieldRequirement Requirement)[] _fields;
+
+    private SelectionPredicate(LabelRequirement[] labels, (int Index, FieldRequirement Requirement)[] fields)
+    {
+        _labels = labels;
+        _fields = fields;
+    }
+
+    public static SelectionPredicate Everything { get; } = new([], []);
+
+    /// <summary>Matches every object.</summary>
+    public bool IsEmpty => _labels.Length + _fields.Length == 0;
+
+    /// <summary>
+    /// It asks for fields of a custom kind. Those differ between versions, so the headers that all requests share do
+    /// not have them.
+    /// </summary>
+    public bool HasCustomFields { get; private init; }
+
+    /// <summary>The name that the field selector requires; else null.</summary>
+    public string? Name => Array.Find(_fields, each => each is { Index: NameIndex, Requirement.IsEqual: true })
+        .Requirement?.Value;
+
+    /// <exception cref="FormatException">
+    /// The selector is invalid, or uses a field that cannot be selected for this kind.
+    /// </exception>
+    public static SelectionPredicate Parse(KindDescription kind, string labels, string fields)
+    {
+        if (labels.Length + fields.Length == 0)
+        {
+            return Everything;
+        }
+
+        LabelRequirement[] wanted = [.. LabelSelectorText.Parse(labels)];
+        (int Index, FieldRequirement)[] indexed =
+            [.. FieldSelectorText.Parse(fields).Select(requirement => (IndexOf(kind, requirement.Field), requirement))];
+        return new SelectionPredicate(wanted, indexed)
+        {
+            HasCustomFields = kind.Custom is not null && indexed.Any(static field => field.Index >= 0),
+        };
+    }
+
+    /// <summary>The same selection, restricted to one name.</summary>
+    public SelectionPredicate Of(string name) =>
+        new(_labels, [.. _fields, (NameIndex, new FieldRequirement("metadata.name", name, IsEqual: true))])
+        {
+            HasCustomFields = HasCustomFields,
+        };
+
+    /// <summary>An unreadable object may have matched while it was readable, unless its name rules that out.</summary>
+    public bool MayHaveMatched(SelectorAttributes attributes) =>
+        attributes.IsUnreadable ? (Name ?? attributes.Name) == attributes.Name : Matches(attributes);
+
+    public bool Matches(SelectorAttributes attributes)
+    {
+        if (attributes.IsUnreadable)
+        {
+            return false;
+        }
+
+        foreach (LabelRequirement label in _labels)
+        {
+            if (!label.Matches(attributes.Labels.Find(label.Key)))
+            {
+                return false;
+            }
+        }
+
+        foreach ((int index, FieldRequirement requirement) in _fields)
+        {
+            string value = index switch
+            {
+                NameIndex => attributes.Name,
+                NamespaceIndex => attributes.Namespace,
+                _ => attributes.Fields[index],
+            };
+            if (value == requirement.Value != requirement.IsEqual)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static int IndexOf(KindDescription kind, string field) => field switch
+    {
+        "metadata.name" => NameIndex,
+        "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
+        _ => Array.FindIndex(kind.SelectableFields, known => known.Name == field) is >= 0 and var index
+            ? index
+            : throw new FormatException(kind.SelectableFields.Length > 0 || kind.Custom is not null
+                ? $"field label not supported: {field}"
+                : $"\"{field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""),
+    };
+}

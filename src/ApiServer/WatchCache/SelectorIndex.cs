@@ -1,0 +1,149 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>
+/// Headers (key, labels, selectable fields) of all objects below a prefix. The first request with a selector starts
+/// building them; until they are ready, selectors read the objects themselves. Afterwards the hub keeps them up to
+/// date.
+/// </summary>
+internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage storage)
+{
+    private readonly Lock _lock = new();
+    private readonly AttributesReader _reader = new(kind.Description);
+    private volatile IndexSnapshot? _snapshot;
+    private List<StoreEvent>? _pending;
+    private Task _building = Task.CompletedTask;
+
+    /// <summary>Null until the index is built.</summary>
+    public IndexSnapshot? Snapshot => _snapshot;
+
+    /// <summary>Starts building the index, unless that was done.</summary>
+    public void StartBuilding(CancellationToken cancellation)
+    {
+        lock (_lock)
+        {
+            if (_snapshot is null && _building.IsCompleted)
+            {
+                _pending = [];
+                _building = BuildAsync(cancellation);
+            }
+        }
+    }
+
+    /// <summary>Reads the headers of an event's object before and after the change.</summary>
+    public void ReadAttributes(StoreEvent storeEvent)
+    {
+        lock (_lock)
+        {
+            storeEvent.ReadAttributes(kind, _reader);
+        }
+    }
+
+    /// <summary>Applies new events, in order.</summary>
+    public void Apply(List<StoreEvent> events)
+    {
+        lock (_lock)
+        {
+            _pending?.AddRange(events);
+            if (_snapshot is { } snapshot)
+            {
+                _snapshot = Advance(snapshot, events);
+            }
+        }
+    }
+
+    /// <summary>Drops the index, because events were missed.</summary>
+    public void Reset()
+    {
+        lock (_lock)
+        {
+            _snapshot = null;
+            _pending = null;
+        }
+    }
+
+    /// <summary>
+    /// Null if an object cannot be decrypted. Then the index is dropped: requests with selectors read the objects and
+    /// report the error, and other requests are not affected.
+    /// </summary>
+    private IndexSnapshot? Advance(IndexSnapshot snapshot, IEnumerable<StoreEvent> events)
+    {
+        try
+        {
+            return ApplyAll(snapshot, events);
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
+    }
+
+    private IndexSnapshot ApplyAll(IndexSnapshot snapshot, IEnumerable<StoreEvent> events)
+    {
+        // Several events may have the same revision.
+        Revision known = snapshot.Revision;
+        foreach (StoreEvent storeEvent in events.Where(storeEvent => storeEvent.Revision > known))
+        {
+            storeEvent.ReadAttributes(kind, _reader);
+            snapshot = storeEvent.Attributes is { } attributes
+                ? snapshot.With(attributes, storeEvent.Revision)
+                : snapshot.Without(storeEvent.KeyText, storeEvent.Revision);
+        }
+
+        return snapshot;
+    }
+
+    private async Task BuildAsync(CancellationToken cancellation)
+    {
+        // The caller holds the lock, so continue outside it.
+        await Task.Yield();
+        try
+        {
+            await ReadAllAsync(cancellation);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _pending = null;
+            }
+        }
+    }
+
+    private async Task ReadAllAsync(CancellationToken cancellation)
+    {
+        var reader = new AttributesReader(kind.Description);
+        List<SelectorAttributes> entries = [];
+        var pages = new ObjectPages(storage, log.Prefix) { Cancellation = cancellation };
+        while (pages.HasMore)
+        {
+            ApiResult<RangeReply> page = await pages.ReadNextAsync();
+            if (!page.IsOK)
+            {
+                // The next request with a selector tries again.
+                return;
+            }
+
+            using RangeReply found = page.Value;
+            foreach (StoredValue stored in found.Values)
+            {
+                string key = System.Text.Encoding.UTF8.GetString(stored.Key.Span);
+                entries.Add(reader.Read(key, new StoredObject(kind, stored.Value, stored.ModRevision)));
+            }
+        }
+
+        entries.Sort(static (left, right) => string.CompareOrdinal(left.Key, right.Key));
+        lock (_lock)
+        {
+            if (_pending is { } pending)
+            {
+                _snapshot = Advance(IndexSnapshot.Of(pages.Revision, entries), pending);
+            }
+        }
+    }
+}
