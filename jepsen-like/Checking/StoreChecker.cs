@@ -4,7 +4,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Checking;
 
-/// <summary>Checks that all answers and events are linearizable, with the same checks as the simulation.</summary>
+/// <summary>Checks that all responses and events are linearizable, with the same checks as the simulation.</summary>
 internal sealed class StoreChecker(
     IReadOnlyList<Call> clientCalls, ChangeObserver observer, IEnumerable<WatchLog> watches)
 {

@@ -41,7 +41,7 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
     private static EtcdClient ClientOf(MemberCalls member) =>
         new(member.Channel, EtcdCallOptions.None with { Timeout = Timeout });
 
-    /// <summary>Null if there was no answer.</summary>
+    /// <summary>Null if there was no response.</summary>
     private async Task<(LeaseId Id, HeldLease Held)?> TakeAsync(MemberCalls member, LeaseId id)
     {
         long requestedAt = Stopwatch.GetTimestamp();

@@ -21,7 +21,7 @@ internal sealed class MemberCalls : IDisposable
     public EtcdChannel Channel { get; }
 
     /// <summary>
-    /// Null if there was no answer: the request may have taken effect, may still do so, or never will.
+    /// Null if there was no response: the request may have taken effect, may still do so, or never will.
     /// </summary>
     public async Task<OperationResult?> CallAsync(Operation request, TimeSpan timeout)
     {

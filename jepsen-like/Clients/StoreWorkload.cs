@@ -50,7 +50,6 @@ internal sealed class StoreWorkload : IDisposable
 
     /// <summary>Runs until it is stopped, then waits until the observers have seen the final write.</summary>
     /// <param name="untilReady">Waits until all members serve.</param>
-    /// <param name="stopping">Ends the clients.</param>
     public async Task RunAsync(Func<Task> untilReady, CancellationToken stopping)
     {
         using var observerStop = new CancellationTokenSource();

@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Clients;
 
-/// <summary>A client with one call at a time, which switches to another member when it gets no answer.</summary>
+/// <summary>A client with one call at a time, which switches to another member when it gets no response.</summary>
 internal sealed class TrafficClient(int number, IReadOnlyList<MemberCalls> members, Recorder recorder, int seed)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);

@@ -15,7 +15,6 @@ internal static class WatchRecorder
             MethodType.DuplexStreaming, "/etcdserverpb.Watch/Watch", WatchResponse.Parser);
 
     /// <summary>Ends with the watch, the connection or the token.</summary>
-    /// <param name="channel">A member.</param>
     /// <param name="log">The watch's request; also receives its responses.</param>
     /// <param name="onItem">Called for each response.</param>
     /// <param name="stopping">Ends the watch from the client's side.</param>

@@ -1,7 +1,6 @@
 namespace Keelson.Chaos.Faults;
 
 /// <summary>A fault and its timing.</summary>
-/// <param name="Kind">What happens.</param>
 /// <param name="Members">The indexes of the affected members.</param>
 /// <param name="Wait">The delay before it starts.</param>
 /// <param name="Length">How long it lasts.</param>

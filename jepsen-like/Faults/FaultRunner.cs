@@ -5,7 +5,6 @@ namespace Keelson.Chaos.Faults;
 /// <summary>Injects faults one at a time, and heals each.</summary>
 /// <param name="servers">In the order of the network's members.</param>
 /// <param name="network">The network between them.</param>
-/// <param name="clock">Logs each fault.</param>
 internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNetwork network, RunClock clock)
 {
     private readonly List<FaultSpan> _spans = [];

@@ -33,7 +33,6 @@ internal static class MastersCommands
     private delegate Task<bool> Work(ParseResult line, Testbed testbed, RunClock clock, CancellationToken stopping);
 
     /// <param name="shared">The options shared with runs against a store.</param>
-    /// <param name="read">Reads them.</param>
     public static Command[] Create(Option[] shared, Func<ParseResult, ChaosOptions> read)
     {
         Option<int> rounds = new("--rounds") { Description = "of each fault", DefaultValueFactory = static _ => 5 };

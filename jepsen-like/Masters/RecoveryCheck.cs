@@ -5,7 +5,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Chaos.Masters;
 
 /// <summary>A minute after a fault's cause is gone, the cluster has to be healthy with no command typed.</summary>
-/// <param name="testbed">The machines.</param>
 /// <param name="clock">Logs how long each recovery took.</param>
 /// <param name="findUnsettled">Lists where the workloads differ from what was asked for.</param>
 internal sealed class RecoveryCheck(

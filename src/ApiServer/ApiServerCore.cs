@@ -64,9 +64,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <param name="options">Those about sockets are ignored.</param>
     /// <param name="store">Holds all of the server's state.</param>
     /// <param name="server">Says when to stop, and how much memory answers may take.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="logger">Receives errors.</param>
-    /// <exception cref="IOException">The store does not answer.</exception>
+    /// <exception cref="IOException">The store does not respond.</exception>
     /// <exception cref="FormatException">A file that the options name is invalid.</exception>
     public static async Task<ApiServerCore> StartAsync(
         ApiServerOptions options, IKeyValueStore store, HttpServer server, TimeProvider time, ILogger logger)

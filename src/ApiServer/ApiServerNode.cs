@@ -66,7 +66,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     private IPEndPoint EndPoint => new(_address, ((IPEndPoint)_server.EndPoints[0]).Port);
 
     /// <exception cref="IOException">
-    /// The address is in use, the data directory is not writable, or the store does not answer.
+    /// The address is in use, the data directory is not writable, or the store does not respond.
     /// </exception>
     /// <exception cref="FormatException">The token file is invalid.</exception>
     public static async Task<ApiServerNode> StartAsync(ApiServerOptions options, IKeyValueStore store, ILogger logger)
@@ -100,7 +100,6 @@ public sealed class ApiServerNode : IAsyncDisposable
         new InProcessHandler(_core!.Application, KnownUser.Of(user, groups));
 
     /// <summary>Includes a node of this process that has no port in metrics.k8s.io.</summary>
-    /// <param name="name">The node's.</param>
     /// <param name="summarize">Gives what the page /stats/summary of a node has.</param>
     public void AddNode(string name, Func<byte[]> summarize) => _core!.AddNode(name, summarize);
 

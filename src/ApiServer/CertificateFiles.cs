@@ -8,7 +8,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.ApiServer.Certificates;
 
 /// <summary>
-/// The certificates of a data directory, in <c>pki</c>: authorities for servers, clients and clients of the store, and
+/// The certificates of a data directory, in <c>pki</c>: CAs for servers, clients and clients of the store, and
 /// the certificates that they signed. Created at the first start; the signed ones are renewed.
 /// </summary>
 public sealed class CertificateFiles : IDisposable
@@ -147,7 +147,6 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>The files for peer connections between members of the store, as both server and client.</summary>
-    /// <param name="address">The member's.</param>
     public (string Certificate, string Key, string CA) PreparePeer(IPAddress address)
     {
         var names = new SubjectAlternativeNameBuilder();
@@ -161,7 +160,6 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>TLS settings for a node's port, which only the API server may use.</summary>
-    /// <param name="address">The node's.</param>
     public Func<SslServerAuthenticationOptions> ServeNode(IPAddress address)
     {
         RotatingCertificate serving = LoadNode(address);

@@ -32,8 +32,7 @@ public sealed class NodeCertificates : IDisposable
 
     /// <param name="certificate">The node's own, as a file in PEM form with or without the key; may be renewed.</param>
     /// <param name="key">The file with its key.</param>
-    /// <param name="authorities">The file with the authorities of callers; empty if none is known.</param>
-    /// <param name="time">The clock.</param>
+    /// <param name="authorities">The file with the CAs of callers; empty if none is known.</param>
     public static NodeCertificates Load(string certificate, string key, string authorities, TimeProvider time)
     {
         var files = new CertificateFile<SslStreamCertificateContext>([certificate, key], CertificatePem.ReadPair);
@@ -43,9 +42,6 @@ public sealed class NodeCertificates : IDisposable
     /// <summary>
     /// For the node in the API server's process. Whoever trusts the API server's certificate trusts the node's.
     /// </summary>
-    /// <param name="files">The API server's.</param>
-    /// <param name="address">The node's.</param>
-    /// <param name="time">The clock.</param>
     public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time)
     {
         RotatingCertificate own = files.LoadNode(address);
@@ -54,10 +50,7 @@ public sealed class NodeCertificates : IDisposable
     }
 
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
-    /// <param name="name">The node's.</param>
-    /// <param name="address">The node's.</param>
-    /// <param name="authorities">The file with the authorities of callers; empty if none is known.</param>
-    /// <param name="time">The clock.</param>
+    /// <param name="authorities">The file with the CAs of callers; empty if none is known.</param>
     public static NodeCertificates Create(string name, IPAddress address, string authorities, TimeProvider time)
     {
         var names = new SubjectAlternativeNameBuilder();
@@ -82,7 +75,7 @@ public sealed class NodeCertificates : IDisposable
         RemoteCertificateValidationCallback = static (_, presented, _, _) => presented is null or X509Certificate2,
     };
 
-    /// <summary>The user whose certificate it is; null if no known authority has signed it.</summary>
+    /// <summary>The user whose certificate it is; null if no known CA has signed it.</summary>
     public (string Name, IReadOnlyList<string> Groups)? Identify(X509Certificate2 certificate) =>
         Array.Exists(
             _cas, ca => ca.HasSigned(certificate, Authority.ClientAuthentication, _time.GetUtcNow()))

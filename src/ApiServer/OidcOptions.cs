@@ -5,7 +5,7 @@ namespace Keelson.ApiServer.Access.Options;
 /// <param name="ClientId">The audience that they must have.</param>
 public sealed record OidcOptions(string Issuer, string ClientId)
 {
-    /// <summary>The authorities of the issuer's certificate; null for the machine's.</summary>
+    /// <summary>The CAs of the issuer's certificate; null for the machine's.</summary>
     public string? CaFile { get; init; }
 
     public string UsernameClaim { get; init; } = "sub";

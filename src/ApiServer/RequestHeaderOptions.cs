@@ -1,7 +1,7 @@
 namespace Keelson.ApiServer.Access.Options;
 
 /// <summary>An authenticating proxy in front of the server, which names users in headers.</summary>
-/// <param name="ClientCaFile">The authorities of the proxy's certificate. They must not sign those of users.</param>
+/// <param name="ClientCaFile">The CAs of the proxy's certificate. They must not sign those of users.</param>
 /// <param name="AllowedNames">The common names that its certificate may have.</param>
 /// <param name="UsernameHeaders">The first that has a value counts.</param>
 public sealed record RequestHeaderOptions(

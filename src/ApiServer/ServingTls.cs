@@ -17,9 +17,7 @@ internal static class ServingTls
         "kubernetes.default.svc.cluster.local",
     ];
 
-    /// <param name="files">The certificates.</param>
     /// <param name="file">The name of its file.</param>
-    /// <param name="own">The server's addresses.</param>
     /// <param name="extraNames">Names and addresses by which others reach it, such as a load balancer's.</param>
     public static RotatingCertificate Load(
         CertificateFiles files, string file, IEnumerable<IPAddress> own, params IReadOnlyList<string> extraNames)

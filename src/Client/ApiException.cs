@@ -39,6 +39,6 @@ public sealed class ApiException(Status status)
         exception is HttpRequestException or HttpIOException or ApiException { Code: 429 or >= 500 }
             or IOException { InnerException: System.Net.Sockets.SocketException or IOException };
 
-    /// <summary>Whether a request was refused or got no answer, as opposed to a cancellation or a bug.</summary>
+    /// <summary>Whether a request was refused or got no response, as opposed to a cancellation or a bug.</summary>
     internal static bool IsFailedRequest(Exception exception) => exception is ApiException || IsTransient(exception);
 }

@@ -18,8 +18,6 @@ internal sealed class Waiter<TResult>()
     /// <summary>Waits for a limited time, and then takes another result.</summary>
     /// <param name="otherwise">The result if none comes in time.</param>
     /// <param name="timeout">How long to wait for one.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellation">Gives up.</param>
     /// <inheritdoc cref="WaitAsync(CancellationToken)" path="/exception"/>
     public async Task<TResult> WaitAsync(
         TResult otherwise, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)

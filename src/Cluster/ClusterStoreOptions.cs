@@ -32,7 +32,7 @@ public sealed record ClusterStoreOptions
 
     /// <summary>
     /// Whether the member only joins an existing cluster, after <see cref="ClusterStore.AddMemberAsync"/>. Without this
-    /// it joins too, but forms a new cluster if no other member answers.
+    /// it joins too, but forms a new cluster if no other member responds.
     /// </summary>
     public bool IsJoining { get; init; }
 

@@ -3,12 +3,10 @@ using Keelson.Store;
 namespace Keelson.Extensions;
 
 /// <summary>Writes to the store for one call of the cache.</summary>
-/// <param name="Store">The store.</param>
 /// <param name="Waits">
 /// Whether the caller blocks on the call. Its thread then does the write itself, because blocked callers may occupy the
 /// whole thread pool and leave no thread for the write.
 /// </param>
-/// <param name="Cancellation">Ends the wait.</param>
 internal readonly record struct CacheCaller(IKeelsonStore Store, bool Waits, CancellationToken Cancellation)
 {
     public ValueTask<TransactionResult> TransactAsync(Transaction transaction) =>

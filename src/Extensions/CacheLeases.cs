@@ -20,9 +20,7 @@ internal sealed class CacheLeases
     private readonly ConcurrentDictionary<long, SharedLease> _leases = new();
 
     /// <summary>A lease that ends after a given time, but not much later; none if that time is too far away.</summary>
-    /// <param name="caller">Who needs it.</param>
     /// <param name="deadline">The time, in milliseconds since 1970.</param>
-    /// <param name="now">The current time.</param>
     public async ValueTask<LeaseId> TakeAsync(CacheCaller caller, long deadline, long now)
     {
         if (deadline - now > WaitMax)

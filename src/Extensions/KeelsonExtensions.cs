@@ -64,12 +64,12 @@ public static class KeelsonExtensions
 
     /// <summary>
     /// Adds a health check that goes through the store's log without changing anything. A store that is full is
-    /// degraded: it reads and deletes. One that has stopped, or does not answer in time, is unhealthy.
+    /// degraded: it reads and deletes. One that has stopped, or does not respond in time, is unhealthy.
     /// </summary>
     /// <param name="builder">The health checks; the container must have a store.</param>
     /// <param name="name">The name of the check.</param>
     /// <param name="tags">For selecting checks.</param>
-    /// <param name="timeout">The time after which the check fails without an answer; null for ten seconds.</param>
+    /// <param name="timeout">The time after which the check fails without a response; null for ten seconds.</param>
     public static IHealthChecksBuilder AddKeelsonStoreCheck(
         this IHealthChecksBuilder builder,
         string name = "keelson",

@@ -5,7 +5,6 @@ using Keelson.NodeAgent.Logging;
 namespace Keelson.NodeAgent;
 
 /// <summary>Obtains the node's client certificate for the API server, and renews it in time.</summary>
-/// <param name="node">The node's name.</param>
 /// <param name="options">How the node reaches the cluster. Its kubeconfig need not exist yet.</param>
 /// <param name="bootstrap">A kubeconfig with a bootstrap token; null for none. Only read when it is needed.</param>
 public sealed class NodeCredentials(string node, ClientOptions options, string? bootstrap)
@@ -22,7 +21,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
 
     private DateTimeOffset Now => options.Time.GetUtcNow();
 
-    /// <summary>Returns when the kubeconfig is usable. Waits while no API server answers.</summary>
+    /// <summary>Returns when the kubeconfig is usable. Waits while no API server responds.</summary>
     /// <exception cref="IOException">No certificate is to be had; the message says what to do.</exception>
     /// <exception cref="FormatException">A kubeconfig has a mistake.</exception>
     public async Task PrepareAsync(CancellationToken cancellation)
@@ -52,7 +51,6 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
 
     /// <summary>Renews a certificate that came by <see cref="PrepareAsync"/>, until it is cancelled.</summary>
     /// <param name="client">The node's. It takes each new certificate from the file by itself.</param>
-    /// <param name="cancellation">Ends it.</param>
     public async Task RenewAsync(ApiClient client, CancellationToken cancellation)
     {
         while (true)

@@ -17,7 +17,7 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
     public Func<X509Certificate2, NodeCaller?>? Identify { get; init; }
 
     /// <summary>
-    /// The certificate's, by which the API server recognises the node; empty if it knows the certificate's authority.
+    /// The certificate's, by which the API server recognises the node; empty if it knows the certificate's CA.
     /// </summary>
     public string Fingerprint { get; init; } = "";
 

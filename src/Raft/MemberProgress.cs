@@ -3,7 +3,6 @@ using Keelson.Raft.Replication;
 namespace Keelson.Raft;
 
 /// <summary>The leader's knowledge of one member.</summary>
-/// <param name="Member">The member.</param>
 /// <param name="Match">The last entry up to which the member's log is durable and matches.</param>
 /// <param name="Next">The next entry to send.</param>
 /// <param name="State">How appends are sent.</param>

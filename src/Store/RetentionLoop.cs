@@ -5,9 +5,7 @@ using Keelson.Store.Host.Diagnostics;
 namespace Keelson.Store;
 
 /// <summary>Compacts the revisions of a store that are old enough.</summary>
-/// <param name="store">The store.</param>
 /// <param name="retention">How long revisions stay readable at least.</param>
-/// <param name="time">The clock.</param>
 /// <param name="logger">Logs a failed compaction, whose revisions stay until the next check; optional.</param>
 internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, StoreLogger? logger)
 {

@@ -18,7 +18,6 @@ namespace Keelson.StoreServer;
 /// those that a client gets. Requests are still encoded, because the log stores them in that form.
 /// </summary>
 /// <param name="router">Finds the handler of a call.</param>
-/// <param name="store">What is served.</param>
 /// <param name="caller">
 /// On whose behalf the calls are made; null for the process itself, which may do everything.
 /// </param>

@@ -128,7 +128,6 @@ public static class KindRules
 
     /// <summary>Validates an update of the status; empty if it may be stored.</summary>
     /// <param name="value">The object with its new status and otherwise unchanged.</param>
-    /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before)
     {
         var errors = new FieldFaults();
@@ -143,7 +142,6 @@ public static class KindRules
 
     /// <summary>Validates an update of the ephemeralcontainers subresource.</summary>
     /// <param name="value">The pod with its new ephemeral containers and otherwise unchanged.</param>
-    /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before)
     {
         var errors = new FieldFaults();
@@ -154,7 +152,6 @@ public static class KindRules
 
     /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
     /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
-    /// <param name="before">The stored object.</param>
     public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before)
     {
         var errors = new FieldFaults();

@@ -1,7 +1,6 @@
 namespace Keelson.Validation;
 
 /// <summary>An IP network: <c>10.0.0.0/8</c>.</summary>
-/// <param name="First">The first address.</param>
 /// <param name="Length">The prefix length.</param>
 internal readonly record struct NetworkRange(NetworkAddress First, int Length)
 {

@@ -22,8 +22,6 @@ internal static class NodeSelectorRules
 
     /// <param name="term">Requirements that must all hold.</param>
     /// <param name="isStrict">Also checks label values; not done for preferences.</param>
-    /// <param name="field">Its path.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void CheckTerm(NodeSelectorTerm term, bool isStrict, FieldPath field, FieldFaults errors)
     {
         for (int index = 0; index < (term.MatchExpressions?.Count ?? 0); index++)

@@ -20,7 +20,6 @@ public static class ObjectMetaRules
     /// <summary>Validates the metadata of a new object.</summary>
     /// <param name="metadata">With its name.</param>
     /// <param name="faultsOfName">The rule for names of this kind.</param>
-    /// <param name="faults">Receives the errors.</param>
     public static void Check(ObjectMeta metadata, Func<string, IReadOnlyList<string>> faultsOfName, FieldFaults faults)
     {
         if (metadata.GenerateName.Length > 0)

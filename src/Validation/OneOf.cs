@@ -5,7 +5,6 @@ namespace Keelson.Validation;
 /// <summary>Allows one of several fields. The first that is set is accepted, others are errors.</summary>
 /// <param name="parent">The object with these fields.</param>
 /// <param name="detail">The message for further fields.</param>
-/// <param name="errors">Receives the errors.</param>
 internal sealed class OneOf(FieldPath parent, string detail, FieldFaults errors)
 {
     public bool IsTaken { get; private set; }

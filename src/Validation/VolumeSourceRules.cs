@@ -105,8 +105,6 @@ internal static partial class VolumeSourceRules
 
     /// <summary>An iSCSI name (RFC 3721).</summary>
     /// <param name="name">Of a target or an initiator.</param>
-    /// <param name="field">Its own path.</param>
-    /// <param name="errors">Receives the errors.</param>
     /// <param name="unknown">The message for names in an unknown format.</param>
     public static void CheckQualifiedName(
         string name,

@@ -11,7 +11,6 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Keelson.ApiServer.Tests;
 
 /// <summary>The port of a node, which answers as a test says.</summary>
-/// <param name="api">Its API server.</param>
 /// <param name="own">Its certificates; null for those of a node in the API server's process.</param>
 internal sealed class TestNodeAgent(TestApiServer api, NodeCertificates? own = null)
     : IHttpApplication<HttpContext>, IAsyncDisposable
@@ -24,7 +23,6 @@ internal sealed class TestNodeAgent(TestApiServer api, NodeCertificates? own = n
     public RequestDelegate Response { get; set; } = static _ => Task.CompletedTask;
 
     /// <summary>Listens, and registers the node.</summary>
-    /// <param name="name">The node's.</param>
     /// <param name="fingerprint">The certificate that it names; empty for none.</param>
     /// <param name="admin">Null for the server's own.</param>
     public async Task StartAsync(string name, string fingerprint = "", HttpClient? admin = null)

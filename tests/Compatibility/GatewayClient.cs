@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Keelson.Compatibility;
 
-/// <summary>JSON calls whose answers can be compared between two clusters.</summary>
+/// <summary>JSON calls whose responses can be compared between two clusters.</summary>
 internal static class GatewayClient
 {
     public static readonly HttpClient Http = new();

@@ -133,7 +133,7 @@ public sealed class LockAndElectionTests
     }
 
     /// <summary>
-    /// Runs a script on both servers. The answers must be the same; an empty path asks for the address.
+    /// Runs a script on both servers. The responses must be the same; an empty path asks for the address.
     /// </summary>
     private async Task CompareAsync(Func<Func<string, string, Task<string>>, Task> script)
     {

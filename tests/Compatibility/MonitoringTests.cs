@@ -101,7 +101,7 @@ public sealed partial class MonitoringTests
         }
     }
 
-    /// <summary>Empty while it does not answer.</summary>
+    /// <summary>Empty while it does not respond.</summary>
     private async Task<string> AskAsync(string url)
     {
         try

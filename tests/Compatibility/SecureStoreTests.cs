@@ -123,7 +123,7 @@ public sealed partial class SecureStoreTests
         Assert.That(Try(store, flags), Does.StartWith("0"));
     }
 
-    /// <summary>What OpenSSL's client says, and the answer to its request.</summary>
+    /// <summary>What OpenSSL's client says, and the response to its request.</summary>
     private string Connect(ServerProcess server, string version, params string[] session) => RunningCommand.Run(
         "openssl",
         ["s_client", "-connect", server.Endpoint, version, "-ign_eof", .. session, .. Show(_files).Select(FlagOf)],

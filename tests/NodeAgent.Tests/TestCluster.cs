@@ -30,7 +30,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public CertificateFiles Certificates => _server.Certificates;
 
-    /// <summary>The file with the authority that signs the API server's certificate for nodes.</summary>
+    /// <summary>The file with the CA that signs the API server's certificate for nodes.</summary>
     public string NodeCA => Path.Combine(Path.GetDirectoryName(_server.KubeconfigPath)!, "pki", "node-ca.crt");
 
     public SharedInformers Informers { get; }
@@ -48,8 +48,6 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Creates a pod that is bound to a node already.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="name">The pod's name.</param>
     /// <param name="spec">The inside of the spec, as JSON with single quotes.</param>
     /// <param name="annotations">For simulated nodes.</param>
     public async Task<Pod> RunAsync(

@@ -109,7 +109,7 @@ public sealed class ReadTests
             cluster.Take(MessageKind.Heartbeat).Single().To, Is.Not.EqualTo(asked.To), "who answered is asked next");
     }
 
-    /// <summary>The round was sent to the other member, whose answers count no more.</summary>
+    /// <summary>The round was sent to the other member, whose responses count no more.</summary>
     [Test]
     public void Read_WhileTheOnlyOtherMemberIsRemoved_IsGranted()
     {

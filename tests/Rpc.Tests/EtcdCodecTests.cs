@@ -6,7 +6,7 @@ using Keelson.Etcd.Messages;
 
 namespace Keelson.Rpc.Tests;
 
-/// <summary>The writers without objects against Google's: the same bytes for the same answer.</summary>
+/// <summary>The writers without objects against Google's: the same bytes for the same response.</summary>
 public sealed class EtcdCodecTests
 {
     [FsCheck.NUnit.Property]

@@ -5,7 +5,7 @@ using Keelson.Rpc.Server;
 
 namespace Keelson.Rpc.Tests;
 
-/// <summary>One of several servers does not answer: its process stands still, or its machine is off.</summary>
+/// <summary>One of several servers does not respond: its process stands still, or its machine is off.</summary>
 public sealed class SilentServerTests
 {
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);

@@ -23,7 +23,6 @@ public sealed class UpgradeRelayTests
         Assert.That(read.Buffer.ToArray(), Is.EqualTo("last"u8.ToArray()));
     }
 
-    /// <param name="received">What is read.</param>
     /// <param name="sent">What is written; null if that has been disposed of.</param>
     private sealed class Duplex(Pipe received, Pipe? sent) : MemoryStream
     {

@@ -5,7 +5,6 @@ namespace Keelson.Support;
 
 /// <summary>A Markdown page, or one section of it.</summary>
 /// <param name="Name">Relative to the repository.</param>
-/// <param name="Text">Its Markdown.</param>
 public sealed partial record ManualPage(string Name, string Text)
 {
     private const string Prompt = "$ ";

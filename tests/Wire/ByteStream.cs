@@ -27,7 +27,6 @@ public sealed class ByteStream : IMessageReader, IMessageWriter, IAsyncDisposabl
     /// <param name="channel">The channel to call on.</param>
     /// <param name="path">Such as <c>/etcdserverpb.Watch/Watch</c>.</param>
     /// <param name="options">Timeout and metadata.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public static ByteStream Open(
         CallInvoker channel, string path, EtcdCallOptions options, CancellationToken cancellationToken = default)
     {

@@ -5,7 +5,6 @@ using System.Text;
 namespace Keelson.Wire;
 
 /// <summary>HTTP/2 frames (RFC 9113), for tests that violate the protocol or must not use our own client.</summary>
-/// <param name="Type">The frame's type.</param>
 /// <param name="Flags">Depend on the type.</param>
 /// <param name="Stream">The stream id; 0 for the connection.</param>
 /// <param name="Payload">Everything after the header.</param>

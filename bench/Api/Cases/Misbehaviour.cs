@@ -6,7 +6,6 @@ using Keelson.Bench.Api.Servers;
 namespace Keelson.Bench.Api.Cases;
 
 /// <summary>Something that a careless client repeats, ignoring refusals.</summary>
-/// <param name="Name">What it is.</param>
 /// <param name="Workers">How many do it at a time.</param>
 /// <param name="Step">Does it once; gets a number that no other call has.</param>
 internal sealed record Misbehaviour(string Name, int Workers, Func<ApiConnection, long, CancellationToken, Task> Step)

@@ -19,9 +19,6 @@ internal sealed class ApiConnection : IDisposable
     private readonly string _token;
     private readonly HttpMessageInvoker _http;
 
-    /// <param name="address">Of the server.</param>
-    /// <param name="tls">The trusted authority.</param>
-    /// <param name="token">Of the user.</param>
     public ApiConnection(Uri address, SslClientAuthenticationOptions tls, string token)
     {
         _address = address;
@@ -76,7 +73,7 @@ internal sealed class ApiConnection : IDisposable
         return bytes;
     }
 
-    /// <summary>The whole answer.</summary>
+    /// <summary>The whole response.</summary>
     public async Task<byte[]> ReadAsync(ApiRequest request)
     {
         using HttpResponseMessage response = await OpenAsync(request);

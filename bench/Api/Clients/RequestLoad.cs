@@ -18,7 +18,6 @@ internal sealed class RequestLoad(IReadOnlyList<ApiConnection> connections)
 
     /// <summary>Returns latencies. With a rate, they count from the time at which a request was due.</summary>
     /// <param name="first">The number of the first request.</param>
-    /// <param name="count">How many.</param>
     /// <param name="send">Sends the request of a number.</param>
     public async Task<Histogram> RunAsync(long first, long count, Func<ApiConnection, long, Task> send)
     {

@@ -4,7 +4,6 @@ namespace Keelson.Bench.Api.Reports;
 
 /// <summary>A measured value and its goal.</summary>
 /// <param name="Case">Name of the case.</param>
-/// <param name="Name">What was measured.</param>
 /// <param name="Value">Lower is better.</param>
 /// <param name="Unit">"us", "MB".</param>
 internal sealed record Figure(string Case, string Name, double Value, string Unit)

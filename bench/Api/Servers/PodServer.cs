@@ -45,7 +45,6 @@ internal sealed class PodServer : IDisposable
     /// <param name="start">Starts the API server over this etcd, if there is one.</param>
     /// <param name="etcd">The etcd executable; null for the in-process store.</param>
     /// <param name="root">Where data directories are made.</param>
-    /// <param name="pods">How many.</param>
     public static async Task<PodServer> StartAsync(
         Func<ServerProcess?, ServerProcess> start, string? etcd, string root, int pods)
     {

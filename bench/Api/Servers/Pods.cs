@@ -64,7 +64,6 @@ internal static class Pods
     public static ApiRequest Get(long number) => new("GET", PathOf(number));
 
     /// <summary>Changes a container's image, as <c>kubectl set image</c> does.</summary>
-    /// <param name="number">Which pod.</param>
     /// <param name="version">Must differ from the previous one, or the patch has no effect.</param>
     public static ApiRequest Patch(long number, long version) => new("PATCH", PathOf(number))
     {

@@ -7,7 +7,6 @@ namespace Keelson.Bench.Embedded.Cases;
 internal interface ICase
 {
     /// <summary>Measures one store.</summary>
-    /// <param name="kind">The store.</param>
     /// <param name="folder">Where its data is. Cases with the same folder find what earlier ones have written.</param>
     /// <param name="values">Receives the measured values.</param>
     Task MeasureAsync(StoreKind kind, string folder, IDictionary<Figure, double> values);

@@ -7,9 +7,6 @@ namespace Keelson.Bench.Embedded.Cases;
 /// <summary>Runs each case with all stores in turns, several times.</summary>
 internal static class Rounds
 {
-    /// <param name="names">The cases.</param>
-    /// <param name="stores">The stores.</param>
-    /// <param name="rounds">How often.</param>
     /// <param name="root">Where data directories are made; those of a round are removed with it.</param>
     public static List<Result> Run(
         IReadOnlyList<string> names, IReadOnlyList<StoreKind> stores, int rounds, string root)

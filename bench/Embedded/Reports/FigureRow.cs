@@ -1,7 +1,6 @@
 namespace Keelson.Bench.Embedded.Reports;
 
 /// <summary>How a figure is shown, and Keelson's goal for it.</summary>
-/// <param name="Figure">The figure.</param>
 /// <param name="Name">What was measured, with its unit.</param>
 internal sealed record FigureRow(Figure Figure, string Name)
 {

@@ -108,7 +108,6 @@ internal static class LargeRequests
 
     private sealed record Facts(string Server, double SlowestMillis);
 
-    /// <param name="Name">The command's name.</param>
     /// <param name="Does">What happens to the keys.</param>
     /// <param name="Keys">How many, unless the command says otherwise.</param>
     private sealed record LargeRequest(string Name, string Does, int Keys)

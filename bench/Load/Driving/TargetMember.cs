@@ -3,7 +3,5 @@ using System.Net;
 namespace Keelson.Bench.Load.Driving;
 
 /// <summary>One server process.</summary>
-/// <param name="EndPoint">Where it listens.</param>
-/// <param name="Process">Its process id.</param>
 /// <param name="Folder">Where its data is; null when that is not known.</param>
 internal sealed record TargetMember(IPEndPoint EndPoint, int Process, string? Folder = null);

@@ -5,7 +5,6 @@ namespace Keelson.Bench.Load.Servers;
 
 /// <summary>A planned member: its name, its addresses and its initial cluster.</summary>
 /// <param name="Name">Unique in its cluster.</param>
-/// <param name="Client">Where it serves.</param>
 /// <param name="Peer">Where the other members reach it.</param>
 /// <param name="InitialCluster">All members, as --initial-cluster wants them.</param>
 internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Peer, string InitialCluster)

@@ -2,7 +2,6 @@ namespace Keelson.Bench.Load.Servers;
 
 /// <summary>Which program to run and how to call it; both take etcd's flags.</summary>
 /// <param name="Name">As in reports.</param>
-/// <param name="Program">Its path.</param>
 /// <param name="Arguments">The arguments that come before the common flags.</param>
 internal sealed record ServerKind(string Name, string Program, IReadOnlyList<string> Arguments)
 {

@@ -11,8 +11,6 @@ internal sealed class HeaderBlocks
     private FrameHeader _begun;
 
     /// <summary>Takes a HEADERS frame or one that continues it.</summary>
-    /// <param name="header">The frame.</param>
-    /// <param name="payload">Its content.</param>
     /// <param name="wantsEnd">If false, only the decoder's table is updated.</param>
     /// <param name="end">How the stream ended, if it did and that was wanted.</param>
     /// <returns>The stream that has ended; 0 when none has.</returns>

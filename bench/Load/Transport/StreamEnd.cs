@@ -4,7 +4,6 @@ namespace Keelson.Bench.Load.Transport;
 
 /// <summary>How a stream ended, with a description if it failed.</summary>
 /// <param name="IsOK">The server says that the call succeeded.</param>
-/// <param name="Text">The description.</param>
 internal readonly record struct StreamEnd(bool IsOK, string Text)
 {
     // The codes' names (gRPC, statuscodes.md).

@@ -118,7 +118,6 @@ internal sealed class ColumnsEmitter
     }
 
     /// <summary>A column of the kind.</summary>
-    /// <param name="Described">Its description.</param>
     /// <param name="DeclaringType">The type that describes the column.</param>
     /// <param name="Prefix">Path from the kind to an object of that type; empty for the kind itself.</param>
     /// <param name="IsWide">As the kind defines it.</param>

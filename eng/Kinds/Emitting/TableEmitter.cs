@@ -20,7 +20,6 @@ internal static class TableEmitter
         code.Line();
     }
 
-    /// <param name="code">The destination.</param>
     /// <param name="catalog">All types.</param>
     /// <param name="owner">The type whose table it is.</param>
     /// <param name="type">The owner, or a type whose fields it has inline.</param>

@@ -9,9 +9,7 @@ namespace Keelson.Chaos.Masters.Applications;
 
 /// <summary>Takes real applications through what their operators meet. No committed row may be lost.</summary>
 /// <param name="testbed">Three masters that run containers.</param>
-/// <param name="clock">Logs each step.</param>
 /// <param name="root">The image's root file system; with ".tar", its layer.</param>
-/// <param name="kubectl">That program.</param>
 internal sealed class ApplicationTrial(Testbed testbed, RunClock clock, string root, string kubectl)
 {
     private const string Image = "localhost/applications:1";

@@ -1,9 +1,7 @@
 namespace Keelson.Chaos.Masters.Checking;
 
 /// <summary>A violation of a guarantee.</summary>
-/// <param name="Guarantee">The violated guarantee.</param>
 /// <param name="At">When the violation became visible.</param>
-/// <param name="Summary">What went wrong.</param>
 /// <param name="Evidence">The calls, events or containers that contradict each other, a line each.</param>
 internal sealed record Anomaly(Guarantee Guarantee, TimeSpan At, string Summary, IReadOnlyList<string> Evidence)
 {

@@ -4,7 +4,7 @@ using Keelson.Client;
 namespace Keelson.Chaos.Masters.Checking;
 
 /// <summary>
-/// All changes reported by any answer or event, in version order. No source is trusted more than another: each is
+/// All changes reported by any response or event, in version order. No source is trusted more than another: each is
 /// checked against this union.
 /// </summary>
 internal sealed class ChangeOrder

@@ -3,7 +3,7 @@ namespace Keelson.Chaos.Masters.Checking;
 /// <summary>What a control plane guarantees.</summary>
 internal enum Guarantee
 {
-    /// <summary>All answers are consistent with one server that executes calls one at a time.</summary>
+    /// <summary>All responses are consistent with one server that executes calls one at a time.</summary>
     Linearizable,
 
     /// <summary>An object whose creation was acknowledged is there in the end.</summary>

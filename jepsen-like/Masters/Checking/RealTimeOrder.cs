@@ -3,9 +3,9 @@ using Keelson.Chaos.Masters.History;
 namespace Keelson.Chaos.Masters.Checking;
 
 /// <summary>
-/// Gives each call a linearization point among the changes: one at which its answer is correct, and not before that of
-/// any call that ended before it began. Versions fix the order of the changes, so the earliest such point is always the
-/// best, and no search is needed.
+/// Gives each call a linearization point among the changes: one at which its response is correct, and not before that
+/// of any call that ended before it began. Versions fix the order of the changes, so the earliest such point is always
+/// the best, and no search is needed.
 /// </summary>
 internal sealed class RealTimeOrder(ChangeOrder order)
 {

@@ -10,7 +10,6 @@ namespace Keelson.Chaos.Masters.Clients;
 
 /// <summary>Makes calls about the ConfigMaps of a namespace, and records them.</summary>
 /// <param name="ns">The namespace.</param>
-/// <param name="clock">The run's clock.</param>
 /// <param name="hasStaleLists">
 /// A planted error: lists accept any version, but are checked as if they asked for the latest.
 /// </param>
@@ -34,7 +33,7 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
         long.Parse(map.Metadata.ResourceVersion, CultureInfo.InvariantCulture),
         map.Data?.GetValueOrDefault(Key) ?? "");
 
-    /// <summary>Returns the call with its answer.</summary>
+    /// <summary>Returns the call with its response.</summary>
     public async Task<ObjectCall> CallAsync(MasterMachine master, ObjectCall call)
     {
         using var timeout = new CancellationTokenSource(RequestTimeout);

@@ -1,6 +1,6 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>A request and its answer.</summary>
+/// <summary>A request and its response.</summary>
 internal sealed record ObjectCall(ObjectVerb Verb, string Name)
 {
     public string Master { get; init; } = "";
@@ -13,7 +13,7 @@ internal sealed record ObjectCall(ObjectVerb Verb, string Name)
 
     public TimeSpan Began { get; init; }
 
-    /// <summary>When the answer came, or the client gave up.</summary>
+    /// <summary>When the response came, or the client gave up.</summary>
     public TimeSpan Ended { get; init; }
 
     public ObjectOutcome Outcome { get; init; }

@@ -4,7 +4,7 @@ namespace Keelson.Chaos.Masters.History;
 internal enum ObjectOutcome
 {
     /// <summary>
-    /// No answer, or an error that says nothing about the object. A write may still take effect at any time.
+    /// No response, or an error that says nothing about the object. A write may still take effect at any time.
     /// </summary>
     Unknown,
     Done,

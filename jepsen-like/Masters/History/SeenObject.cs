@@ -1,7 +1,6 @@
 namespace Keelson.Chaos.Masters.History;
 
-/// <summary>An object in an answer.</summary>
-/// <param name="Name">Its name.</param>
+/// <summary>An object in a response.</summary>
 /// <param name="Version">Its resourceVersion.</param>
 /// <param name="Value">Unique to each write.</param>
 internal sealed record SeenObject(string Name, long Version, string Value)

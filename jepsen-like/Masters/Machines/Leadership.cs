@@ -26,7 +26,7 @@ internal sealed class Leadership(IReadOnlyList<MasterMachine> masters)
             pair => pair.Second is { } one && one.RaftTerm == term && one.Leader == one.Header.MemberId).First;
     }
 
-    /// <summary>The holder of a lease; null if there is none, or no master answers.</summary>
+    /// <summary>The holder of a lease; null if there is none, or no master responds.</summary>
     public async Task<MasterMachine?> FindHolderAsync(string lease)
     {
         await foreach (Task<Lease?> response in Task.WhenEach(masters.Select(master =>

@@ -9,7 +9,6 @@ namespace Keelson.Chaos.Masters.Machines;
 internal static class MachineProcesses
 {
     /// <summary>Suspends them all, including those forked meanwhile, and returns their process ids.</summary>
-    /// <param name="known">One of them.</param>
     public static string[] Freeze(int known)
     {
         string machine = Describe($"{known}")?.Machine ?? throw new MemberEndedException($"process {known} has ended");

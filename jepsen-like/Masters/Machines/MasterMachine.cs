@@ -62,7 +62,7 @@ internal sealed class MasterMachine : IDisposable
 
     public Task WaitUntilServingAsync() => Polling.UntilAsync($"{Name} serves", ServesAsync);
 
-    /// <summary>The status of its store member; null without an answer.</summary>
+    /// <summary>The status of its store member; null without a response.</summary>
     public Task<StatusResponse?> FindStatusAsync() => CallAsync("Status", new StatusRequest(), StatusResponse.Parser);
 
     /// <summary>Transfers leadership if its store member is the leader.</summary>

@@ -20,7 +20,6 @@ internal sealed class NodeRuntime : IDisposable
     private readonly string _folder;
     private long _lostAt;
 
-    /// <param name="name">The node's name.</param>
     /// <param name="network">The file of its network namespace.</param>
     public NodeRuntime(string name, string network)
     {

@@ -11,10 +11,8 @@ internal sealed class TestMachine : IDisposable
     private readonly int _member;
     private string[] _words = [];
 
-    /// <param name="name">Its host name.</param>
     /// <param name="program">The keelson executable and the arguments that come before its command.</param>
     /// <param name="network">The network of all machines.</param>
-    /// <param name="member">Its index there.</param>
     public TestMachine(string name, IReadOnlyList<string> program, MemberNetwork network, int member)
     {
         (_program, _network, _member) = (program, network, member);

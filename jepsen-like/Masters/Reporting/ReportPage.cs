@@ -6,7 +6,6 @@ using Keelson.Chaos.Masters.Machines;
 namespace Keelson.Chaos.Masters.Reporting;
 
 /// <summary>The report of a run: one HTML file that needs nothing else, not even scripts.</summary>
-/// <param name="history">What happened.</param>
 /// <param name="anomalies">What the checker found.</param>
 /// <param name="machines">The masters' names, then the nodes'.</param>
 /// <param name="seed">Reproduces the run.</param>

@@ -99,7 +99,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// <summary>Marks the refusal as independent of the plugins' caches, so that the write is not retried.</summary>
     public void MarkFinal() => ReliesOnCache = false;
 
-    /// <summary>Adds a warning to the answer, whether the write succeeds or not.</summary>
+    /// <summary>Adds a warning to the response, whether the write succeeds or not.</summary>
     public void Warn(string text) => write.Warnings?.Add(text);
 
     /// <summary>The refusal of a plugin.</summary>

@@ -15,8 +15,6 @@ namespace Keelson.ApiServer.Authentication;
 /// pkg/controlplane/controller/clusterauthenticationtrust).
 /// </summary>
 /// <param name="writer">Writes the ConfigMap.</param>
-/// <param name="kinds">Has that kind.</param>
-/// <param name="certificates">Has the authorities.</param>
 internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, CertificateFiles certificates)
 {
     private const string SystemNamespace = "kube-system";
@@ -57,7 +55,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         }
     }
 
-    /// <summary>Other servers of the cluster may have other authorities and names, which stay.</summary>
+    /// <summary>Other servers of the cluster may have other CAs and names, which stay.</summary>
     private ConfigMap Add(ConfigMap map)
     {
         Dictionary<string, string> data = map.Data ??= [];

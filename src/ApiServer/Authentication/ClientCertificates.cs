@@ -8,7 +8,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>
-/// Identifies users by certificates that the client authority signed for client authentication. The result is cached
+/// Identifies users by certificates that the client CA signed for client authentication. The result is cached
 /// with the certificate, which lasts as long as the connection.
 /// </summary>
 internal sealed class ClientCertificates(Authority ca, TimeProvider time)

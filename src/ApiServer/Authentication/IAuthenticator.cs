@@ -8,7 +8,6 @@ internal interface IAuthenticator
     /// <summary>Null if this authenticator does not know the token.</summary>
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts; the token should be for one of them.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation);
 }

@@ -64,7 +64,6 @@ internal sealed class RequestAuthenticator(
 
     /// <param name="token">As the client sent it.</param>
     /// <param name="audiences">The audiences that the caller accepts.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public async ValueTask<ApiResult<TokenResult>> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {

@@ -26,7 +26,6 @@ internal sealed class RequestHeaders
 
     /// <param name="options">Which proxies and headers.</param>
     /// <param name="users">The client CA, which signs user certificates with any name that an approver accepts.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="logger">Logs changes of the file.</param>
     /// <exception cref="IOException">The file has no CAs, or has the client CA.</exception>
     public RequestHeaders(RequestHeaderOptions options, Authority users, TimeProvider time, ILogger logger)

@@ -7,8 +7,7 @@ namespace Keelson.ApiServer.Authentication;
 /// Caches expensive answers by the hash of the question, which may be a token. Concurrent requests with the same
 /// question share one lookup (apiserver, pkg/authentication/token/cache).
 /// </summary>
-/// <param name="time">The clock.</param>
-/// <param name="classify">Whether an answer is a yes, and how long it holds.</param>
+/// <param name="classify">Whether a response is a yes, and how long it holds.</param>
 internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> classify)
 {
     /// <summary>
@@ -26,9 +25,8 @@ internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
     private readonly ConcurrentDictionary<string, CachedResponse> _refused = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TaskCompletionSource<T>> _shared = new(StringComparer.Ordinal);
 
-    /// <param name="request">All that the answer depends on.</param>
-    /// <param name="ask">Gets the answer, and must end by itself.</param>
-    /// <param name="cancellation">Cancels the wait.</param>
+    /// <param name="request">All that the response depends on.</param>
+    /// <param name="ask">Gets the response, and must end by itself.</param>
     public async ValueTask<T> GetAsync(
         byte[] request, Func<CancellationToken, Task<T>> ask, CancellationToken cancellation)
     {

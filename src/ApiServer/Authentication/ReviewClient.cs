@@ -14,7 +14,6 @@ namespace Keelson.ApiServer.Authentication;
 /// </summary>
 /// <param name="webhook">Its address, and a handler that has the credentials.</param>
 /// <param name="version">Of the reviews: "v1" or "v1beta1".</param>
-/// <param name="time">For retry delays.</param>
 /// <param name="logger">Logs failures of the webhook.</param>
 internal sealed class ReviewClient(
     (Uri Url, HttpMessageHandler Handler) webhook, string version, TimeProvider time, ILogger logger)
@@ -41,9 +40,7 @@ internal sealed class ReviewClient(
     public TimeSpan Timeout { get; init; } = TimeoutMax;
 
     /// <summary>The answered review, or why there is none.</summary>
-    /// <param name="kind">Of the review.</param>
     /// <param name="review">JSON, in version v1.</param>
-    /// <param name="cancellation">Cancels it.</param>
     public async Task<(ApiDocument? Response, string Error)> PostAsync(
         KindDescription kind, byte[] review, CancellationToken cancellation)
     {

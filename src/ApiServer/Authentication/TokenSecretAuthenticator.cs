@@ -16,8 +16,6 @@ namespace Keelson.ApiServer.Authentication;
 /// <param name="objects">Has secrets and accounts.</param>
 /// <param name="signer">Verifies tokens.</param>
 /// <param name="writer">Notes in the secret on which day its token was last used.</param>
-/// <param name="secrets">Their kind.</param>
-/// <param name="time">The clock.</param>
 internal sealed class TokenSecretAuthenticator(
     ObjectReader objects, TokenSigner signer, ObjectWriter writer, ServedKind secrets, TimeProvider time)
     : IAuthenticator

@@ -4,7 +4,6 @@ using Keelson.Objects.AuthorizationV1;
 namespace Keelson.ApiServer.Authorization;
 
 /// <summary>The question whether a user may do something.</summary>
-/// <param name="User">The user.</param>
 /// <param name="Verb">The verb, in Kubernetes' words.</param>
 internal sealed record AccessRequest(UserInfo User, string Verb)
 {
@@ -45,9 +44,6 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>In the syntax of rules: "pods/log".</summary>
     public string FullResource => Subresource.Length == 0 ? Resource : $"{Resource}/{Subresource}";
 
-    /// <param name="user">The user.</param>
-    /// <param name="info">The request.</param>
-    /// <param name="labels">Its label selector.</param>
     public static AccessRequest Of(UserInfo user, RequestInfo info, string labels = "") => new(user, info.Verb)
     {
         IsResource = info.IsResource,

@@ -18,8 +18,6 @@ internal sealed class Impersonation(Authorizer authorizer)
 
     /// <summary>Returns the impersonated user, or the client's own if the headers name none.</summary>
     /// <param name="user">The client's own user.</param>
-    /// <param name="headers">The request's headers.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public ValueTask<ApiResult<UserInfo>> ApplyAsync(
         UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
         headers.Any(static header => header.Key.StartsWith(AnyHeader, StringComparison.OrdinalIgnoreCase))

@@ -29,8 +29,6 @@ internal sealed class FlowController
 
     /// <param name="seats">How many requests run at a time, exempt ones aside.</param>
     /// <param name="threadsPerFlow">How many threads may work for one flow.</param>
-    /// <param name="meter">The server's.</param>
-    /// <param name="time">The clock.</param>
     public FlowController(long seats, int threadsPerFlow, Meter meter, TimeProvider time)
     {
         (_seats, _table, _meter, _time) = (seats, new SeatTable(threadsPerFlow), meter, time);

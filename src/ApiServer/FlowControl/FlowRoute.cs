@@ -6,8 +6,6 @@ namespace Keelson.ApiServer.FlowControl;
 
 /// <summary>A flow schema, with the level that it sends requests to.</summary>
 /// <param name="Schema">Shared; must not be changed.</param>
-/// <param name="Level">Exists.</param>
-/// <param name="LevelUid">Of its object.</param>
 /// <param name="Series">Counts its requests when the first one comes; null if there are too many series.</param>
 internal sealed record FlowRoute(FlowSchema Schema, PriorityLevel Level, string LevelUid, Lazy<FlowSeries?> Series)
 {

@@ -3,7 +3,6 @@ using Keelson.ApiServer.Requests;
 namespace Keelson.ApiServer.FlowControl;
 
 /// <summary>What flow control has decided about a request. It is disposed of when the request ends.</summary>
-/// <param name="control">Has the seats.</param>
 /// <param name="series">May be null.</param>
 /// <param name="claim">Null for an exempt request.</param>
 /// <param name="since">When it was decided.</param>

@@ -20,7 +20,6 @@ internal sealed record LevelLimits(int Nominal, int Lendable, int BorrowedMax)
     public bool IsOneQueue { get; init; }
 
     /// <param name="spec">A valid one.</param>
-    /// <param name="seats">Of the server.</param>
     /// <param name="shares">Of all levels together.</param>
     public static LevelLimits Of(PriorityLevelConfigurationSpec spec, long seats, long shares)
     {

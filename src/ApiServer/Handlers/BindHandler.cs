@@ -10,8 +10,6 @@ namespace Keelson.ApiServer.Handlers;
 /// Binds a pod to a node. The binding is sent to the pod's subresource or, by older clients, to the collection of
 /// bindings.
 /// </summary>
-/// <param name="pods">The pod kind.</param>
-/// <param name="binding">Carries it out.</param>
 /// <param name="sent">Reads the binding.</param>
 internal sealed class BindHandler(ServedKind pods, PodBinding binding, SentDocuments sent) : IResourceHandler
 {

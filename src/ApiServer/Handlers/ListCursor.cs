@@ -21,7 +21,7 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
 
     private bool IsFull => parameters.Limit > 0 && _items == parameters.Limit;
 
-    /// <summary>Another pass over the same objects, which converts them as the representation needs.</summary>
+    /// <summary>Another pass over the same objects, which converts them as the serializer needs.</summary>
     public ListCursor Restart(Serializer serializer) =>
         new(call with { Serializer = serializer }, kind, parameters, source.Restart());
 

@@ -9,8 +9,8 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>
-/// Lists objects as of one revision. Values are read from the store. If the request has selectors and the hub has
-/// headers, only the matching objects are read.
+/// Lists objects as of one revision. Values are read from the store. If the request has selectors and the watch cache
+/// has headers, only the matching objects are read.
 /// </summary>
 internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResourceHandler
 {
@@ -45,7 +45,6 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
     }
 
     /// <summary>Decodes the present objects in the request's namespace that are selected.</summary>
-    /// <param name="call">The request.</param>
     /// <param name="kind">Need not be the request's.</param>
     /// <param name="selection">For that kind.</param>
     /// <param name="keep">What to keep of each.</param>
@@ -116,7 +115,7 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
             return null;
         }
 
-        // The hub's revision is read first: headers are then at least as new.
+        // The watch cache's revision is read first: headers are then at least as new.
         Revision reached = cacher.Reached;
         if (index.Snapshot is not { } snapshot)
         {

@@ -55,7 +55,7 @@ internal sealed class NodeClient : IDisposable
     }
 
     /// <summary>What a node and its pods use; null if it has no agent that can be reached.</summary>
-    /// <exception cref="HttpRequestException">The agent does not answer, or refuses.</exception>
+    /// <exception cref="HttpRequestException">The agent does not respond, or refuses.</exception>
     public async Task<byte[]?> ReadSummaryAsync(Node node, CancellationToken cancellation) =>
         Summaries.TryGetValue(node.Metadata.Name, out Func<byte[]>? summarize) ? summarize()
         : AgentOf(node, "/stats/summary?only_cpu_and_memory=true") is { } agent

@@ -79,7 +79,6 @@ internal static class ObjectBody
         }
     }
 
-    /// <param name="call">The request.</param>
     /// <param name="kind">The kind in its path.</param>
     /// <param name="body">JSON.</param>
     /// <param name="yaml">What the JSON was made from, if anything. Its duplicates are named by line.</param>

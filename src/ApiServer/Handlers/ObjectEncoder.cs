@@ -18,7 +18,6 @@ internal sealed class ObjectEncoder(ApiCall call, PooledBuffer output)
 
     /// <summary>False if nothing was written.</summary>
     /// <param name="key">The object's key in the store.</param>
-    /// <param name="value">The object.</param>
     /// <param name="eventType">Null for an item of a list.</param>
     public bool TryWrite(ReadOnlyMemory<byte> key, in StoredObject value, string? eventType = null)
     {

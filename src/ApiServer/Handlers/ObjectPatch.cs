@@ -11,7 +11,6 @@ namespace Keelson.ApiServer.Handlers;
 /// parsed again for every attempt, because applying it modifies the parsed document.
 /// </summary>
 /// <param name="format">A constant of <see cref="PatchFormat"/>.</param>
-/// <param name="patch">The request's body.</param>
 internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
 {
     private const int OperationsMax = 10_000;

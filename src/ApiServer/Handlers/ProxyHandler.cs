@@ -10,7 +10,6 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>The proxy to nodes, pods and services.</summary>
-/// <param name="objects">Reads them.</param>
 /// <param name="random">Chooses among the endpoints of a service.</param>
 /// <param name="nodes">Reaches the agents of nodes.</param>
 /// <param name="connect">Reaches all others; null for TCP.</param>

@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Handlers;
 internal static class VersionConversion
 {
     /// <summary>
-    /// Whether the answer needs the content of objects in their own version; metadata is the same in all.
+    /// Whether the response needs the content of objects in their own version; metadata is the same in all.
     /// </summary>
     public static bool Converts(this ApiCall call, ServedKind kind) => kind.Codec.Converts
         && (!call.Serializer.IsMetadataOnly || call.Query("fieldSelector").Length > 0);

@@ -29,7 +29,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
     private long _bookmarkAt;
 
-    /// <summary>In the hub's milliseconds.</summary>
+    /// <summary>In the watch cache's milliseconds.</summary>
     public required long EndsAt { get; init; }
 
     private Serializer Serializer => call.Serializer;

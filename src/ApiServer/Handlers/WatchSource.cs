@@ -7,8 +7,8 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>
-/// Provides the events of one watch in order and without gaps: from the hub's log, or from the store's history if the
-/// watch is behind the log.
+/// Provides the events of one watch in order and without gaps: from the watch cache's log, or from the store's history
+/// if the watch is behind the log.
 /// </summary>
 internal sealed class WatchSource(
     ObjectStorage storage, Cacher cacher, ServedKind kind, ApiCall call, SelectionPredicate selection)
@@ -55,7 +55,7 @@ internal sealed class WatchSource(
     public async ValueTask<StatusError?> ReadAsync()
     {
         _events.Clear();
-        // The hub's revision is read first: the log has at least all events up to it.
+        // The watch cache's revision is read first: the log has at least all events up to it.
         Revision reached = cacher.Reached;
         if (Cache.Log.Collect(Position, reached, _events) is { } position)
         {
@@ -82,7 +82,7 @@ internal sealed class WatchSource(
         storeEvent.ReadAttributes(kind, _ownReader);
     }
 
-    /// <summary>The hub never waits for a decryption key, so the watches that need one wait here.</summary>
+    /// <summary>The watch cache never waits for a decryption key, so the watches that need one wait here.</summary>
     private async ValueTask<StatusError?> DecryptEventsAsync()
     {
         for (int index = 0; index < _events.Count; index++)

@@ -21,7 +21,7 @@ internal sealed class AccessControl : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    /// <param name="rbac">Grants nothing until the hub has read the roles.</param>
+    /// <param name="rbac">Grants nothing until the watch cache has read the roles.</param>
     /// <param name="authorizer">Decides by the policy, among others.</param>
     /// <param name="authentication">Identifies clients.</param>
     /// <param name="bootstrap">Writes the default roles.</param>
@@ -44,7 +44,7 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <summary>
     /// Waits until the policy has been read, and adds missing default roles. No request can be authorized before that.
     /// </summary>
-    /// <exception cref="IOException">The store does not answer.</exception>
+    /// <exception cref="IOException">The store does not respond.</exception>
     public async Task StartAsync(CancellationToken stopping)
     {
         using var timeout = new CancellationTokenSource(StartTimeout, _time);
@@ -80,7 +80,6 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <param name="info">What it asks for.</param>
     /// <param name="http">Has its label selector.</param>
     /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public ValueTask<StatusError?> CheckAsync(
         UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>
         CheckAsync(AccessRequest.Of(user, info, http.Parameter("labelSelector")), audit, cancellation);

@@ -167,9 +167,7 @@ internal sealed class ApiApplication(
     }
 
     /// <summary>Answers a request and records its metrics.</summary>
-    /// <param name="arrival">The request.</param>
     /// <param name="retryAfter">In seconds; 0 unless the request is refused for overload.</param>
-    /// <param name="cancellation">Ends it.</param>
     private async Task HandleAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {
         (HttpContext context, RequestInfo info, _, FlowTicket? ticket) = arrival;

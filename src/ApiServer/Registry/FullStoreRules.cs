@@ -22,7 +22,6 @@ internal static class FullStoreRules
         $"{EtcdErrors.NoSpace.Message}: delete objects or free disk space; `keelson status` on a master says which");
 
     /// <summary>The highest level at which a write is accepted.</summary>
-    /// <param name="attempt">The write.</param>
     /// <param name="bytes">The size of the object afterwards.</param>
     public static SpaceLevel LimitOf(WriteAttempt attempt, int bytes)
     {

@@ -38,8 +38,6 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             : ReceiveUpdate(value, before.Metadata, request, isUidPrecondition: false);
 
     /// <summary>Gives a new object its uid, creation time, generation and, if it has none, its name.</summary>
-    /// <param name="value">The new object.</param>
-    /// <param name="strategy">Of its kind.</param>
     /// <param name="earlier">The metadata of an earlier attempt, whose values are reused; null for new values.</param>
     public void Stamp(KubernetesObject value, ObjectStrategy strategy, ObjectMeta? earlier = null)
     {

@@ -20,7 +20,7 @@ internal static class SystemObjects
 
     /// <summary>Creates those that are missing, and waits for the store if necessary.</summary>
     /// <returns>False if work is left for <see cref="TrackTokensAsync"/>.</returns>
-    /// <exception cref="IOException">The store did not answer in time.</exception>
+    /// <exception cref="IOException">The store did not respond in time.</exception>
     public static async Task<bool> CreateAsync(
         ObjectWriter writer, ServedKinds kinds, TimeProvider time, CancellationToken stopping)
     {
@@ -93,7 +93,6 @@ internal static class SystemObjects
         .Select(static entry => LocalService(entry.Group, entry.Version, "onstart"));
 
     /// <param name="group">Of the served version.</param>
-    /// <param name="version">Its name.</param>
     /// <param name="managed">
     /// "onstart" if it is created once, "true" if it is created and deleted with its kinds.
     /// </param>

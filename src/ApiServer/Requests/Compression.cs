@@ -10,7 +10,6 @@ internal static class Compression
     /// <summary>apiserver, pkg/endpoints/handlers/responsewriters/writers.go: defaultGzipThresholdBytes.</summary>
     private const int BytesMin = 128 * 1024;
 
-    /// <param name="length">Of the response.</param>
     /// <param name="accepted">The request's Accept-Encoding.</param>
     /// <param name="client">The client's address; null if the request did not come over the network.</param>
     public static bool ShouldCompress(long length, string accepted, IPAddress? client) =>

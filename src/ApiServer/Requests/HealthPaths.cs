@@ -9,7 +9,7 @@ internal static class HealthPaths
     /// <summary>Passes while the process answers.</summary>
     public const string Ping = "ping";
 
-    /// <summary>Passes while the store answers.</summary>
+    /// <summary>Passes while the store responds.</summary>
     public const string Store = "etcd";
 
     /// <summary>Passes while the KMS plugins work. Only on servers that may have one, and never in /livez.</summary>

@@ -111,7 +111,7 @@ internal static class StatusErrors
         };
     }
 
-    /// <summary>Null if there are no faults.</summary>
+    /// <summary>Null if there are no errors.</summary>
     public static StatusError? InvalidIfAny(KubernetesObject value, IReadOnlyList<FieldFault> errors) =>
         errors.Count == 0 ? null : Invalid(value.Kind, value.Metadata.Name, [.. errors.Select(CauseOf)]);
 
@@ -121,7 +121,6 @@ internal static class StatusErrors
 
     /// <summary>The patched object cannot be decoded, or has fields that fieldValidation=Strict refuses.</summary>
     /// <param name="patch">The part that Kubernetes quotes.</param>
-    /// <param name="why">The decoder's message.</param>
     public static StatusError InvalidPatch(string patch, string why)
     {
         var errors = new FieldFaults();

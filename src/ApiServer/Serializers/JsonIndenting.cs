@@ -7,7 +7,6 @@ internal static class JsonIndenting
 {
     private const int Width = 2;
 
-    /// <param name="output">The destination.</param>
     /// <param name="json">JSON without white space, or a part of it.</param>
     /// <param name="depth">The depth at which the part begins.</param>
     /// <param name="previous">The character before the part.</param>

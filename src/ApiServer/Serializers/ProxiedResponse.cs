@@ -14,7 +14,6 @@ namespace Keelson.ApiServer.Serializers;
 /// Passes a request on to another server, and its response back, each piece when it comes (apimachinery,
 /// pkg/util/proxy: upgradeaware.go, transport.go).
 /// </summary>
-/// <param name="backend">The other server.</param>
 /// <param name="prefix">The path at which clients see the root of the other server.</param>
 internal sealed class ProxiedResponse(Backend backend, string prefix) : Response
 {

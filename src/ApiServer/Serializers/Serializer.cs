@@ -47,14 +47,11 @@ internal abstract class Serializer
 
     public abstract void EndList(PooledBuffer output, ListMetadata facts);
 
-    /// <param name="output">The destination.</param>
     /// <param name="type">"ADDED", "MODIFIED" or "DELETED".</param>
     /// <param name="value">The object, with the event's revision.</param>
     public abstract void WriteEvent(PooledBuffer output, string type, in StoredObject value);
 
     /// <summary>Writes a bookmark, which reports the progress of a quiet watch.</summary>
-    /// <param name="output">The destination.</param>
-    /// <param name="kind">The watched kind.</param>
     /// <param name="revision">All events up to this revision were sent.</param>
     /// <param name="endsInitialEvents">All initial events were sent.</param>
     public abstract void WriteBookmark(PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents);

@@ -8,7 +8,6 @@ namespace Keelson.ApiServer.Serializers;
 /// <summary>
 /// A table with a row for each object, as <c>kubectl get</c> shows it (apiserver, pkg/endpoints/handlers/response.go).
 /// </summary>
-/// <param name="time">For ages.</param>
 /// <param name="apiVersion">The version that the client asked for: "meta.k8s.io/v1".</param>
 /// <param name="includeObject">What each row includes: "None", the whole "Object", or its metadata.</param>
 internal sealed class TableSerializer(TimeProvider time, string apiVersion, string includeObject) : Serializer

@@ -19,7 +19,6 @@ internal static class YamlText
         .. Enumerable.Range(0x7f, 0x21).Select(static code => (char)code), '\u2028', '\u2029', '\ufeff',
     ]);
 
-    /// <param name="text">The string.</param>
     /// <param name="indent">Indentation of further lines.</param>
     public static string Format(string text, int indent)
     {

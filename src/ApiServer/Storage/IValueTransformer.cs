@@ -2,7 +2,7 @@ namespace Keelson.ApiServer.Storage;
 
 /// <summary>
 /// Encrypts values on their way to the store and decrypts them on their way back (apiserver,
-/// pkg/storage/value/transformer.go). Transformations never wait, so that the hub can use them.
+/// pkg/storage/value/transformer.go). Transformations never wait, so that the watch cache can use them.
 /// </summary>
 internal interface IValueTransformer
 {

@@ -60,7 +60,6 @@ internal sealed class ObjectStorage
     /// changes nothing must then write it (apiserver, pkg/storage/etcd3/store.go: GuaranteedUpdate).
     /// </summary>
     /// <param name="read">As a read gave it.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     public async ValueTask<bool> IsStaleAsync(StoredValue read, CancellationToken cancellation)
     {
         if (!Transformer.AppliesTo(read))
@@ -178,7 +177,6 @@ internal sealed class ObjectStorage
     /// <param name="prefix">Empty for all keys.</param>
     /// <param name="after">The last revision that the caller has.</param>
     /// <param name="progressInterval">How often to request a progress notification; null for never.</param>
-    /// <param name="cancellation">Ends the watch.</param>
     public IAsyncEnumerable<WatchReply> WatchAsync(
         ReadOnlyMemory<byte> prefix,
         Revision after,

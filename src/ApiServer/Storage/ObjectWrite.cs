@@ -1,7 +1,6 @@
 namespace Keelson.ApiServer.Storage;
 
 /// <summary>One conditional write.</summary>
-/// <param name="Key">The object's key.</param>
 /// <param name="Expected">The key's last modification; 0 if it must not exist.</param>
 /// <param name="Value">The new value; null deletes the key.</param>
 internal sealed record ObjectWrite(ReadOnlyMemory<byte> Key, Revision Expected, ReadOnlyMemory<byte>? Value)

@@ -49,7 +49,6 @@ internal static class StoredValues
     }
 
     /// <summary>All values or none (apiserver, pkg/storage/etcd3/store.go: Get, GetList).</summary>
-    /// <param name="transformer">The server's.</param>
     /// <param name="values">As the store has them.</param>
     /// <param name="isList">The error says which key is meant.</param>
     /// <param name="cancellation">Ends the wait for a key.</param>

@@ -11,7 +11,7 @@ internal readonly record struct Transformed(ReadOnlyMemory<byte> Value)
     /// <summary>The value was not stored as a write would store it now.</summary>
     public bool IsStale { get; init; }
 
-    /// <summary>Set along with the fault if a KMS plugin has the key: fetches it for the next attempt.</summary>
+    /// <summary>Set along with the error if a KMS plugin has the key: fetches it for the next attempt.</summary>
     public Func<Task>? FetchKey { get; init; }
 
     public static Transformed Failed(string error) => new() { Error = error };

@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Transport;
 
 /// <summary>Another server that answers a client's request.</summary>
-/// <param name="Client">Connects to it.</param>
 /// <param name="Target">The request's URL there.</param>
 /// <param name="Host">Its name, if the target has only its address.</param>
 internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Host)
@@ -22,10 +21,9 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         path.Replace("%", "%25", StringComparison.Ordinal).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase))
         .ToUriComponent();
 
-    /// <summary>The body of the answer to a GET.</summary>
+    /// <summary>The body of the response to a GET.</summary>
     /// <param name="bytesMax">A longer one is a failure.</param>
     /// <param name="user">Who asks; null if the certificate says that.</param>
-    /// <param name="cancellation">Cancels it.</param>
     /// <exception cref="HttpRequestException">The server cannot be reached, or has refused.</exception>
     public async Task<byte[]> ReadAsync(int bytesMax, UserInfo? user, CancellationToken cancellation)
     {

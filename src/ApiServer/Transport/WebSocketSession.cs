@@ -12,10 +12,8 @@ internal static class WebSocketSession
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns when all is sent, or when the client has left.</summary>
-    /// <param name="socket">The client's.</param>
     /// <param name="send">Sends all that the client is to get.</param>
     /// <param name="take">Gets the pieces of the client's messages, and whether a piece begins a message.</param>
-    /// <param name="cancellation">Ends the connection.</param>
     public static async Task RunAsync(
         WebSocket socket,
         Func<CancellationToken, Task> send,

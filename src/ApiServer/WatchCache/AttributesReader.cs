@@ -9,7 +9,6 @@ namespace Keelson.ApiServer.WatchCache;
 /// <summary>
 /// Extracts labels and selectable fields from a stored object without decoding the rest. Not thread-safe.
 /// </summary>
-/// <param name="kind">Of the objects.</param>
 /// <param name="selection">Null for the headers that all requests share.</param>
 internal sealed class AttributesReader(KindDescription kind, SelectionPredicate? selection = null)
 {
@@ -119,7 +118,6 @@ internal sealed class AttributesReader(KindDescription kind, SelectionPredicate?
     /// Called at a property name. Reads the value if the path of a selectable field leads here, and skips it otherwise.
     /// </summary>
     /// <param name="reader">At the property name.</param>
-    /// <param name="json">What it reads.</param>
     /// <param name="found">Receives the fields' values.</param>
     /// <param name="depth">Length of the path so far.</param>
     /// <param name="candidates">A bit for each field whose path begins with the path so far.</param>

@@ -2,7 +2,7 @@ using Keelson.ApiServer.Registry.Resources;
 
 namespace Keelson.ApiServer.WatchCache;
 
-/// <summary>Several followers as one.</summary>
+/// <summary>Several listeners as one.</summary>
 internal sealed class CacheListeners(params ICacheListener[] all) : ICacheListener
 {
     public async ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)

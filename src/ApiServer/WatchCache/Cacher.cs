@@ -60,14 +60,14 @@ internal sealed class Cacher : IAsyncDisposable
     /// <summary>Keys and values of all events so far: the growth of the store's history.</summary>
     public long WrittenBytes => Volatile.Read(ref _writtenBytes);
 
-    /// <summary>Cancelled when the hub stops.</summary>
+    /// <summary>Cancelled when the watch cache stops.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>In milliseconds, for the deadlines of watchers.</summary>
     public long Now => _time.GetTimestamp() * 1000 / _time.TimestampFrequency;
 
     /// <summary>
-    /// The events of a kind. A kind that is new to the hub gets a feed that begins at the present revision.
+    /// The events of a kind. A kind that is new to the watch cache gets a feed that begins at the present revision.
     /// </summary>
     public KindCache CacheOf(ServedKind kind)
     {
@@ -102,7 +102,7 @@ internal sealed class Cacher : IAsyncDisposable
         _running = Task.WhenAll(loops.RunAsync(RunAsync), loops.RunAsync(TickAsync));
     }
 
-    /// <summary>Waits until the hub has reached a revision; false after the timeout.</summary>
+    /// <summary>Waits until the watch cache has reached a revision; false after the timeout.</summary>
     public ValueTask<bool> WaitAsync(Revision revision, TimeSpan timeout, CancellationToken cancellation) =>
         Reached >= revision ? new ValueTask<bool>(true) : _waiters.WaitAsync(
             revision, () => Reached, timeout, cancellation);
@@ -120,7 +120,7 @@ internal sealed class Cacher : IAsyncDisposable
     /// </summary>
     private async Task RunAsync(CancellationToken cancellation)
     {
-        // After a failure, a batch may have been distributed in part: the hub must begin anew.
+        // After a failure, a batch may have been distributed in part: the watch cache must begin anew.
         Volatile.Write(ref _reached, 0);
         while (true)
         {
@@ -141,10 +141,10 @@ internal sealed class Cacher : IAsyncDisposable
         {
             if (batch.End is { } end)
             {
-                // A remote store also ends the watch because this hub is stopping.
+                // A remote store also ends the watch because this watch cache is stopping.
                 cancellation.ThrowIfCancellationRequested();
                 _logger.HubInterrupted(end.ToString());
-                // Events were compacted before the hub read them: it must begin anew.
+                // Events were compacted before the watch cache read them: it must begin anew.
                 Volatile.Write(ref _reached, end == EtcdErrors.Compacted ? 0 : _reached);
                 return;
             }
@@ -197,7 +197,7 @@ internal sealed class Cacher : IAsyncDisposable
 
     private KindCache AddCache(ServedKind kind, string prefix)
     {
-        // No batch is being distributed now, so the feed will get every event after the hub's revision.
+        // No batch is being distributed now, so the feed will get every event after the watch cache's revision.
         lock (_applyLock)
         {
             if (_caches.TryGetValue(prefix, out KindCache? cache))

@@ -1,10 +1,11 @@
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// The latest events below a key prefix, in order. Only the hub adds and removes events; any number of watches read.
+/// The latest events below a key prefix, in order. Only the watch cache adds and removes events; any number of watches
+/// read.
 /// </summary>
 /// <remarks>
-/// Invariant: the log has every event after <see cref="CompleteAfter"/> up to the hub's revision.
+/// Invariant: the log has every event after <see cref="CompleteAfter"/> up to the watch cache's revision.
 /// </remarks>
 internal sealed class EventLog
 {
@@ -33,7 +34,7 @@ internal sealed class EventLog
 
     /// <summary>Reads the events after a revision, up to the size of one piece.</summary>
     /// <param name="after">The last revision that the watch has.</param>
-    /// <param name="reached">The hub's revision, read before the call.</param>
+    /// <param name="reached">The watch cache's revision, read before the call.</param>
     /// <param name="into">Receives the events.</param>
     /// <returns>The revision that the watch has then; null if events after its revision were already dropped.</returns>
     public Revision? Collect(Revision after, Revision reached, List<StoreEvent> into)
@@ -50,7 +51,7 @@ internal sealed class EventLog
             for (long index = FindAfter(after); index < _next; index++)
             {
                 StoreEvent storeEvent = At(index);
-                // The hub may still be adding events of this revision.
+                // The watch cache may still be adding events of this revision.
                 if (storeEvent.Revision > reached)
                 {
                     break;

@@ -3,8 +3,8 @@ using Keelson.ApiServer.Registry.Resources;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// Keeps objects in memory, at the hub's revision. It is notified of every change before watches and readers that wait
-/// for the revision.
+/// Keeps objects in memory, at the watch cache's revision. It is notified of every change before watches and readers
+/// that wait for the revision.
 /// </summary>
 internal interface ICacheListener
 {

@@ -3,7 +3,7 @@ using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.WatchCache;
 
-/// <summary>The hub's data for the objects below one prefix.</summary>
+/// <summary>The watch cache's data for the objects below one prefix.</summary>
 internal sealed class KindCache(ServedKind kind, EventLog log, ObjectStorage storage)
 {
     /// <summary>One of the served kinds whose objects these are.</summary>

@@ -5,24 +5,23 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// Objects whose last change has not reached the followers, because the hub never waits and could not decrypt it at
-/// once. They are read again until that succeeds; meanwhile followers keep the previous state. There is at most one
-/// entry for each stored object.
+/// Objects whose last change has not reached the listeners, because the watch cache never waits and could not decrypt
+/// it at once. They are read again until that succeeds; meanwhile listeners keep the previous state. There is at most
+/// one entry for each stored object.
 /// </summary>
 /// <param name="storage">Fetches decryption keys when it reads.</param>
-/// <param name="applyLock">The hub's lock, under which followers get changes.</param>
-/// <param name="apply">Gives a change to the followers.</param>
-/// <param name="time">For retry delays.</param>
+/// <param name="applyLock">The watch cache's lock, under which listeners get changes.</param>
+/// <param name="apply">Gives a change to the listeners.</param>
 internal sealed class LateObjects(
     ObjectStorage storage, Lock applyLock, Action<KindCache, StoreEvent> apply, TimeProvider time)
 {
     private readonly Dictionary<string, (KindCache Cache, Revision Revision)> _missing = [];
     private bool _isReading;
 
-    /// <summary>Ends when nothing is missing, or the hub stops.</summary>
+    /// <summary>Ends when nothing is missing, or the watch cache stops.</summary>
     public Task Reading { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Gives a change to the followers, now or later. The caller holds the lock.</summary>
+    /// <summary>Gives a change to the listeners, now or later. The caller holds the lock.</summary>
     public void Take(KindCache cache, StoreEvent storeEvent, CancellationToken stop)
     {
         if (!storeEvent.IsEncrypted)
@@ -36,7 +35,7 @@ internal sealed class LateObjects(
         Reading = _isReading ? Reading : ReadAllAsync(stop);
     }
 
-    /// <summary>The followers are about to read everything themselves.</summary>
+    /// <summary>The listeners are about to read everything themselves.</summary>
     public void Clear()
     {
         lock (applyLock)
@@ -64,7 +63,7 @@ internal sealed class LateObjects(
         }
         catch (OperationCanceledException)
         {
-            // The hub is stopping.
+            // The watch cache is stopping.
         }
     }
 
@@ -86,7 +85,7 @@ internal sealed class LateObjects(
 
         lock (applyLock)
         {
-            // If the revision differs, the hub is about to see that change anyway.
+            // If the revision differs, the watch cache is about to see that change anyway.
             if (_missing.TryGetValue(key, out var late) && late.Revision == stored.ModRevision)
             {
                 _missing.Remove(key);

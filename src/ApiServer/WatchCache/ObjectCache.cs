@@ -7,11 +7,9 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// All objects of one kind, decoded, at the hub's revision; for kinds with few objects. A write of that kind waits
-/// until the cache has it.
+/// All objects of one kind, decoded, at the watch cache's revision; for kinds with few objects. A write of that kind
+/// waits until the cache has it.
 /// </summary>
-/// <param name="storage">Has them.</param>
-/// <param name="time">The clock.</param>
 /// <param name="unreadable">Gets the key of each object that cannot be decoded; it counts as missing.</param>
 internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, Action<Exception, string> unreadable)
     : ICacheListener, IWriteObserver
@@ -23,7 +21,9 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
     private volatile ImmutableDictionary<string, T[]> _byNamespace = ImmutableDictionary<string, T[]>.Empty;
     private long _reached;
 
-    /// <summary>Raised by the hub after each change, before writers go on. A handler must return at once.</summary>
+    /// <summary>
+    /// Raised by the watch cache after each change, before writers go on. A handler must return at once.
+    /// </summary>
     public event Action? Changed;
 
     /// <summary>How long a write waits at most. Changes usually arrive within milliseconds.</summary>
@@ -82,7 +82,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
         }
     }
 
-    /// <summary>Empty if it cannot be read: the hub has to go on.</summary>
+    /// <summary>Empty if it cannot be read: the watch cache has to go on.</summary>
     public T[] Decode(ReadOnlyMemory<byte> stored, Revision revision, string key)
     {
         try

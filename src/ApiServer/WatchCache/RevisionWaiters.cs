@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.WatchCache;
 
-/// <summary>Callers that wait for the hub to reach a revision.</summary>
+/// <summary>Callers that wait for the watch cache to reach a revision.</summary>
 internal sealed class RevisionWaiters(TimeProvider time)
 {
     private readonly Lock _lock = new();
@@ -23,8 +23,6 @@ internal sealed class RevisionWaiters(TimeProvider time)
     /// <param name="reached">
     /// Returns the present revision. It is read again after the caller was registered, so that no release is missed.
     /// </param>
-    /// <param name="timeout">The timeout.</param>
-    /// <param name="cancellation">Cancels the wait.</param>
     public async ValueTask<bool> WaitAsync(
         Revision revision, Func<Revision> reached, TimeSpan timeout, CancellationToken cancellation)
     {

@@ -8,8 +8,8 @@ namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
 /// Headers (key, labels, selectable fields) of all objects below a prefix. The first request with a selector starts
-/// building them; until they are ready, selectors read the objects themselves. Afterwards the hub keeps them up to
-/// date.
+/// building them; until they are ready, selectors read the objects themselves. Afterwards the watch cache keeps them up
+/// to date.
 /// </summary>
 internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage storage)
 {

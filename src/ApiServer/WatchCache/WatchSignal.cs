@@ -46,7 +46,7 @@ internal sealed class WatchSignal(string prefix, string? exactKey) : IValueTaskS
     /// <summary>
     /// Completes on the next wake-up, or at once if there was one since the last wait; also at the deadline.
     /// </summary>
-    /// <param name="due">The deadline, in the hub's milliseconds.</param>
+    /// <param name="due">The deadline, in the watch cache's milliseconds.</param>
     public ValueTask WaitAsync(long due)
     {
         Volatile.Write(ref _due, due);

@@ -40,7 +40,7 @@ public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
 
     /// <summary>
     /// The same for memory that will soon be written completely. One system call maps its pages, which avoids a page
-    /// fault for each.
+    /// error for each.
     /// </summary>
     public static NativeBlock AllocateMapped(int length)
     {

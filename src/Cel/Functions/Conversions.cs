@@ -50,7 +50,6 @@ internal static class Conversions
         _ => Refuse(value, T.Double),
     };
 
-    /// <param name="function">Its name.</param>
     /// <param name="convert">Not called for a value that has the type already.</param>
     /// <param name="types">Of the operand; the first is also that of the result.</param>
     private static IEnumerable<Overload> From(string function, Func<CelValue, CelValue> convert, params T[] types) =>

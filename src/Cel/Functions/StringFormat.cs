@@ -22,7 +22,6 @@ internal static class StringFormat
     }
 
     /// <param name="format">With clauses such as %.2f.</param>
-    /// <param name="count">Of the arguments.</param>
     /// <param name="write">Gives the text for a clause and the index of its argument, or an error.</param>
     public static CelValue Expand(ReadOnlySpan<char> format, int count, Func<Clause, int, CelValue> write)
     {

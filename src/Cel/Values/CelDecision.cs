@@ -1,6 +1,6 @@
 namespace Keelson.Cel.Values;
 
-/// <summary>The answer to an <see cref="AuthorizationQuery"/>.</summary>
+/// <summary>The response to an <see cref="AuthorizationQuery"/>.</summary>
 internal sealed class CelDecision(bool isAllowed, string reason = "", string? error = null) : CelValue
 {
     public static readonly CelType DecisionType = CelType.Object("kubernetes.authorization.Decision");

@@ -11,8 +11,6 @@ namespace Keelson.Cli.Commands;
 internal static class ClusterRunner
 {
     /// <param name="name">Of the command, for its log.</param>
-    /// <param name="options">Where to work.</param>
-    /// <param name="flags">The values.</param>
     /// <param name="work">
     /// Ends when it is cancelled. It begins again if it fails for lack of an API server or a container runtime.
     /// </param>

@@ -7,7 +7,6 @@ namespace Keelson.Cli.Commands;
 /// <summary>How a machine was started, so that <c>keelson status</c> can print a command that works.</summary>
 internal static class StartCommandHint
 {
-    /// <param name="directory">The machine's.</param>
     /// <param name="words">The command and its flags, without secrets.</param>
     public static string[] Of(string directory, string[] words)
     {

@@ -17,7 +17,6 @@ internal static class CloudFlags
     public static Option<string> ProviderId { get; } =
         Define.Text("--provider-id", "", "ID of this machine at its cloud provider.");
 
-    /// <param name="flags">The values.</param>
     /// <param name="address">Of <c>--node-ip</c>.</param>
     public static CloudMembership? ReadMembership(ParseResult flags, string? address) =>
         flags.GetValue(Provider) is { Length: > 0 } ? new(flags.GetValue(ProviderId) ?? "", address ?? "") : null;

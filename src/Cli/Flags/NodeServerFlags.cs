@@ -36,9 +36,6 @@ internal sealed class NodeServerFlags
     public void AddTo(Command command) =>
         command.AddFlags(HelpGroup.KubeletApi, _port, _address, _callers, _certificate, _key);
 
-    /// <param name="flags">The values.</param>
-    /// <param name="node">The node's name.</param>
-    /// <param name="own">The node's address.</param>
     public NodeServerOptions Read(ParseResult flags, string node, IPAddress own)
     {
         string callers = flags.GetRequiredValue(_callers);

@@ -39,7 +39,6 @@ internal sealed class ServerFlags
         command.AddFlags(group, _caFile, _certificate, _key, _trustsAll, _user, _password);
     }
 
-    /// <param name="flags">The command line.</param>
     /// <param name="endpoints">Comma-separated; <c>host:port</c> or a URL.</param>
     /// <exception cref="IOException">An address, a file or the user is not as expected.</exception>
     public ServerAddress Read(ParseResult flags, string endpoints)

@@ -9,8 +9,6 @@ namespace Keelson.Cli.Migration;
 /// Mirrors users and roles to a server, and deletes its others. Servers do not reveal passwords: existing users keep
 /// theirs, and new ones get one that nobody knows.
 /// </summary>
-/// <param name="source">Whose they are.</param>
-/// <param name="target">Who gets them.</param>
 /// <param name="self">The target's user that makes the changes, and is not changed; empty for none.</param>
 internal sealed class UserMirror(UserCalls source, UserCalls target, string self)
 {

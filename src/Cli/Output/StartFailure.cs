@@ -5,7 +5,6 @@ namespace Keelson.Cli.Output;
 /// <summary>Says why a server did not start, with advice only where it fits the cause.</summary>
 internal static class StartFailure
 {
-    /// <param name="exception">The cause.</param>
     /// <param name="addressAdvice">What to do if the server cannot listen where it should.</param>
     public static string Describe(Exception exception, string addressAdvice)
     {

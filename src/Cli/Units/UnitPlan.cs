@@ -3,7 +3,6 @@ using Keelson.Hosting.Machines;
 namespace Keelson.Cli.Units;
 
 /// <summary>A service for systemd that runs one command of this program.</summary>
-/// <param name="Role">The command.</param>
 /// <param name="Flags">The flags after it; their paths are absolute.</param>
 internal sealed record UnitPlan(string Role, IReadOnlyList<string> Flags)
 {

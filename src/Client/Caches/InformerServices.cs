@@ -5,7 +5,6 @@ namespace Keelson.Client.Caches;
 /// <summary>What all informers of a process share.</summary>
 /// <param name="Connection">The server, as the user who may read.</param>
 /// <param name="Time">For retry delays and watch timeouts.</param>
-/// <param name="Logger">Logs failures.</param>
 /// <param name="DetectsChanges">Whether to detect mutations of cached objects.</param>
 /// <param name="Stop">Ends all informers.</param>
 internal sealed record InformerServices(

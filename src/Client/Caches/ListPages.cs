@@ -8,7 +8,6 @@ internal static class ListPages
     /// <summary>Objects on a page.</summary>
     public const int DefaultSize = 500;
 
-    /// <param name="connection">The server.</param>
     /// <param name="request">What to list, from which version on.</param>
     /// <param name="size">Objects on a page; 0 for one list.</param>
     /// <param name="cancellation">Gives the requests up.</param>

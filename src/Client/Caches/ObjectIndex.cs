@@ -13,7 +13,6 @@ internal sealed class ObjectIndex<T>(Func<T, IEnumerable<string>> valuesOf)
         _byValue.TryGetValue(value, out ObjectSet<T>? found) ? found.List() : [];
 
     /// <summary>Moves an object to where its new state belongs.</summary>
-    /// <param name="key">The object's name.</param>
     /// <param name="before">Null for an object that is new.</param>
     /// <param name="after">Null for one that is gone.</param>
     public void Change(ObjectKey key, T? before, T? after)

@@ -13,7 +13,7 @@ internal static class AcceptedForm
     public static string OfList(KindDescription kind) => kind switch
     {
         { IsMetadataOnly: true } => $"{Json};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
-        // Without this the server answers with the names of the groups only.
+        // Without this the server responds with the names of the groups only.
         _ when kind == APIGroupDiscovery.Definition => $"{Json};as={kind.Name}List;g={kind.Group};v={kind.Version}",
         _ => Json,
     };

@@ -4,7 +4,6 @@ namespace Keelson.Client.Connections;
 
 /// <summary>A cluster, a user or a context of a kubeconfig.</summary>
 /// <param name="Title">Names it in errors.</param>
-/// <param name="Node">Its fields.</param>
 /// <param name="Folder">Relative paths in it begin here.</param>
 internal sealed record ConfigEntry(string Title, ConfigNode Node, string Folder)
 {

@@ -1,7 +1,6 @@
 namespace Keelson.Client.Connections;
 
 /// <summary>A program that prints credentials (client.authentication.k8s.io).</summary>
-/// <param name="Command">The program.</param>
 /// <param name="ApiVersion">The form of what it prints.</param>
 internal sealed record CredentialPlugin(string Command, string ApiVersion)
 {

@@ -17,7 +17,6 @@ internal sealed class EnvironmentProxy : IWebProxy
     /// Whether to bypass the proxy. .NET's own NO_PROXY handling lacks CIDRs, ports and subdomains, and sends loopback
     /// traffic to the proxy.
     /// </summary>
-    /// <param name="server">Where requests go.</param>
     /// <param name="exceptions">As in NO_PROXY.</param>
     public static bool IsDirect(Uri server, string exceptions) => server.IsLoopback || exceptions
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)

@@ -15,7 +15,6 @@ internal sealed class Kubeconfig
     public bool IsForWebhook { get; init; }
 
     /// <summary>Adds a file with lower precedence than the earlier ones.</summary>
-    /// <param name="text">The file's content.</param>
     /// <param name="folder">Relative paths in the file begin here.</param>
     /// <exception cref="FormatException">The text is no YAML.</exception>
     public void Add(string text, string folder) => _files.Add((folder, ConfigNode.Parse(text)));

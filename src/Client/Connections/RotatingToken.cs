@@ -6,7 +6,6 @@ namespace Keelson.Client.Connections;
 /// A token in a file that others replace before it expires, as a node does for its pods. It is read again after a
 /// minute (client-go, transport/token_source.go).
 /// </summary>
-/// <param name="path">The file.</param>
 /// <param name="time">Measures the minute.</param>
 /// <param name="fallback">Used until the file can be read; empty for none.</param>
 internal sealed class RotatingToken(string path, TimeProvider time, string fallback = "") : IUserCredentials
@@ -42,7 +41,6 @@ internal sealed class RotatingToken(string path, TimeProvider time, string fallb
     public void Invalidate(AuthenticationHeaderValue? credentials) =>
         _last = _last is { } last ? last with { At = null } : null;
 
-    /// <param name="Value">The token.</param>
     /// <param name="At">Null if the file is to be read at the next request.</param>
     private sealed record LoadedToken(AuthenticationHeaderValue Value, long? At);
 }

@@ -9,8 +9,6 @@ namespace Keelson.Client.Failover;
 /// </summary>
 /// <param name="candidates">Where servers may be.</param>
 /// <param name="connect">Makes connections to one.</param>
-/// <param name="time">For delays.</param>
-/// <param name="logger">Logs each change.</param>
 internal sealed class ServerChoice(
     ServerCandidates candidates, Func<ServerAccess, ServerLink> connect, TimeProvider time, ILogger logger)
 {

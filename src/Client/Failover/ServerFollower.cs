@@ -41,7 +41,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
-                // The connection already logs when no server answers.
+                // The connection already logs when no server responds.
                 if (exception is ApiException { Code: < 500 })
                 {
                     options.Logger.ServersUnknown(exception.Message);

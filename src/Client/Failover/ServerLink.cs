@@ -4,8 +4,6 @@ using Keelson.Client.Connections;
 namespace Keelson.Client.Failover;
 
 /// <summary>A client's connections to one API server.</summary>
-/// <param name="server">Its address.</param>
-/// <param name="connection">For requests.</param>
 /// <param name="isReady">Asks whether it can serve.</param>
 /// <param name="time">For the grace period of writes.</param>
 internal sealed class ServerLink(
@@ -27,9 +25,7 @@ internal sealed class ServerLink(
     /// <summary>Cancelled a little later, when the client stops waiting for responses.</summary>
     public CancellationToken Closed => _closed.Token;
 
-    /// <param name="server">Its address.</param>
     /// <param name="handler">Sends requests, with the user's credentials. It ends with the link.</param>
-    /// <param name="time">For delays.</param>
     public static ServerLink Over(Uri server, HttpMessageHandler handler, TimeProvider time)
     {
         var plain = new HttpMessageInvoker(handler);

@@ -16,7 +16,6 @@ internal sealed class DelayedKeys<TKey> : IDisposable
     private readonly ITimer _timer;
     private long _order;
 
-    /// <param name="time">The clock.</param>
     /// <param name="release">Receives the keys whose time has come.</param>
     public DelayedKeys(TimeProvider time, Action<TKey> release)
     {

@@ -19,7 +19,6 @@ internal static class AttachPlan
     /// <param name="uses">All of the volume.</param>
     /// <param name="attachments">All of the volume.</param>
     /// <param name="reported">The events already reported, as returned by the last plan for the volume.</param>
-    /// <param name="now">The current time.</param>
     /// <returns>The plan, and the events reported to the waiting pods, by their uids.</returns>
     public static (Plan Plan, Dictionary<string, string> Told) Of(
         IReadOnlyList<VolumeUse> uses,

@@ -18,9 +18,7 @@ internal static class DetachPlan
     /// <summary>How long a node that is not ready may keep a volume that no pod needs.</summary>
     public static readonly TimeSpan UnmountWait = TimeSpan.FromMinutes(6);
 
-    /// <param name="volumes">Of the node.</param>
     /// <param name="before">The times returned by the last plan for the node.</param>
-    /// <param name="now">The current time.</param>
     /// <returns>The plan, and since when each volume is no longer needed.</returns>
     public static (Plan Plan, Dictionary<string, TimeSpan> Since) Of(
         NodeVolumes volumes, IReadOnlyDictionary<string, TimeSpan> before, Moment now)

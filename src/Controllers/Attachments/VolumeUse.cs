@@ -30,8 +30,6 @@ internal sealed record VolumeUse(Pod Pod, PersistentVolume Volume)
             ? CsiNames.OfAttachment(driver, handle, node) : "";
 
     /// <summary>Null if the pod, which names the claim, has no need of it: not yet, or no longer.</summary>
-    /// <param name="pod">The pod.</param>
-    /// <param name="claim">Its claim.</param>
     /// <param name="volume">What the claim names.</param>
     /// <param name="driver">Of the volume; null if it has no such object.</param>
     /// <param name="node">Of the pod; null if it is gone.</param>

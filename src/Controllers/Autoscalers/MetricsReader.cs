@@ -17,7 +17,6 @@ namespace Keelson.Controllers.Autoscalers;
 /// <param name="client">As the controller's user.</param>
 /// <param name="kinds">All that the server has.</param>
 /// <param name="ns">The autoscaler's namespace.</param>
-/// <param name="time">The clock.</param>
 internal sealed class MetricsReader(
     ApiClient client, IReadOnlyList<KindDescription> kinds, string ns, TimeProvider time)
 {

@@ -11,7 +11,6 @@ namespace Keelson.Controllers.Autoscalers;
 /// </summary>
 /// <param name="pods">Of the autoscaler's target.</param>
 /// <param name="tolerance">See <see cref="AutoscalerOptions.Tolerance"/>.</param>
-/// <param name="now">The current time.</param>
 internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Moment now)
 {
     private const string NoPods = "no pods returned by selector while calculating replica count";
@@ -27,8 +26,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     private int Current => pods.Scale.Spec.Replicas;
 
     /// <summary>For a target in percent of what the pods request.</summary>
-    /// <param name="reading">Without a fault.</param>
-    /// <param name="percent">The target.</param>
+    /// <param name="reading">Without an error.</param>
     /// <param name="resource">"cpu" or "memory".</param>
     /// <param name="container">Empty for the whole pod.</param>
     public ReplicaProposal ByUtilization(MetricReading reading, int percent, string resource, string container)
@@ -60,8 +58,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     }
 
     /// <summary>For a target that is the average over the pods.</summary>
-    /// <param name="reading">Without a fault.</param>
-    /// <param name="target">The average.</param>
+    /// <param name="reading">Without an error.</param>
     /// <param name="resource">Empty for a custom metric.</param>
     public ReplicaProposal ByAverage(MetricReading reading, Quantity target, string resource)
     {

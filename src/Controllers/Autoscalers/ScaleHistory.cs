@@ -33,7 +33,6 @@ internal sealed record ScaleHistory
     };
 
     /// <param name="replicas">The count that the metrics propose.</param>
-    /// <param name="now">The current time.</param>
     /// <param name="window">Older proposals are dropped.</param>
     public ScaleHistory WithProposal(int replicas, TimeSpan now, TimeSpan window) =>
         this with { Proposals = [.. Proposals.Where(proposal => now - proposal.At < window), (now, replicas)] };

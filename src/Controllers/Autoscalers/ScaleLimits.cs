@@ -7,7 +7,6 @@ namespace Keelson.Controllers.Autoscalers;
 /// Applies stabilization and rate limits to the proposed replica count (kubernetes,
 /// pkg/controller/podautoscaler/horizontal.go: normalizeDesiredReplicas and normalizeDesiredReplicasWithBehaviors).
 /// </summary>
-/// <param name="spec">Of the autoscaler.</param>
 /// <param name="current">The target's number of pods.</param>
 /// <param name="history">Without the current proposal.</param>
 /// <param name="now">See <see cref="Moment.Elapsed"/>.</param>

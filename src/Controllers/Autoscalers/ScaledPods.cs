@@ -4,7 +4,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Autoscalers;
 
 /// <summary>The pods that an autoscaler's target has, and how many it should have.</summary>
-/// <param name="Scale">Of the target.</param>
 /// <param name="All">Those that its selector matches.</param>
 internal sealed record ScaledPods(Scale Scale, IReadOnlyList<Pod> All)
 {

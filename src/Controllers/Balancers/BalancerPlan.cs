@@ -56,9 +56,7 @@ internal sealed class BalancerPlan
         service.Spec.Type == "LoadBalancer" || service.Spec.ExternalIPs is { Count: > 0 }
         || service.Status.LoadBalancer.Ingress is { Count: > 0 } || BalancerStatus.ConditionOf(service) is not null;
 
-    /// <param name="pool">The addresses.</param>
     /// <param name="services">All. The oldest are served first.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(BalancerAddresses pool, IEnumerable<Service> services, Moment now)
     {
         Service[] concerned =

@@ -28,7 +28,6 @@ internal static class BalancerStatus
             .OfType<IPAddress>();
 
     /// <summary>A copy of the service with these addresses assigned from the pool.</summary>
-    /// <param name="service">As it is.</param>
     /// <param name="addresses">Empty for none.</param>
     /// <param name="isForeign">Says which of its entries are not the pool's, and stay.</param>
     /// <param name="now">For the condition.</param>

@@ -22,10 +22,8 @@ internal static class CloudRoutePlan
            select route,
     ];
 
-    /// <param name="nodes">All.</param>
     /// <param name="requested">The routes that were requested from the cloud.</param>
     /// <param name="errors">Those of them that it could not make.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         IEnumerable<Node> nodes, IEnumerable<CloudRoute> requested, IReadOnlyDictionary<CloudRoute, string> errors,
         Moment now)

@@ -27,11 +27,8 @@ internal sealed class CronJobPlan
         _status = CronJobProgress.Of(cron, jobs, find, _events);
     }
 
-    /// <param name="cron">What is wanted.</param>
-    /// <param name="jobs">Its jobs.</param>
     /// <param name="find">Any job in its namespace, by name.</param>
     /// <param name="local">The zone of a CronJob that names none.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         CronJob cron, IReadOnlyList<Job> jobs, Func<string, Job?> find, TimeZoneInfo local, DateTimeOffset now)
     {

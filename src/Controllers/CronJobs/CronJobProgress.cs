@@ -9,7 +9,6 @@ namespace Keelson.Controllers.CronJobs;
 internal static class CronJobProgress
 {
     /// <param name="cron">With its present status.</param>
-    /// <param name="jobs">Its jobs.</param>
     /// <param name="find">Any job in its namespace, by name.</param>
     /// <param name="events">Receives the events.</param>
     public static CronJobStatus Of(

@@ -38,7 +38,6 @@ internal abstract record Schedule
 
     /// <summary>Follows a time zone's local time: a skipped time never fires, and a repeated one fires twice.</summary>
     /// <param name="Fields">Minutes, hours, days, months and days of the week, with a bit for each value.</param>
-    /// <param name="Zone">Whose clocks count.</param>
     public sealed record Calendar(IReadOnlyList<ulong> Fields, TimeZoneInfo Zone) : Schedule
     {
         private const int Star = ScheduleText.Star;

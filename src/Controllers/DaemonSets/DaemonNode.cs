@@ -6,7 +6,6 @@ using Keelson.Objects.Selection;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>A node as a DaemonSet sees it (kubernetes, pkg/controller/daemon: NodeShouldRunDaemonPod).</summary>
-/// <param name="Name">Of the node.</param>
 /// <param name="IsWanted">It should have a pod.</param>
 /// <param name="MayKeep">A pod that it has may stay: a taint that only forbids scheduling drives none away.</param>
 /// <param name="Pods">The set's pods for it: bound ones first, then the oldest.</param>

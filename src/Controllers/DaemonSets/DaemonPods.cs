@@ -6,7 +6,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>The pods of a DaemonSet's present template (kubernetes, pkg/controller/daemon/util).</summary>
-/// <param name="set">Their owner.</param>
 /// <param name="hash">Of its latest revision.</param>
 internal sealed class DaemonPods(DaemonSet set, string hash)
 {

@@ -14,11 +14,8 @@ internal static class DaemonSetPlan
     public static RevisionOwner OwnerOf(DaemonSet set) =>
         new(set, set.Spec.Selector!, set.Spec.Template, RevisionHistory.PodLabel, set.Status.CollisionCount ?? 0);
 
-    /// <param name="set">What is wanted.</param>
-    /// <param name="history">Its revisions.</param>
     /// <param name="cluster">All nodes; at least its pods, and those in its namespace without a controller.</param>
     /// <param name="backoff">Learns of the failed pods that the plan deletes.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         DaemonSet set,
         RevisionHistory history,

@@ -12,11 +12,9 @@ namespace Keelson.Controllers.Deployments;
 /// </summary>
 internal static class DeploymentPlan
 {
-    /// <param name="deployment">What is wanted.</param>
     /// <param name="sets">At least its ReplicaSets, and those in its namespace without a controller.</param>
     /// <param name="pods">All pods of these ReplicaSets.</param>
     /// <param name="isTaken">Whether there is a ReplicaSet of that name.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         Deployment deployment,
         IEnumerable<ReplicaSet> sets,

@@ -8,10 +8,7 @@ internal static class DeploymentWrites
 {
     private const string Scaling = "ScalingReplicaSet";
 
-    /// <param name="before">As it is.</param>
     /// <param name="after">As it shall be.</param>
-    /// <param name="status">Of the Deployment.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Between(Rollout before, Rollout after, DeploymentStatus status, DateTimeOffset now) => new()
     {
         Writes =

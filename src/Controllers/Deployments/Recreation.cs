@@ -11,7 +11,6 @@ namespace Keelson.Controllers.Deployments;
 /// </summary>
 internal static class Recreation
 {
-    /// <param name="rollout">As it is.</param>
     /// <param name="pods">All pods of its ReplicaSets, those that are being deleted included.</param>
     public static Rollout Step(Rollout rollout, IEnumerable<Pod> pods)
     {

@@ -47,7 +47,6 @@ internal static class RollingUpdate
     }
 
     /// <summary>Takes pods from the old ReplicaSets, the oldest first.</summary>
-    /// <param name="rollout">As it is.</param>
     /// <param name="count">How many pods may go at most.</param>
     /// <param name="spare">How many of a ReplicaSet may go.</param>
     private static Rollout Shrink(Rollout rollout, int count, Func<ReplicaSet, int> spare)

@@ -6,7 +6,6 @@ namespace Keelson.Controllers.Deployments;
 /// A Deployment with its ReplicaSets, as they are or as they shall be. Never changed: each rule returns another one,
 /// and the difference is what gets written.
 /// </summary>
-/// <param name="Deployment">What is wanted.</param>
 /// <param name="New">The ReplicaSet with the Deployment's template; null before it exists.</param>
 /// <param name="Old">All others, the oldest first.</param>
 internal sealed record Rollout(Deployment Deployment, ReplicaSet? New, IReadOnlyList<ReplicaSet> Old)

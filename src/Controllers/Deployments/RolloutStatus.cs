@@ -7,7 +7,6 @@ namespace Keelson.Controllers.Deployments;
 /// Computes a Deployment's status (kubernetes, pkg/controller/deployment/progress.go, and sync.go: calculateStatus).
 /// </summary>
 /// <param name="rollout">After the next step.</param>
-/// <param name="now">The current time.</param>
 internal sealed class RolloutStatus(Rollout rollout, Moment now)
 {
     private readonly Deployment _deployment = rollout.Deployment;

@@ -21,7 +21,6 @@ internal static class Templates
     /// Has the form of upstream's hashes, but other values: those depend on how Go prints its structures. A ReplicaSet
     /// is recognised by its template, so that a cluster can switch between the two implementations.
     /// </summary>
-    /// <param name="template">What to hash.</param>
     /// <param name="collisions">How many hashes of the Deployment's templates were taken.</param>
     public static string Hash(PodTemplateSpec template, int? collisions)
     {

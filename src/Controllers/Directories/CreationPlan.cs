@@ -11,7 +11,6 @@ namespace Keelson.Controllers.Directories;
 /// </summary>
 internal static class CreationPlan
 {
-    /// <param name="node">The reporting node.</param>
     /// <param name="volumeOf">By name; null if there is none.</param>
     public static Plan Of(Node node, Func<string, PersistentVolume?> volumeOf)
     {

@@ -8,7 +8,7 @@ namespace Keelson.Controllers.Directories;
 
 /// <summary>
 /// Deletes a node's released volumes once their data is removed. The removal request stays in a node annotation until
-/// the node answers, however long it is offline, and is withdrawn if the volume is wanted again.
+/// the node responds, however long it is offline, and is withdrawn if the volume is wanted again.
 /// </summary>
 internal static class RemovalPlan
 {
@@ -29,7 +29,6 @@ internal static class RemovalPlan
         .Where(static pair => pair.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
         .ToDictionary(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..], static pair => pair.Value);
 
-    /// <param name="name">Of the node.</param>
     /// <param name="node">Null if it does not exist.</param>
     /// <param name="volumes">Those with a directory there.</param>
     /// <param name="claimOf">What has the name that a volume refers to; null if nothing has.</param>

@@ -32,13 +32,10 @@ internal sealed class BudgetPlan
     private BudgetPlan(PodDisruptionBudget budget, Pod[] pods, Moment now) =>
         (_budget, _pods, _now) = (budget, pods, now);
 
-    /// <param name="budget">What is wanted.</param>
     /// <param name="pods">All of its namespace.</param>
     /// <param name="hasSeenEvictions">
     /// They are as new as the budget's last eviction. Otherwise an evicted pod that is missing may be yet to come.
     /// </param>
-    /// <param name="owners">Of these pods.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         PodDisruptionBudget budget, IEnumerable<Pod> pods, bool hasSeenEvictions, OwnerScales owners, Moment now)
     {

@@ -16,8 +16,6 @@ internal sealed class IndexFailures
     private readonly Job _job;
 
     /// <param name="job">With a limit for each index.</param>
-    /// <param name="pods">Its pods.</param>
-    /// <param name="succeeded">Its completed indexes.</param>
     /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
     public IndexFailures(Job job, IReadOnlyList<Pod> pods, SortedSet<int> succeeded, bool isNamespaceEnding)
     {

@@ -26,7 +26,6 @@ internal static class JobBackoff
 
     /// <param name="failures">In a row; at least one.</param>
     /// <param name="last">When the last one was.</param>
-    /// <param name="now">The current time.</param>
     public static TimeSpan Remaining(int failures, DateTimeOffset last, Moment now)
     {
         TimeSpan left = Backoff.AfterFailures(failures) - now.Since(last);

@@ -12,7 +12,6 @@ internal static class JobPodTemplate
     /// <summary>The server cuts the beginning of a generated name to this length, and would cut the index.</summary>
     private const int PrefixMax = 58;
 
-    /// <param name="job">The owner.</param>
     /// <param name="index">Null for a job without indexes.</param>
     /// <param name="failures">Of the job's indexes, if each has a limit.</param>
     public static Pod Create(Job job, int? index, IndexFailures? failures)

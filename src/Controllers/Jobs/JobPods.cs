@@ -23,7 +23,6 @@ internal sealed class JobPods
     private readonly SortedSet<int> _stored;
 
     /// <param name="job">With its stored status.</param>
-    /// <param name="pods">Its pods.</param>
     /// <param name="isFailing">The job has failed, and with it all pods that have not succeeded yet.</param>
     /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
     public JobPods(Job job, IReadOnlyList<Pod> pods, bool isFailing, bool isNamespaceEnding)

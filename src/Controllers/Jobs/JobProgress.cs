@@ -16,9 +16,7 @@ internal static class JobProgress
     /// The next status, and the event that reports the change; the event is null if there is nothing new.
     /// </summary>
     /// <param name="job">With its present status.</param>
-    /// <param name="pods">Its pods.</param>
     /// <param name="outcome">Null while it has work to do.</param>
-    /// <param name="now">The current time.</param>
     public static (JobStatus Status, PlannedEvent? News) Of(
         Job job, JobPods pods, JobOutcome? outcome, DateTimeOffset now)
     {

@@ -13,8 +13,6 @@ internal static class JobWork
     private const int ChangesMax = 500;
 
     /// <param name="job">Not decided yet.</param>
-    /// <param name="pods">Its pods.</param>
-    /// <param name="now">The current time.</param>
     /// <returns>The writes, and when more may follow.</returns>
     public static (IEnumerable<Write> Writes, TimeSpan? Again) Next(Job job, JobPods pods, Moment now)
     {

@@ -4,9 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Controllers.Loop;
 
 /// <summary>What all controllers of a process share.</summary>
-/// <param name="Informers">Their caches.</param>
 /// <param name="ClientOf">A client for a service account in the namespace kube-system.</param>
-/// <param name="Time">The clock.</param>
 /// <param name="Logger">Receives their logs.</param>
 /// <param name="Kinds">All that the server has.</param>
 internal sealed record ControllerServices(

@@ -33,6 +33,5 @@ internal interface IController
     ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation) => default;
 
     /// <param name="key">An object that something has happened to; it may be gone.</param>
-    /// <param name="now">The current time.</param>
     Plan PlanFor(ObjectKey key, Moment now);
 }

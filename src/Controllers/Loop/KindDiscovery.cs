@@ -11,10 +11,7 @@ namespace Keelson.Controllers.Loop;
 /// Polls API discovery periodically and soon after a CRD changes, and starts and stops the caches of the kinds.
 /// </summary>
 /// <param name="client">As a user who may read the discovery documents.</param>
-/// <param name="informers">The caches.</param>
 /// <param name="kinds">To keep up to date.</param>
-/// <param name="time">The clock.</param>
-/// <param name="logger">Logs failures.</param>
 internal sealed class KindDiscovery(
     ApiClient client, SharedInformers informers, KnownKinds kinds, TimeProvider time, ILogger logger)
 {

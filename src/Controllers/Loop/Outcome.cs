@@ -17,6 +17,6 @@ internal enum Outcome
     /// <summary>A plan was refused with a server error, as while the store is full or a webhook is down.</summary>
     Unavailable,
 
-    /// <summary>The connection broke, or nobody awaits the answer. The write may have succeeded or not.</summary>
+    /// <summary>The connection broke, or nobody awaits the response. The write may have succeeded or not.</summary>
     Lost,
 }

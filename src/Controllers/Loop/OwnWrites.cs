@@ -9,7 +9,7 @@ namespace Keelson.Controllers.Loop;
 /// </summary>
 internal sealed class OwnWrites(Watches caches)
 {
-    /// <summary>The connection broke before the answer came.</summary>
+    /// <summary>The connection broke before the response came.</summary>
     public const long UnknownVersion = -1;
 
     private readonly ConcurrentDictionary<ObjectKey, (Write Write, long Version)[]> _byKey = new();

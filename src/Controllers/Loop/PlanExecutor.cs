@@ -17,7 +17,6 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     /// What to do. If the server refuses some of it, the plan's fallback for a refusal is carried out last.
     /// </param>
     /// <param name="written">Receives the successful writes, with the versions that they made.</param>
-    /// <param name="cancellation">Cancels it.</param>
     public async Task<Outcome> RunAsync(
         Plan plan, ICollection<(Write Write, long Version)> written, CancellationToken cancellation)
     {
@@ -49,7 +48,6 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     /// <summary>The newest version that the server has.</summary>
     /// <param name="kind">Of objects that the user may list.</param>
     /// <param name="ns">Their namespace.</param>
-    /// <param name="cancellation">Cancels it.</param>
     public async Task<long> ReadVersionAsync(KindDescription kind, string ns, CancellationToken cancellation)
     {
         ObjectList<KubernetesObject> list = await ListOneAsync(kind, ns, cancellation);

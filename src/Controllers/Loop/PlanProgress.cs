@@ -49,7 +49,7 @@ internal sealed class PlanProgress
         return admitted;
     }
 
-    /// <summary>Takes the answer to an admitted write.</summary>
+    /// <summary>Takes the response to an admitted write.</summary>
     public void Record(Write write, Outcome outcome, ApiException? refusal)
     {
         Worsen(outcome);

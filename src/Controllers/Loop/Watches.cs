@@ -6,8 +6,6 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Loop;
 
 /// <summary>The caches that a controller reads, and whose changes put keys into its queue.</summary>
-/// <param name="informers">All caches.</param>
-/// <param name="queue">Of the controller.</param>
 /// <param name="kinds">All that the server has.</param>
 internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> queue, KnownKinds kinds)
 {
@@ -50,7 +48,6 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         where T : KubernetesObject => informer.AddHandler(new KeyHandler<T>(keysOf, queue));
 
     /// <summary>Objects that belong to others.</summary>
-    /// <param name="owners">Their owners.</param>
     /// <param name="matches">Whether an owner may adopt an object; null if it never does.</param>
     public Children<TOwner, TChild> FollowChildren<TOwner, TChild>(
         ILister<TOwner> owners, Func<TOwner, TChild, bool>? matches)

@@ -18,7 +18,6 @@ internal static class NamespaceConditions
     /// <param name="before">The conditions so far.</param>
     /// <param name="content">What is still in the namespace.</param>
     /// <param name="failure">Why something could not be deleted; null if nothing went wrong.</param>
-    /// <param name="now">The current time.</param>
     public static List<NamespaceCondition> Of(
         List<NamespaceCondition> before,
         IReadOnlyCollection<KubernetesObject> content,

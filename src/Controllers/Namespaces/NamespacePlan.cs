@@ -17,7 +17,6 @@ internal static class NamespacePlan
     /// <param name="ns">The namespace.</param>
     /// <param name="content">What the caches have in it, without events.</param>
     /// <param name="kinds">All that may be in it.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         Namespace ns,
         IReadOnlyCollection<KubernetesObject> content,

@@ -26,7 +26,6 @@ internal static class NodePlan
     /// <param name="pods">On the node.</param>
     /// <param name="heartbeatAge">Since its last heartbeat.</param>
     /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         Node node, IEnumerable<Pod> pods, TimeSpan heartbeatAge, Eviction eviction, DateTimeOffset now)
     {

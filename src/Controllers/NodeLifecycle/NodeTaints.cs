@@ -26,7 +26,6 @@ internal static class NodeTaints
     /// <summary>All taints that the node should have.</summary>
     /// <param name="node">With its conditions.</param>
     /// <param name="eviction">Whether a node that is not ready may have the taint that evicts its pods.</param>
-    /// <param name="now">The current time.</param>
     public static List<Taint> Of(Node node, Eviction eviction, DateTimeOffset now)
     {
         List<Taint> before = node.Spec.Taints ?? [];

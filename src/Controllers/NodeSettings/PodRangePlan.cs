@@ -21,7 +21,6 @@ internal static class PodRangePlan
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
 
     /// <param name="cluster">The addresses of all pods.</param>
-    /// <param name="nodes">All.</param>
     /// <param name="secondary">Their addresses in the other family. A node gets both ranges or none.</param>
     public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes, IPNetwork? secondary = null)
     {

@@ -19,10 +19,8 @@ internal static class PodGarbagePlan
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
-    /// <param name="pods">All.</param>
     /// <param name="nodes">All, by name.</param>
     /// <param name="missingSince">When nodes that pods name, and that do not exist, were first missed.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         IReadOnlyList<Pod> pods,
         IReadOnlyDictionary<string, Node> nodes,

@@ -27,9 +27,7 @@ internal sealed class QuotaPlan
     private bool _isDue;
     private TimeSpan? _again;
 
-    /// <param name="quota">What is wanted.</param>
     /// <param name="kinds">Resources that none of them counts for keep their amounts.</param>
-    /// <param name="now">The current time.</param>
     public QuotaPlan(ResourceQuota quota, IEnumerable<CountedKind> kinds, Moment now)
     {
         (_quota, _now, _hard) = (quota, now, quota.Spec.Hard ?? []);

@@ -12,8 +12,6 @@ internal static class ReplicaCounts
 
     /// <summary>A status without a failure condition, for a plan that found nothing left to do.</summary>
     /// <param name="owner">Whose status it is.</param>
-    /// <param name="pods">Its active pods.</param>
-    /// <param name="now">The current time.</param>
     public static ReplicaSetStatus Of(ReplicaOwner owner, IReadOnlyCollection<Pod> pods, Moment now) => new()
     {
         Replicas = pods.Count,
@@ -30,9 +28,6 @@ internal static class ReplicaCounts
     /// a write.
     /// </summary>
     /// <param name="owner">Whose status it is.</param>
-    /// <param name="pods">Its active pods.</param>
-    /// <param name="refusal">The server's.</param>
-    /// <param name="now">The current time.</param>
     public static ReplicaSetStatus WithFailure(
         ReplicaOwner owner, IReadOnlyCollection<Pod> pods, ApiException refusal, Moment now)
     {

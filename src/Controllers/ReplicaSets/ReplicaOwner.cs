@@ -9,9 +9,7 @@ namespace Keelson.Controllers.ReplicaSets;
 /// A ReplicaSet, or a ReplicationController seen as one: they have the same rules (kubernetes,
 /// pkg/controller/replication/conversion.go).
 /// </summary>
-/// <param name="Object">The object itself.</param>
 /// <param name="Replicas">How many pods there shall be.</param>
-/// <param name="Template">Of the pods.</param>
 internal sealed record ReplicaOwner(KubernetesObject Object, int Replicas, PodTemplateSpec Template)
 {
     public required IReadOnlyList<LabelRequirement> Selector { get; init; }

@@ -15,7 +15,6 @@ internal static class ReplicaPlan
     /// <param name="owner">Who wants the pods.</param>
     /// <param name="pods">At least its own, and those in its namespace without a controller.</param>
     /// <param name="related">Pods of the same Deployment, its own among them; they decide which pods go first.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         ReplicaOwner owner, IEnumerable<Pod> pods, IEnumerable<Pod> related, Moment now)
     {

@@ -22,7 +22,6 @@ internal static class ServiceRangePlan
     /// <param name="range">The one to plan for.</param>
     /// <param name="all">All ranges.</param>
     /// <param name="addresses">All addresses.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(ServiceCIDR range, IEnumerable<ServiceCIDR> all, IEnumerable<IPAddress> addresses, Moment now)
     {
         bool isProtected = range.Metadata.Finalizers?.Contains(Finalizer) == true;

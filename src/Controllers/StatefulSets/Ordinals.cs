@@ -4,7 +4,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.StatefulSets;
 
 /// <summary>The numbers of the pods that a StatefulSet wants.</summary>
-/// <param name="Start">The first.</param>
 /// <param name="End">The one after the last.</param>
 internal readonly record struct Ordinals(long Start, long End)
 {

@@ -14,11 +14,8 @@ internal static class StatefulSetPlan
     public static RevisionOwner OwnerOf(StatefulSet set) => new(
         set, set.Spec.Selector!, set.Spec.Template, "controller.kubernetes.io/hash", set.Status.CollisionCount ?? 0);
 
-    /// <param name="set">What is wanted.</param>
-    /// <param name="history">Its revisions.</param>
     /// <param name="candidates">At least its pods, and those in its namespace without a controller.</param>
     /// <param name="findClaim">Any volume claim in its namespace, by name.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(
         StatefulSet set,
         RevisionHistory history,

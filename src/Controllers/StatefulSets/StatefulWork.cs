@@ -10,10 +10,7 @@ namespace Keelson.Controllers.StatefulSets;
 /// What happens next to a StatefulSet's pods (kubernetes, pkg/controller/statefulset/stateful_set_control.go): missing
 /// ones come, lowest first; then surplus ones go, highest first; then outdated ones are replaced, highest first.
 /// </summary>
-/// <param name="set">What is wanted.</param>
 /// <param name="pods">Its pods by their ordinals.</param>
-/// <param name="claims">Their volume claims.</param>
-/// <param name="now">The current time.</param>
 internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, StatefulClaims claims, Moment now)
 {
     private const int CreationsMax = 250;

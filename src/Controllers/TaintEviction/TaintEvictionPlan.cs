@@ -16,7 +16,6 @@ internal static class TaintEvictionPlan
     /// <param name="node">With its taints; only those with the effect NoExecute count.</param>
     /// <param name="pods">On the node.</param>
     /// <param name="before">The countdowns of the last plan.</param>
-    /// <param name="now">The current time.</param>
     /// <remarks>
     /// The date in a taint does not count. After a start of the controller, as after a night in which everything was
     /// off, nodes have the full time to come back.

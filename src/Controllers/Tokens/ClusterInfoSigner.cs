@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Tokens;
 
 /// <summary>
 /// Signs the public ConfigMap cluster-info with each bootstrap token, so that a node that has one can trust the
-/// authority in it (kubernetes, pkg/controller/bootstrap/bootstrapsigner.go).
+/// CA in it (kubernetes, pkg/controller/bootstrap/bootstrapsigner.go).
 /// </summary>
 internal sealed class ClusterInfoSigner : IController
 {

@@ -43,7 +43,6 @@ internal sealed class UnusedTokenCleaner : IController
     /// <param name="pods">Of its namespace.</param>
     /// <param name="tracking">Says since when the use of tokens is noted.</param>
     /// <param name="period">How long a token has to be unused.</param>
-    /// <param name="now">The current time.</param>
     public static Plan Of(Secret secret, IEnumerable<Pod> pods, ConfigMap tracking, TimeSpan period, DateTimeOffset now)
     {
         Dictionary<string, string> labels = secret.Metadata.Labels ?? [];

@@ -7,7 +7,6 @@ namespace Keelson.Controllers.VolumeBinding;
 /// <param name="Volumes">
 /// At least the one that it names; if it names none, those that name it and the free ones of its class.
 /// </param>
-/// <param name="Classes">All.</param>
 /// <param name="Pods">Those that name it.</param>
 internal sealed record ClaimContext(
     IReadOnlyList<PersistentVolume> Volumes, IReadOnlyList<StorageClass> Classes, IReadOnlyList<Pod> Pods);

@@ -4,7 +4,7 @@ namespace Keelson.Etcd.Client;
 
 /// <summary>
 /// Distributes gRPC calls over several servers round robin. If a connection to a server fails, the server is skipped
-/// until it answers again. This class is thread-safe.
+/// until it responds again. This class is thread-safe.
 /// </summary>
 public sealed class EtcdChannel : CallInvoker, IDisposable
 {

@@ -18,7 +18,7 @@ public sealed record EtcdChannelOptions
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The pause before each probe of an endpoint that failed. Until it answers, calls go to the others.
+    /// The pause before each probe of an endpoint that failed. Until it responds, calls go to the others.
     /// </summary>
     public TimeSpan PenaltyTime { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -84,7 +84,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         _ = ProbeAsync(address);
     }
 
-    /// <summary>After a call without a response, probes until the server answers. One loop serves all calls.</summary>
+    /// <summary>After a call without a response, probes until the server responds. One loop serves all calls.</summary>
     private async Task ProbeAsync(Uri address)
     {
         if (Interlocked.Increment(ref _givenUp) > 1)

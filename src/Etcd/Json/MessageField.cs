@@ -5,7 +5,6 @@ namespace Keelson.Etcd.Json;
 /// <summary>A field of a message.</summary>
 /// <param name="Name">As in the .proto file; responses use it.</param>
 /// <param name="Number">In the encoded message.</param>
-/// <param name="Type">The declared type.</param>
 /// <param name="IsRepeated">Whether it is a list.</param>
 /// <param name="HasPresence">Whether a value of zero differs from none: members of a oneof.</param>
 internal sealed record MessageField(string Name, int Number, FieldType Type, bool IsRepeated, bool HasPresence)

@@ -11,11 +11,8 @@ internal static class KeyPages
     /// <summary>A page with large values is followed by smaller ones.</summary>
     private const long BytesMax = 8 << 20;
 
-    /// <param name="store">The server.</param>
-    /// <param name="keys">Which keys.</param>
     /// <param name="revision">The revision to read; 0 reads each page at the then current one.</param>
     /// <param name="name">What to call the server in errors.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="MirrorException">The server refused.</exception>
     public static async IAsyncEnumerable<StoredValue> ReadAsync(
         IKeyValueStore store,

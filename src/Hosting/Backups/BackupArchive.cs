@@ -90,9 +90,7 @@ internal static class BackupArchive
     }
 
     /// <summary>Reads all of it, and checks it.</summary>
-    /// <param name="file">The backup.</param>
     /// <param name="folder">Gets the <see cref="Contents"/>, also damaged ones; null for none.</param>
-    /// <param name="stop">Ends it.</param>
     /// <exception cref="IOException">The file is damaged, cut off, of a newer format, or something else.</exception>
     public static BackupManifest Read(string file, string? folder, CancellationToken stop)
     {

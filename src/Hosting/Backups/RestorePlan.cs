@@ -32,8 +32,6 @@ internal static class RestorePlan
     /// <summary>
     /// The command line that starts the restored cluster. It has a store of its own, whatever the old one had.
     /// </summary>
-    /// <param name="manifest">The backup's.</param>
-    /// <param name="directory">The new one.</param>
     /// <param name="runtime">The socket of this machine's container runtime; null for none.</param>
     public static IReadOnlyList<string> LineOf(
         SharedFlags shared, BackupManifest manifest, string directory, string? runtime) =>

@@ -32,7 +32,6 @@ internal sealed class RuleComparison : IAsyncDisposable
     private Task _running = Task.CompletedTask;
     private LeaseId _lease;
 
-    /// <param name="directory">The master's.</param>
     /// <param name="flags">With which it starts.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public RuleComparison(SharedFlags shared, string directory, IReadOnlyList<string> flags, TimeProvider time)
@@ -62,9 +61,7 @@ internal sealed class RuleComparison : IAsyncDisposable
                    + string.Join(", ", variant))),
     ];
 
-    /// <param name="store">The cluster's.</param>
     /// <param name="master">NAME@ADDRESS:PORT.</param>
-    /// <param name="logger">Logs the differences.</param>
     public void Start(IKeyValueStore store, string master, ILogger logger) =>
         _running = RunAsync(store, master, logger);
 

@@ -17,7 +17,6 @@ internal sealed class AddressMonitor : IAsyncDisposable
     private readonly ITimer _timer;
     private string _chosen;
 
-    /// <param name="directory">The machine's.</param>
     /// <param name="address">The one in use.</param>
     /// <param name="choose">Given that, returns the one that a start would use now.</param>
     private AddressMonitor(string directory, string address, Func<string, string> choose, HostContext context)

@@ -25,7 +25,6 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
 
     /// <param name="directory">Has not joined yet.</param>
-    /// <param name="name">The machine's.</param>
     /// <param name="address">The machine's; null for the one from which it reaches the master.</param>
     /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
     public async Task<MachineFile> RunAsync(

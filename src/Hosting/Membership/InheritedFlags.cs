@@ -11,7 +11,6 @@ internal static class InheritedFlags
     /// <summary>
     /// Drops flags permanently. Flags that are already gone are ignored, so the same command line works for a restart.
     /// </summary>
-    /// <param name="master">As it is.</param>
     /// <param name="names">Without their dashes.</param>
     /// <exception cref="IOException">One of them may not be dropped by one master alone.</exception>
     public static MachineFile Drop(SharedFlags shared, MachineFile master, IReadOnlyList<string> names)
@@ -35,8 +34,6 @@ internal static class InheritedFlags
     /// Runs before the master's member is added to the store: if a second master exited after that, the store would
     /// lose its quorum.
     /// </summary>
-    /// <param name="directory">The master's.</param>
-    /// <param name="master">What that says.</param>
     /// <param name="line">The command line that would run it.</param>
     /// <exception cref="IOException">A file is missing, or at the first start has other contents.</exception>
     public static void RequireFiles(

@@ -8,8 +8,6 @@ using Keelson.Hosting.Stores;
 namespace Keelson.Hosting.Membership;
 
 /// <summary>The master that runs on a data directory, for commands run on the same machine.</summary>
-/// <param name="Directory">Its data directory.</param>
-/// <param name="Machine">What that says.</param>
 /// <param name="Admin">A client of its API server.</param>
 internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiClient Admin, TimeProvider Time)
 {

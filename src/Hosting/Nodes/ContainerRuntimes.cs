@@ -26,7 +26,6 @@ internal static class ContainerRuntimes
         : Directory.Exists(Path.Combine(directory, "node", "plugins"));
 
     /// <param name="endpoint">Empty if the machine is no node.</param>
-    /// <param name="directory">The machine's.</param>
     public static void Record(string endpoint, string directory, HostContext context) =>
         HintFile.Runtime.TryWrite(directory, [PathOf(endpoint)], context.Warnings.WriteLine);
 

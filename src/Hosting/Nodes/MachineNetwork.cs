@@ -26,7 +26,6 @@ internal static class MachineNetwork
     private const int NameServerOffset = 9;
 
     /// <param name="options">With the node's name, folders and caches.</param>
-    /// <param name="features">The flags.</param>
     /// <param name="client">May list services.</param>
     public static async Task<NodeNetwork> StartAsync(
         NodeNetworkOptions options, NetworkFeatures features, ApiClient client)
@@ -51,7 +50,6 @@ internal static class MachineNetwork
     /// <summary>
     /// Chooses the client that reads the network's objects, and reduces the features if none is permitted to.
     /// </summary>
-    /// <param name="features">The flags.</param>
     /// <param name="session">The node's own credentials, which are enough if they are an administrator's.</param>
     /// <param name="asNetwork">The same, acting as <see cref="User"/>.</param>
     public static async Task<(NetworkFeatures Features, ApiClient Reader)> FindReaderAsync(

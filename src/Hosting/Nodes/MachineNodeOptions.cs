@@ -4,7 +4,6 @@ using Keelson.NodeAgent;
 namespace Keelson.Hosting.Nodes;
 
 /// <summary>How this machine is a node.</summary>
-/// <param name="Name">Of the node.</param>
 /// <param name="RuntimeEndpoint">The socket of its container runtime.</param>
 internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 {

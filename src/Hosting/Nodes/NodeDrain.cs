@@ -14,7 +14,6 @@ namespace Keelson.Hosting.Nodes;
 /// nothing, as many may change a node and few may delete one.
 /// </summary>
 /// <param name="client">An administrator's.</param>
-/// <param name="name">The node's.</param>
 /// <param name="progress">Receives a report of the pods that are waited for.</param>
 internal sealed class NodeDrain(ApiClient client, string name, TextWriter progress, TimeProvider time)
 {

@@ -3,7 +3,6 @@ namespace Keelson.Hosting.Status;
 /// <summary>A line of <c>keelson status</c>.</summary>
 /// <param name="Severity">How bad it is.</param>
 /// <param name="Topic">What it is about.</param>
-/// <param name="Text">What was found.</param>
 /// <param name="Advice">The next thing to do; empty if the severity is Ok.</param>
 internal sealed record Finding(FindingSeverity Severity, string Topic, string Text, string Advice)
 {

@@ -29,7 +29,7 @@ internal static class MachineDiagnosis
         .. OfCertificates(facts),
     ];
 
-    /// <summary>Whether load alone could explain a fault: a timeout, or an election.</summary>
+    /// <summary>Whether load alone could explain an error: a timeout, or an election.</summary>
     public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
         && (facts.Store is { Leader: null or "" }
             || facts.Servers.Any(facts => facts is { IsReady: false, Error: null, Reason: null })

@@ -54,7 +54,6 @@ internal sealed record MachineFacts
     public bool Runs => Process is not null || Servers.Any(static facts => facts is { IsOwn: true, Error: null });
 }
 
-/// <param name="Id">The kernel's.</param>
 /// <param name="IsPaused">By a signal or a debugger.</param>
 /// <param name="IsReplaced">Its executable has been replaced.</param>
 internal sealed record ProcessFacts(int Id, bool IsPaused = false, bool IsReplaced = false);
@@ -118,8 +117,6 @@ internal sealed record MemberFacts(string Name, string? Error = null, bool IsLea
 /// <param name="End">By the holder's clock.</param>
 internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End);
 
-/// <param name="Name">The node's.</param>
-/// <param name="Version">Of its agent.</param>
 internal sealed record NodeFacts(string Name, string Version)
 {
     /// <summary>Why it is not ready; null if it is.</summary>

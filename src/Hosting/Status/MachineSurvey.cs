@@ -12,8 +12,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Hosting.Status;
 
-/// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no fault stops it.</summary>
-/// <param name="directory">The machine's.</param>
+/// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no error stops it.</summary>
 /// <param name="timeout">For each query; independent ones run concurrently.</param>
 internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {

@@ -14,7 +14,6 @@ namespace Keelson.Hosting.Status;
 /// <param name="timeout">For each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
-    /// <param name="address">Of the server.</param>
     /// <param name="user">Its files in the directory, for a server that refuses clients without credentials.</param>
     public async Task<ServerFacts> QueryAsync(string address, (string Certificate, string Key) user)
     {

@@ -10,9 +10,7 @@ using Keelson.StoreServer.Options;
 namespace Keelson.Hosting.Status;
 
 /// <summary>Queries the store for its status, and each member for whether it runs.</summary>
-/// <param name="directory">A master's.</param>
 /// <param name="machine">Null for a single-machine cluster.</param>
-/// <param name="flags">The cluster's.</param>
 /// <param name="timeout">For each query.</param>
 internal sealed class StoreSurvey(
     string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout, TimeProvider time)

@@ -34,8 +34,6 @@ internal sealed class StoreConnection : IDisposable
         FlagLine.Find(flags, StoreEndpoints.FlagName);
 
     /// <summary>Connects to the master's own member, or to each endpoint of an external store.</summary>
-    /// <param name="directory">The master's.</param>
-    /// <param name="flags">The cluster's.</param>
     /// <param name="timeout">For each call.</param>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
     public static StoreConnection[] Open(string directory, IReadOnlyList<string> flags, TimeSpan timeout)
@@ -63,7 +61,6 @@ internal sealed class StoreConnection : IDisposable
     public Task<RpcResult<MemberListResponse>> ListMembersAsync() =>
         CallAsync("Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser);
 
-    /// <param name="prefix">Of the keys.</param>
     /// <param name="needsMajority">Otherwise the member responds from its local state.</param>
     /// <param name="hasValues">Otherwise only keys are sent.</param>
     public Task<RpcResult<RangeResponse>> ListKeysAsync(string prefix, bool needsMajority, bool hasValues = false)

@@ -89,9 +89,7 @@ internal sealed class AddressClaim
     }
 
     /// <summary>Takes a message of another machine.</summary>
-    /// <param name="message">What it sent.</param>
     /// <param name="winsTie">True for one of the two, so that they do not both yield if announcements cross.</param>
-    /// <param name="now">The time.</param>
     public ClaimMessage Receive(ClaimMessage message, bool winsTie, DateTimeOffset now) => (message, IsHeld) switch
     {
         (ClaimMessage.Announce, true) when winsTie && now - _takenAt < Step => ClaimMessage.Announce,

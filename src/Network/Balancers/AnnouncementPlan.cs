@@ -42,9 +42,6 @@ internal static class AnnouncementPlan
     public static IEnumerable<object?> FieldsOf(Node node) =>
         [IsEligible(node), FitnessOf(node), .. Addresses.OfNode(node)];
 
-    /// <param name="own">The node's name.</param>
-    /// <param name="machine">Its addresses.</param>
-    /// <param name="nodes">All.</param>
     /// <param name="services">Each with its slices, which are read only for the traffic policy Local.</param>
     public static Dictionary<Announcement, Candidacy> Of(
         string own,

@@ -27,9 +27,8 @@ internal sealed class DnsPlan
     /// <summary>Configurations of nginx and others refer to the cluster's DNS by this service's name.</summary>
     private readonly Service _kubeDns;
 
-    /// <param name="source">The cluster's objects.</param>
     /// <param name="domain">Such as "cluster.local".</param>
-    /// <param name="own">The addresses at which the server answers.</param>
+    /// <param name="own">The addresses at which the server responds.</param>
     /// <exception cref="ArgumentException">The domain is no name.</exception>
     public DnsPlan(IServiceSource source, string domain, IReadOnlyList<IPAddress> own)
     {

@@ -2,7 +2,6 @@ namespace Keelson.Network.Dns;
 
 /// <summary>What a query asks for.</summary>
 /// <param name="Name">In the form of <see cref="DomainName"/>.</param>
-/// <param name="Type">Of the records.</param>
 /// <param name="Class">The Internet's, except in queries about a server itself.</param>
 internal sealed record Question(string Name, RecordType Type, ushort Class = Question.Internet)
 {

@@ -7,7 +7,6 @@ namespace Keelson.Network.Dns;
 /// A record of the class Internet. Its data is <paramref name="Head"/>, <paramref name="Targets"/> and
 /// <paramref name="Tail"/>: names stand apart, because each message compresses them in its own way.
 /// </summary>
-/// <param name="Name">Its owner.</param>
 /// <param name="Type">Any number.</param>
 /// <param name="Ttl">Seconds for which it may be kept.</param>
 /// <param name="Head">The data before the names; all of it for types without any.</param>

@@ -4,9 +4,7 @@ namespace Keelson.Network.Firewalls;
 /// The changes to one chain of the machine's firewall. Our rules go right before the first one that denies everything,
 /// so the administrator's more specific rules still come first.
 /// </summary>
-/// <param name="Chain">As it is.</param>
 /// <param name="Position">The index at which rules are inserted.</param>
-/// <param name="Missing">To be inserted.</param>
 /// <param name="Stale">Our rules that are not wanted, or that no packet reaches.</param>
 internal sealed record FirewallPlan(
     FirewallChain Chain, int Position, IReadOnlyList<FirewallOpening> Missing, IReadOnlyList<FirewallRule> Stale)

@@ -5,7 +5,6 @@ namespace Keelson.Network.Firewalls;
 
 /// <summary>Another program's nftables table that filters, such as firewalld's or that of nftables.conf.</summary>
 /// <param name="Family">"ip", "ip6" or "inet".</param>
-/// <param name="Name">Of the table.</param>
 /// <param name="IsOfIptables">Then only iptables may write it: it fails on rules that it cannot translate.</param>
 internal sealed partial record NftFirewall(string Family, string Name, bool IsOfIptables)
 {

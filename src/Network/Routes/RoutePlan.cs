@@ -42,8 +42,6 @@ internal sealed class RoutePlan
 
     /// <summary>Null while the node is unknown or has no range.</summary>
     /// <param name="nodeName">The node that is planned for.</param>
-    /// <param name="nodes">All.</param>
-    /// <param name="machine">The node's addresses.</param>
     /// <param name="mode">Whether to use routes, tunnels or both.</param>
     /// <param name="isOurs">Otherwise another plugin connects the pods, and has links in the node's ranges.</param>
     public static RoutePlan? Of(

@@ -4,7 +4,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Network.Routes;
 
 /// <summary>What routes need to know of a node.</summary>
-/// <param name="Name">Its name.</param>
 /// <param name="Ranges">The addresses of its pods, at most one range of each family.</param>
 /// <param name="Addresses">Where other nodes reach it, at most one address of each family.</param>
 internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, IReadOnlyList<IPAddress> Addresses)

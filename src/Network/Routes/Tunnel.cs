@@ -2,10 +2,8 @@ namespace Keelson.Network.Routes;
 
 /// <summary>A vxlan link. It carries pods' packets of both families in UDP of one family.</summary>
 /// <param name="Local">The node's address, from which the datagrams come; the family's "any" behind a NAT.</param>
-/// <param name="Mac">Its hardware address.</param>
 /// <param name="Mtu">The largest packet inside.</param>
 /// <param name="Addresses">The sources of what the node itself sends to pods elsewhere.</param>
-/// <param name="Peers">The other ends.</param>
 internal sealed record Tunnel(
     IPAddress Local, string Mac, int Mtu, IReadOnlyList<IPAddress> Addresses, IReadOnlyList<TunnelPeer> Peers)
 {

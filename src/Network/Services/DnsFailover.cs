@@ -30,7 +30,6 @@ internal static class DnsFailover
     private const int HopsLeftMin = 48;
 
     /// <param name="node">It has a name server in its family.</param>
-    /// <param name="peers">The nodes' addresses.</param>
     /// <param name="egress">The chain of egress policies, if there is one. It sees the original destination.</param>
     public static IEnumerable<TableItem> Of(ProxyNode node, DnsPeers peers, string? egress)
     {

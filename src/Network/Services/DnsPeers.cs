@@ -9,7 +9,6 @@ namespace Keelson.Network.Services;
 /// Where nodes take DNS queries for each other: at the first address of their pod ranges. Those are routed like pods,
 /// so they stay when a node's own address changes, and open no port to the outside.
 /// </summary>
-/// <param name="Own">This node's.</param>
 /// <param name="Others">Those of the nodes that answer for this one.</param>
 internal sealed record DnsPeers(IPAddress Own, IReadOnlyList<IPAddress> Others)
 {

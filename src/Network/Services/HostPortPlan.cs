@@ -7,7 +7,6 @@ namespace Keelson.Network.Services;
 internal static class HostPortPlan
 {
     /// <param name="pod">Null if there is none.</param>
-    /// <param name="node">The node.</param>
     public static ProxyPlan Of(Pod? pod, ProxyNode node)
     {
         if (pod is null || pod.Spec.NodeName != node.Name || PodAddresses.Of(pod, node.Family) is not { } address)

@@ -1,7 +1,6 @@
 namespace Keelson.Network.Services;
 
 /// <summary>What the plan of a service depends on, beside the service and its endpoints.</summary>
-/// <param name="Name">Of the node.</param>
 /// <param name="Family">Each family has its own table, and its own plans.</param>
 internal sealed record ProxyNode(string Name, IPFamily Family)
 {

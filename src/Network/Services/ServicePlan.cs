@@ -37,7 +37,6 @@ internal sealed class ServicePlan
 
     /// <param name="service">Null if there is none.</param>
     /// <param name="slices">Those of the service.</param>
-    /// <param name="node">The node.</param>
     public static ProxyPlan Of(Service? service, IReadOnlyList<EndpointSlice> slices, ProxyNode node)
     {
         if (service is null || service.Metadata.Labels?.ContainsKey(OtherProxyLabel) == true

@@ -14,7 +14,6 @@ internal static class NodeFit
     /// <summary>In this order shortages are reported (scheduler, plugins/noderesources/fit.go).</summary>
     private static readonly string[] CommonResources = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="pod">The new pod.</param>
     /// <param name="isStatic">It comes from a manifest on the node; taints do not concern it.</param>
     /// <param name="node">With its labels, its taints, and what pods can have of it.</param>
     /// <param name="others">The pods that the node has admitted.</param>

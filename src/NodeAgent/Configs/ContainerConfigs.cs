@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Configs;
 /// </summary>
 internal static class ContainerConfigs
 {
-    /// <param name="pod">The pod.</param>
     /// <param name="container">One of its containers.</param>
     /// <param name="attempt">How often it was started before.</param>
     /// <param name="image">Its image on the node.</param>

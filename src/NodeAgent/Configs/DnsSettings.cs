@@ -11,7 +11,6 @@ internal static class DnsSettings
     private const int SearchesMax = 32;
     private const int SearchLineMax = 2048;
 
-    /// <param name="pod">The pod.</param>
     /// <param name="settings">With the cluster's DNS service.</param>
     /// <param name="node">How the node itself looks names up.</param>
     public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node)

@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Configs;
 /// </summary>
 internal static class SandboxConfigs
 {
-    /// <param name="pod">The pod.</param>
     /// <param name="attempt">How many sandboxes it had before.</param>
     /// <param name="settings">What is the same for all pods of the node.</param>
     /// <param name="inputs">What the node has found or chosen for this one.</param>

@@ -19,7 +19,6 @@ internal static class Sysctls
         : name;
 
     /// <summary>Why the pod may not have one of its settings; null if it may have all.</summary>
-    /// <param name="spec">The pod's.</param>
     /// <param name="allowed">Beside the safe ones: names, or beginnings with a star.</param>
     public static string? Validate(PodSpec spec, IReadOnlyList<string> allowed) => (spec.SecurityContext?.Sysctls ?? [])
         .Select(sysctl => Validate(Normalize(sysctl.Name), spec, allowed))

@@ -6,7 +6,6 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Context;
 
 /// <summary>Writes events about pods, in the words of the kubelet (kubernetes, pkg/kubelet/events/event.go).</summary>
-/// <param name="recorder">Writes them.</param>
 /// <param name="onlyWarnings">Simulated nodes record no Normal events.</param>
 internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
 {
@@ -18,7 +17,6 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
         }
     }
 
-    /// <param name="pod">The pod.</param>
     /// <param name="container">Its container; empty for the whole pod.</param>
     /// <param name="reason">For programs.</param>
     /// <param name="message">For people.</param>

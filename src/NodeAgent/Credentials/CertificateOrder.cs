@@ -15,7 +15,6 @@ namespace Keelson.NodeAgent.Credentials;
 /// </summary>
 /// <param name="client">Has a bootstrap token, or the node's present certificate.</param>
 /// <param name="user">The name in the certificate.</param>
-/// <param name="time">For retry delays.</param>
 /// <param name="logger">Logs a request that is not approved at once.</param>
 internal sealed class CertificateOrder(ApiClient client, string user, TimeProvider time, ILogger logger)
 {
@@ -24,7 +23,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
 
     private static readonly TimeSpan ApprovalLogDelay = TimeSpan.FromSeconds(3);
 
-    /// <summary>Waits while no API server answers.</summary>
+    /// <summary>Waits while no API server responds.</summary>
     /// <returns>Certificate and key, as PEM.</returns>
     /// <exception cref="ApiException">The user may not request a certificate.</exception>
     /// <exception cref="IOException">The request is denied, or nobody approves it.</exception>
@@ -90,7 +89,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
         }
         catch (ApiException exception) when (exception.IsAlreadyExists)
         {
-            // The answer to the first attempt was lost.
+            // The response to the first attempt was lost.
         }
 
         using var timeout = new CancellationTokenSource(ApprovalMax, time);

@@ -41,7 +41,6 @@ internal static class CriResponses
         SpecImage = LabelOf(message.Labels, ContainerLabels.Image),
     };
 
-    /// <param name="message">The image.</param>
     /// <param name="sandbox">The name of the image that all sandboxes have; empty if it does not matter.</param>
     public static RuntimeImage Of(Image message, string sandbox) =>
         new(message.Id, message.Uid?.Value, message.Username)
@@ -104,7 +103,6 @@ internal static class CriResponses
                 .FirstOrDefault(static item => item.Length > 0) ?? CniFolders.Default.Programs);
     }
 
-    /// <param name="message">The status.</param>
     /// <param name="listed">The same container from a list, which alone names the sandbox.</param>
     /// <param name="note">The container's termination message; may be empty.</param>
     public static RuntimeContainer Of(ContainerStatus message, RuntimeContainer listed, string note) => listed with

@@ -6,7 +6,6 @@ namespace Keelson.NodeAgent.Csi;
 
 /// <summary>The client for the Node service of a registered CSI driver.</summary>
 /// <param name="name">As volumes name it.</param>
-/// <param name="socket">Where it listens.</param>
 /// <param name="paths">For a driver that sees the node's folder where the kubelet's is; else null.</param>
 internal sealed class DriverClient(string name, PluginSocket socket, KubeletPaths? paths)
 {

@@ -9,9 +9,7 @@ namespace Keelson.NodeAgent.Csi;
 /// Calls to a plugin over its Unix socket. Each has a connection of its own, as the kubelet's have: calls are rare, and
 /// plugins come and go.
 /// </summary>
-/// <param name="path">The socket.</param>
 /// <param name="timeout">For each call.</param>
-/// <param name="time">The clock.</param>
 internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider time)
 {
     /// <exception cref="DriverException">It has failed, or has not answered in time.</exception>

@@ -9,7 +9,6 @@ internal static class FolderWalk
     /// <summary>Folders below this depth are closed while their children are visited, and reopened by "..".</summary>
     private const int OpenFoldersMax = 64;
 
-    /// <param name="root">The first entry.</param>
     /// <param name="enter">Gets a short path that is valid during the call. True descends, if it is a folder.</param>
     /// <param name="leave">Called for each entry that <paramref name="enter"/> accepted, after its children.</param>
     /// <exception cref="IOException">A deep folder was moved meanwhile.</exception>

@@ -12,7 +12,6 @@ internal static class ImagePlan
     /// <param name="before">What was known; images that are gone are forgotten.</param>
     /// <param name="images">On the node.</param>
     /// <param name="used">The ids of those that containers have.</param>
-    /// <param name="now">The time.</param>
     public static Dictionary<string, ImageAge> Observe(
         IReadOnlyDictionary<string, ImageAge> before,
         IEnumerable<RuntimeImage> images,

@@ -6,7 +6,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Inputs;
 
 /// <summary>
-/// Reads the objects that one pod refers to. While the API server is away, it answers with what it read last, so that
+/// Reads the objects that one pod refers to. While the API server is away, it responds with what it read last, so that
 /// containers can be restarted. The kubelet's caches have the same effect.
 /// </summary>
 internal sealed class InputsReader(AgentContext agent)
@@ -28,10 +28,8 @@ internal sealed class InputsReader(AgentContext agent)
         return inputs with { Services = [.. agent.Services?.List(ns) ?? [], .. FindApiService(ns)] };
     }
 
-    /// <param name="now">The pod.</param>
     /// <param name="maps">The names of ConfigMaps.</param>
     /// <param name="secrets">The names of Secrets.</param>
-    /// <param name="cancellation">Cancels the requests.</param>
     public async Task<PodInputs> ReadAsync(
         PodSituation now,
         IEnumerable<string> maps,
@@ -87,7 +85,7 @@ internal sealed class InputsReader(AgentContext agent)
         }
         catch (Exception exception) when (ApiException.IsTransient(exception) && _last.ContainsKey(key))
         {
-            // The last answer stands.
+            // The last response stands.
         }
 
         return (T?)_last[key].Found;

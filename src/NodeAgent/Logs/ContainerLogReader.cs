@@ -5,7 +5,6 @@ namespace Keelson.NodeAgent.Logs;
 
 /// <summary>Copies a container's log (kubernetes, pkg/kubelet/kuberuntime/logs/logs.go).</summary>
 /// <param name="path">Its file, which rotation replaces.</param>
-/// <param name="options">Which part.</param>
 /// <param name="time">For following.</param>
 internal sealed class ContainerLogReader(string path, LogSelection options, TimeProvider time)
 {

@@ -8,7 +8,6 @@ internal static class ContainerLogTail
     /// <summary>Runtimes split longer lines.</summary>
     private const int LineBytesMax = 17 * 1024;
 
-    /// <param name="path">The log.</param>
     /// <param name="lines">At most so many of the last lines.</param>
     /// <param name="bytes">At most so many bytes of them; the last ones count.</param>
     public static string Read(string path, int lines, int bytes)

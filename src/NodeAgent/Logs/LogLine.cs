@@ -22,7 +22,6 @@ internal readonly ref struct LogLine
 
     /// <summary>False for anything else.</summary>
     /// <param name="bytes">A whole line, with its end if it has one.</param>
-    /// <param name="line">Its parts.</param>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out LogLine line)
     {
         line = default;

@@ -15,7 +15,6 @@ internal sealed class NodeLease(AgentContext agent)
     private Lease? _lease;
 
     /// <param name="owner">The node that owns a newly created lease; if null, it is fetched when needed.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public async Task RenewAsync(Node? owner, CancellationToken cancellation)
     {
         Lease lease = _lease

@@ -65,7 +65,6 @@ internal sealed class PlanDraft(PodSituation situation)
     }
 
     /// <summary>Stops a running container if its image has changed or it failed a probe. False if it runs on.</summary>
-    /// <param name="container">Its spec.</param>
     /// <param name="last">Its attempt that runs.</param>
     /// <param name="restarts">It is started again after a failed probe. With a new image it always is.</param>
     public bool ReplaceIfNeeded(Container container, RuntimeContainer last, bool restarts)

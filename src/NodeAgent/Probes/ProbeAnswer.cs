@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Probes;
 /// <param name="Output">For the event about a failure; with a success, a warning if it is not empty.</param>
 public readonly record struct ProbeAnswer(bool IsSuccess, string Output = "")
 {
-    /// <summary>There was an answer, even if it was a failure.</summary>
+    /// <summary>There was a response, even if it was a failure.</summary>
     public bool WasReached { get; init; }
 
     /// <summary>The probe could not be tried, so it counts neither for the container nor against it.</summary>

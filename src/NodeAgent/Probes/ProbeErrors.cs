@@ -28,7 +28,7 @@ internal static class ProbeErrors
         { HttpRequestError: HttpRequestError.ConnectionError, InnerException: SocketException cause } =>
             OfDial(AddressOf(uri.IdnHost, uri.Port), cause),
         { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
-        // .NET has no code for an answer that is not TLS at all, and reads its first bytes as a length.
+        // .NET has no code for a response that is not TLS at all, and reads its first bytes as a length.
         { InnerException: AuthenticationException { InnerException: null } } =>
             NoTls,
         _ => error.GetBaseException().Message,

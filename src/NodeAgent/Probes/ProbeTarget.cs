@@ -3,5 +3,4 @@ namespace Keelson.NodeAgent.Probes;
 /// <summary>What a probe is for.</summary>
 /// <param name="Container">The container's spec, with its named ports.</param>
 /// <param name="ContainerId">The running attempt, for the runtime.</param>
-/// <param name="Address">The pod's.</param>
 public sealed record ProbeTarget(Container Container, string ContainerId, string Address);

@@ -1,7 +1,6 @@
 namespace Keelson.NodeAgent.Resources;
 
 /// <summary>Below this the node evicts pods (kubernetes, pkg/kubelet/eviction/helpers.go).</summary>
-/// <param name="Signal">Which resource.</param>
 /// <param name="Amount">In bytes; null for a share.</param>
 /// <param name="Share">Of the capacity, from 0 to 1.</param>
 internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double Share)

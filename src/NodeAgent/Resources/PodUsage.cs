@@ -3,7 +3,6 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Resources;
 
 /// <summary>A pod and what it takes of the node.</summary>
-/// <param name="Pod">The pod.</param>
 /// <param name="Containers">The usage of each container that runs.</param>
 internal sealed record PodUsage(Pod Pod, IReadOnlyList<ContainerUsage> Containers)
 {

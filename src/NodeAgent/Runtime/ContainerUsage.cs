@@ -1,7 +1,6 @@
 namespace Keelson.NodeAgent.Runtime;
 
 /// <summary>What a container takes of the node: CRI's ContainerStats.</summary>
-/// <param name="PodUid">The container's pod.</param>
 /// <param name="Name">The name in the pod's spec.</param>
 /// <param name="Memory">In bytes, without what the kernel can take back at once.</param>
 /// <param name="Disk">In bytes: what it wrote outside of volumes.</param>

@@ -25,7 +25,6 @@ public interface IContainerRuntime
     Task RemovePodSandboxAsync(string id, CancellationToken cancellation);
 
     /// <param name="podUid">Empty for all pods.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     Task<IReadOnlyList<RuntimeSandbox>> ListPodSandboxAsync(string podUid, CancellationToken cancellation);
 
     /// <returns>Null if there is none.</returns>
@@ -82,9 +81,7 @@ public interface IContainerRuntime
     /// <returns>Null if the image is not on the node.</returns>
     Task<RuntimeImage?> ImageStatusAsync(string image, CancellationToken cancellation);
 
-    /// <param name="image">The image's name.</param>
     /// <param name="login">For its registry; null for none.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     Task PullImageAsync(string image, RegistryLogin? login, CancellationToken cancellation);
 
     /// <summary>All images on the node.</summary>

@@ -16,10 +16,7 @@ public static class SimulatedNode
 
     /// <summary>Starts the agent of a simulated node.</summary>
     /// <param name="index">Gives the node its name and addresses; from 0, below 65,536.</param>
-    /// <param name="client">The API server.</param>
     /// <param name="pods">The same for all.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="logger">Receives errors.</param>
     public static Task<NodeAgentHost> StartAsync(
         int index, ApiClient client, NodePods pods, TimeProvider time, ILogger logger)
     {

@@ -11,7 +11,6 @@ namespace Keelson.NodeAgent.Simulated;
 /// </summary>
 /// <param name="node">Begins the ids.</param>
 /// <param name="pods">The pods' addresses; a /16 or smaller.</param>
-/// <param name="time">The clock.</param>
 public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider time) : IContainerRuntime, IProber
 {
     private const string MissingImage = "simulated.keelson/missing";

@@ -16,7 +16,7 @@ internal sealed record ContainerWorkerState
 
     public ProbeResults? Probes { get; init; }
 
-    /// <summary>The image that the backoffs and the fault apply to; empty before the first start.</summary>
+    /// <summary>The image that the backoffs and the error apply to; empty before the first start.</summary>
     public string Image { get; init; } = "";
 
     /// <summary>Of the last attempt; null if there is none.</summary>
@@ -25,7 +25,7 @@ internal sealed record ContainerWorkerState
     /// <summary>What the node has granted the container, whatever the spec asks for since.</summary>
     public ResourceRequirements? Allocated { get; init; }
 
-    /// <summary>A new image resets the backoffs and the fault.</summary>
+    /// <summary>A new image resets the backoffs and the error.</summary>
     public ContainerWorkerState For(string image) => Image.Length == 0 || Image == image
         ? this
         : this with { Image = image, Crash = default, Pull = default, Error = null };

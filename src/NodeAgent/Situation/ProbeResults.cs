@@ -4,5 +4,4 @@ namespace Keelson.NodeAgent.Situation;
 /// <param name="ContainerId">The attempt that was probed.</param>
 /// <param name="Startup">The container has started.</param>
 /// <param name="Readiness">It takes requests.</param>
-/// <param name="Liveness">It works.</param>
 internal sealed record ProbeResults(string ContainerId, bool? Startup, bool? Readiness, bool? Liveness);

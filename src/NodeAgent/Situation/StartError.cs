@@ -10,7 +10,7 @@ internal sealed record StartError(string Reason, string Message, DateTimeOffset 
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The fault to report instead from <see cref="LaterFrom"/> on: "ImagePullBackOff" after "ErrImagePull".
+    /// The error to report instead from <see cref="LaterFrom"/> on: "ImagePullBackOff" after "ErrImagePull".
     /// </summary>
     public StartError? Later { get; init; }
 

@@ -10,7 +10,6 @@ internal static class StaticManifest
     /// <param name="pod">As the file has it; is changed.</param>
     /// <param name="content">The file. Another content makes another pod.</param>
     /// <param name="path">Where the file is.</param>
-    /// <param name="node">The node.</param>
     /// <param name="now">When it was read.</param>
     /// <exception cref="FormatException">It has no containers, or needs what only the API server has.</exception>
     public static Pod Complete(Pod pod, ReadOnlySpan<byte> content, string path, string node, DateTimeOffset now)

@@ -5,9 +5,6 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Stats;
 
 /// <summary>What a node and its pods used at one moment.</summary>
-/// <param name="Name">The node's.</param>
-/// <param name="Time">Of the measurement.</param>
-/// <param name="Machine">The whole.</param>
 /// <param name="Pods">Those with containers that run.</param>
 internal sealed record NodeUsage(string Name, DateTimeOffset Time, MachineUsage Machine, IReadOnlyList<PodUsage> Pods)
 {

@@ -16,7 +16,6 @@ internal sealed class UsageMeter(AgentContext agent, PodWorkers workers)
     private Dictionary<string, Sample> _samples = [];
 
     /// <param name="withFiles">Also counts the files of pods, which takes long if they have many.</param>
-    /// <param name="cancellation">Cancels the measurement.</param>
     public async Task<NodeUsage> ReadAsync(bool withFiles, CancellationToken cancellation)
     {
         IEnumerable<Pod> pods = workers.List().Select(static worker => worker.Pod);

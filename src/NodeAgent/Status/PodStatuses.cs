@@ -3,7 +3,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Status;
 
 /// <summary>
-/// What a pod's status says, computed from the runtime's answers and the status before (kubernetes,
+/// What a pod's status says, computed from the runtime's responses and the status before (kubernetes,
 /// pkg/kubelet/kubelet_pods.go: generateAPIPodStatus).
 /// </summary>
 internal static class PodStatuses

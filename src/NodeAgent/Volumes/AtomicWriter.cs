@@ -20,7 +20,6 @@ internal static class AtomicWriter
     private const string NewData = "..data_tmp";
 
     /// <summary>Does nothing if the folder has these files already.</summary>
-    /// <param name="folder">Exists.</param>
     /// <param name="files">Of two with the same path, the later one counts.</param>
     /// <param name="group">Owns the files, if not null.</param>
     /// <param name="time">Names the version.</param>

@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Volumes;
 /// <param name="now">The pod, whose volumes are there.</param>
 /// <param name="container">One of its containers.</param>
 /// <param name="config">What is known of it already.</param>
-/// <param name="folder">The pod's files.</param>
 internal sealed class ContainerMounts(PodSituation now, Container container, ContainerConfig config, PodFolder folder)
 {
     private const string HostsPath = "/etc/hosts";

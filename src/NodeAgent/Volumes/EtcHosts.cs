@@ -18,9 +18,6 @@ internal static class EtcHosts
 
         """;
 
-    /// <param name="pod">The pod.</param>
-    /// <param name="addresses">The pod's.</param>
-    /// <param name="domain">The cluster's.</param>
     /// <param name="node">The node's own file, for pods in its network.</param>
     public static string Of(Pod pod, IReadOnlyList<string> addresses, string domain, string node)
     {

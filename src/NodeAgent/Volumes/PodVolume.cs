@@ -6,9 +6,7 @@ using Keelson.NodeAgent.Values;
 namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>A volume of a pod, with the objects that it is made of.</summary>
-/// <param name="Pod">The pod.</param>
 /// <param name="Source">As the pod's spec has it.</param>
-/// <param name="Folder">The pod's files.</param>
 /// <param name="Inputs">What the pod's volumes show of the API.</param>
 internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodInputs Inputs)
 {

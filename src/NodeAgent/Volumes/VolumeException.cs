@@ -2,7 +2,6 @@ namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>A volume has failed at another step than being set up for its pod.</summary>
 /// <param name="step">As events name it: "MountDevice".</param>
-/// <param name="message">Why.</param>
 internal sealed class VolumeException(string step, string message) : IOException(message)
 {
     public string Step => step;

@@ -7,7 +7,6 @@ namespace Keelson.NodeAgent.Volumes;
 /// The top folders of volumes that end with their pod, on the disk or in memory (kubernetes,
 /// pkg/volume/emptydir/empty_dir.go).
 /// </summary>
-/// <param name="spec">The pod's.</param>
 /// <param name="nodeMemory">What pods can have of the node, in bytes.</param>
 internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
 {
@@ -37,7 +36,6 @@ internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
     }
 
     /// <summary>For files that must not touch the disk. Without root there is no choice.</summary>
-    /// <param name="path">The volume.</param>
     /// <param name="isInUse">Containers run. If they have the volume on the disk, it has to stay there.</param>
     public void MakeSecret(string path, bool isInUse)
     {

@@ -15,10 +15,8 @@ internal sealed class ContainerStop(AgentContext agent)
     /// <summary>The minimum grace period, however long the hook has taken.</summary>
     private static readonly TimeSpan GraceMin = TimeSpan.FromSeconds(2);
 
-    /// <param name="now">The pod.</param>
     /// <param name="step">The container and its grace period, which hook and wait use up.</param>
     /// <param name="turn">Completes when the container may get the stop signal.</param>
-    /// <param name="cancellation">Cancels the stop.</param>
     public async Task RunAsync(PodSituation now, PodStep.StopContainer step, Task turn, CancellationToken cancellation)
     {
         string name = step.Container.Name;

@@ -56,7 +56,6 @@ internal sealed class PodAdmission(AgentContext agent)
     }
 
     /// <summary>Grants new resources to a running pod, if the node has them.</summary>
-    /// <param name="worker">The pod's.</param>
     /// <param name="wanted">The pod with the new resources.</param>
     /// <param name="allocate">Records them, before any other pod is checked.</param>
     /// <returns>Null if it has got them.</returns>

@@ -3,7 +3,7 @@ using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Codecs;
 
-/// <summary>Reads a whole JSON document. Every fault in it is an <see cref="ObjectFormatException"/>.</summary>
+/// <summary>Reads a whole JSON document. Every error in it is an <see cref="ObjectFormatException"/>.</summary>
 internal static class JsonDocumentReader
 {
     private enum Source

@@ -46,7 +46,6 @@ internal sealed class BootstrapToken(Secret secret)
             : null;
 
     /// <param name="usage">"authentication" or "signing".</param>
-    /// <param name="now">The current time.</param>
     public bool IsValidFor(string usage, DateTimeOffset now) =>
         secret is { Type: Type, Metadata.DeletionTimestamp: null }
         && Id.Length == IdLength && Id.All(IsLetter) && secret.Metadata.Name == NamePrefix + Id

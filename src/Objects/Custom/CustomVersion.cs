@@ -3,7 +3,6 @@ using Keelson.Objects.ApiextensionsV1;
 namespace Keelson.Objects.Custom;
 
 /// <summary>What a definition says about one version of its kind, beyond names and schema.</summary>
-/// <param name="Columns">Of its table.</param>
 /// <param name="Scale">Where its objects have their replicas; null if they cannot be scaled.</param>
 internal sealed record CustomVersion(CustomColumns Columns, CustomResourceSubresourceScale? Scale)
 {

@@ -27,7 +27,6 @@ internal static class RecentTexts
         Find(json.ValueSpan, out uint hash) ?? Keep(hash, json.GetString()!);
 
     /// <summary>Only ASCII text can match, so a hit needs no UTF-8 validation.</summary>
-    /// <param name="text">The text.</param>
     /// <param name="hash">Selects the slot; 0 for a text that is not kept.</param>
     private static string? Find(ReadOnlySpan<byte> text, out uint hash)
     {

@@ -4,7 +4,6 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Objects.ManagedFields;
 
 /// <summary>An entry of managedFields. Its fields are not parsed until they are read or changed.</summary>
-/// <param name="name">Who it is.</param>
 /// <param name="apiVersion">The version in which its fields are named.</param>
 /// <param name="text">Its fields; null for none.</param>
 internal sealed class ManagerEntry(ManagerId name, string apiVersion, RawJson? text = null)

@@ -96,7 +96,6 @@ internal sealed class ManagerList
 
     /// <summary>Removes the fields that a write changed from the other owners of one version.</summary>
     /// <param name="apiVersion">In which the changes are named.</param>
-    /// <param name="changes">Of the write.</param>
     /// <param name="type">Of objects in that version.</param>
     /// <param name="writer">Keeps its fields.</param>
     /// <returns>The owners whose fields got another value, with those fields.</returns>

@@ -6,9 +6,7 @@ namespace Keelson.Objects.ManagedFields;
 /// <summary>Merges an applied configuration into an object (structured-merge-diff, typed/merge.go).</summary>
 internal static class ValueMerge
 {
-    /// <param name="live">The stored object.</param>
     /// <param name="applied">It has passed <see cref="ValueCheck"/>.</param>
-    /// <param name="type">Of both.</param>
     public static JsonElement Of(JsonElement live, JsonElement applied, MergeType type) =>
         JsonValues.Write(json => Write(json, live, applied, type));
 

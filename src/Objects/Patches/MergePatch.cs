@@ -6,7 +6,6 @@ namespace Keelson.Objects.Patches;
 internal static class MergePatch
 {
     /// <param name="current">May be modified; the result reuses its nodes.</param>
-    /// <param name="patch">The same applies.</param>
     public static DocumentNode Apply(DocumentNode? current, DocumentNode patch)
     {
         if (patch is not DocumentObject changes)

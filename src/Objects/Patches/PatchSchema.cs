@@ -3,7 +3,6 @@ using Keelson.Objects.Tables;
 namespace Keelson.Objects.Patches;
 
 /// <summary>The schema of an object in the patched document; empty for arbitrary JSON.</summary>
-/// <param name="Fields">The object's fields.</param>
 /// <param name="Entries">For a map, the fields of its values.</param>
 internal readonly record struct PatchSchema(TypeTable? Fields, TypeTable? Entries = null)
 {

@@ -21,7 +21,6 @@ internal static class StrategicMergePatch
     private const string Order = "$setElementOrder";
 
     /// <param name="current">Modified; the result reuses its nodes.</param>
-    /// <param name="patch">The same applies.</param>
     /// <param name="table">The schema of the object's type; null if unknown.</param>
     /// <exception cref="PatchException">The patch is invalid or cannot be applied.</exception>
     public static DocumentObject Apply(DocumentObject current, DocumentObject patch, TypeTable? table) =>

@@ -28,8 +28,6 @@ internal static class QuotaScopes
         };
 
     /// <param name="classes">Of an object; one that matches is enough.</param>
-    /// <param name="test">The operator.</param>
-    /// <param name="names">Its values.</param>
     private static bool Match(string?[] classes, string test, List<string>? names) =>
         classes.Where(static name => !string.IsNullOrEmpty(name)).DefaultIfEmpty().Any(name => test switch
         {

@@ -28,7 +28,7 @@ internal sealed class Re2
     public string Pattern { get; }
 
     /// <param name="pattern">In RE2's syntax.</param>
-    /// <param name="expression">Null if there is a fault.</param>
+    /// <param name="expression">Null if there is an error.</param>
     /// <param name="error">In Go's words: "error parsing regexp: missing closing ): `(`".</param>
     public static bool TryParse(string pattern, [NotNullWhen(true)] out Re2? expression, out string error)
     {

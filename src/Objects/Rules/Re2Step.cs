@@ -10,7 +10,6 @@ internal enum Re2StepKind
 }
 
 /// <summary>An instruction for <see cref="Re2Search"/>.</summary>
-/// <param name="Kind">What it does.</param>
 /// <param name="First">The preferred next step, or the <see cref="Re2Anchor"/> to assert.</param>
 /// <param name="Second">The other next step of a split.</param>
 /// <param name="Set">The characters to take.</param>

@@ -13,7 +13,6 @@ namespace Keelson.Objects.Schemas;
 internal static class SchemaReader
 {
     /// <param name="json">A single value.</param>
-    /// <param name="schema">Of that value.</param>
     /// <param name="problems">Receives unknown and duplicate fields; may be null.</param>
     /// <exception cref="ObjectFormatException">The text is not JSON, or embedded metadata is wrong.</exception>
     public static DocumentNode Read(

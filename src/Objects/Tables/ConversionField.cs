@@ -4,7 +4,6 @@ using Keelson.Objects.Json;
 namespace Keelson.Objects.Tables;
 
 /// <summary>A field that is converted from JSON to protobuf.</summary>
-/// <param name="row">Its description.</param>
 /// <param name="wrappers">Numbers of the messages around it that JSON does not have; the outermost first.</param>
 internal sealed class ConversionField(FieldRow row, int[] wrappers)
 {

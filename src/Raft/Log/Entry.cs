@@ -1,9 +1,7 @@
 namespace Keelson.Raft.Log;
 
 /// <summary>An entry of the replicated log. Index and term identify it in the whole cluster.</summary>
-/// <param name="Index">Its position.</param>
 /// <param name="Term">The term of the leader that created it.</param>
-/// <param name="Kind">What it contains.</param>
 /// <param name="Payload">Its content, which consensus does not interpret. Nobody may change it.</param>
 public readonly record struct Entry(LogIndex Index, Term Term, EntryKind Kind, ReadOnlyMemory<byte> Payload)
 {

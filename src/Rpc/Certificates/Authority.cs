@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>
-/// A certificate authority. Servers and clients have different ones, so that a client's certificate never passes for a
+/// A CA. Servers and clients have different ones, so that a client's certificate never passes for a
 /// server's.
 /// </summary>
 public sealed class Authority : IDisposable
@@ -42,7 +42,7 @@ public sealed class Authority : IDisposable
     public static Authority Load(string certificate, string key) =>
         new(X509Certificate2.CreateFromPem(certificate, key));
 
-    /// <summary>An authority whose key is elsewhere: it can verify, not sign.</summary>
+    /// <summary>A CA whose key is elsewhere: it can verify, not sign.</summary>
     public static Authority Of(X509Certificate2 certificate) => new(certificate);
 
     /// <summary>Creates a key and a certificate for it.</summary>
@@ -50,8 +50,8 @@ public sealed class Authority : IDisposable
     /// <param name="purpose">Object identifier of the extended key usage; empty for every purpose.</param>
     /// <param name="names">DNS names and addresses of a server; null for a client.</param>
     /// <param name="now">Beginning of the validity.</param>
-    /// <param name="life">Duration of the validity, which ends with the authority's at the latest.</param>
-    /// <exception cref="CryptographicException">The authority itself is not valid at that time.</exception>
+    /// <param name="life">Duration of the validity, which ends with the CA's at the latest.</param>
+    /// <exception cref="CryptographicException">The CA itself is not valid at that time.</exception>
     public X509Certificate2 Sign(
         X500DistinguishedName subject, string purpose, X509Extension? names, DateTimeOffset now, TimeSpan life)
     {
@@ -88,7 +88,7 @@ public sealed class Authority : IDisposable
         return signed.CopyWithPrivateKey(key);
     }
 
-    /// <summary>Whether this authority signed the certificate for a purpose and it is valid now.</summary>
+    /// <summary>Whether this CA signed the certificate for a purpose and it is valid now.</summary>
     public bool HasSigned(X509Certificate2 certificate, string purpose, DateTimeOffset now)
     {
         using var chain = new X509Chain();

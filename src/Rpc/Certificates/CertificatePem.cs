@@ -24,7 +24,7 @@ public static class CertificatePem
             : SslStreamCertificateContext.Create(ReadOwn(certificates, key), intermediate, offline: true);
     }
 
-    /// <summary>The certificates of authorities.</summary>
+    /// <summary>The certificates of CAs.</summary>
     /// <exception cref="CryptographicException">There is none, or one is invalid.</exception>
     public static X509Certificate2Collection ReadAuthorities(IReadOnlyList<byte[]> files)
     {

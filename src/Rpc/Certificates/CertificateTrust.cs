@@ -4,9 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Decides whether the certificate of the other side of a connection is trusted.</summary>
-/// <param name="authorities">The trusted authorities; null for the machine's.</param>
+/// <param name="authorities">The trusted CAs; null for the machine's.</param>
 /// <remarks>
-/// As in Go, every certificate of the authorities can end a chain, an intermediate one too. .NET wants a chain up to a
+/// As in Go, every certificate of the CAs can end a chain, an intermediate one too. .NET wants a chain up to a
 /// root, so it is told to accept other ends, and they are checked here.
 /// </remarks>
 public sealed class CertificateTrust(X509Certificate2Collection? authorities)

@@ -12,7 +12,7 @@ namespace Keelson.Rpc.Certificates;
 public static class ClientTls
 {
     /// <param name="authorities">
-    /// PEM file with the authorities that may sign the server's certificate; null for the machine's.
+    /// PEM file with the CAs that may sign the server's certificate; null for the machine's.
     /// </param>
     /// <param name="certificate">PEM file with the client's certificate; null for none.</param>
     /// <param name="key">Its key; null if the same file has it.</param>
@@ -66,7 +66,7 @@ public static class ClientTls
 
     private static void Trust(SslClientAuthenticationOptions options, CertificateFile<X509Certificate2Collection> file)
     {
-        // This policy is fixed now. The callback builds the chain again with the authorities at connection time.
+        // This policy is fixed now. The callback builds the chain again with the CAs at connection time.
         options.CertificateChainPolicy = new CertificateTrust(file.Current).CreatePolicy();
         options.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
             FindError(new CertificateTrust(file.Current), presented as X509Certificate2, chain, errors) is { } error

@@ -18,7 +18,6 @@ internal static partial class Ed25519Certificate
 
     public static bool IsFor(X509Certificate2 certificate) => certificate.GetKeyAlgorithm() == Ed25519;
 
-    /// <param name="own">The certificate.</param>
     /// <param name="intermediate">Those that are sent with it.</param>
     /// <param name="keyText">PEM with its key.</param>
     /// <exception cref="CryptographicException">The key is not its own, or this platform cannot use it.</exception>

@@ -8,10 +8,8 @@ namespace Keelson.Rpc.Server;
 /// <summary>An HTTP/1.1 connection, which Kestrel serves.</summary>
 internal static class Http1Connection
 {
-    /// <param name="connection">The connection.</param>
     /// <param name="stream">Reads and writes what the client sees, decrypted.</param>
     /// <param name="first">What was read of it already.</param>
-    /// <param name="next">Kestrel.</param>
     public static async Task RunAsync(
         ConnectionContext connection, Stream stream, ReadOnlyMemory<byte> first, ConnectionDelegate next)
     {

@@ -19,11 +19,9 @@ public static class UpgradeRelay
     ];
 
     /// <summary>Returns when one side has closed. A refusal is passed on as it is.</summary>
-    /// <param name="http">The user's request.</param>
     /// <param name="client">Connects to the other server.</param>
     /// <param name="target">The URL on the other server.</param>
     /// <param name="host">The other server's name, if the target has only its address.</param>
-    /// <param name="cancellation">Ends the connection.</param>
     /// <exception cref="HttpRequestException">The other server cannot be reached.</exception>
     public static async Task RunAsync(
         HttpContext http, HttpMessageInvoker client, Uri target, string? host, CancellationToken cancellation)

@@ -2,7 +2,6 @@ namespace Keelson.Scheduler.Cluster;
 
 /// <summary>A pod on a node, or one that is about to be there.</summary>
 /// <param name="Uid">Identifies the pod.</param>
-/// <param name="Profile">Its needs.</param>
 /// <param name="Node">The slot of its node in the table.</param>
 internal sealed record PodRow(string Uid, PodProfile Profile, int Node)
 {

@@ -11,7 +11,6 @@ internal abstract class PodTally
     public int Total { get; private set; }
 
     /// <summary>Whether pods with these needs are of the sort.</summary>
-    /// <param name="needs">Of the pod.</param>
     /// <param name="labelsOfSpace">Of the pod's namespace; null if it is not known.</param>
     public abstract bool Has(PodNeeds needs, IReadOnlyDictionary<string, string>? labelsOfSpace);
 

@@ -16,9 +16,7 @@ internal abstract record Decision(Pod Pod)
     public sealed record GiveUp(Pod Pod, string Reason) : Decision(Pod);
 
     /// <summary>It waits until the victims have left the node.</summary>
-    /// <param name="Pod">The pod.</param>
     /// <param name="Node">Where it will run.</param>
-    /// <param name="Victims">To be deleted.</param>
     /// <param name="Reason">Why it fits nowhere today.</param>
     public sealed record Preempt(Pod Pod, string Node, IReadOnlyList<PodRow> Victims, string Reason) : Decision(Pod);
 

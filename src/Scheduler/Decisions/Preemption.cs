@@ -20,7 +20,6 @@ internal sealed class Preemption(
     /// <summary>Why each node that was not chosen was ruled out.</summary>
     private readonly Dictionary<string, int> _reasons = new(StringComparer.Ordinal);
 
-    /// <param name="pod">To be placed.</param>
     /// <param name="filters">Prepared for the pod; no node passes them.</param>
     /// <param name="first">The node to begin with, so that not always the same ones are tried.</param>
     /// <returns>The node and the pods to delete; null if that would not help.</returns>

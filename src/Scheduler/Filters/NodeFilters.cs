@@ -8,7 +8,6 @@ namespace Keelson.Scheduler.Filters;
 internal static class NodeFilters
 {
     /// <summary>The filters about volumes, which differ between pods with the same needs.</summary>
-    /// <param name="pod">The pod.</param>
     /// <param name="claims">Null if it has none.</param>
     /// <param name="cluster">The nodes and their pods.</param>
     /// <param name="storage">With what was written for other pods.</param>

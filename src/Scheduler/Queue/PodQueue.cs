@@ -118,7 +118,6 @@ internal sealed class PodQueue
 
     /// <summary>The cluster has changed: pods that it may help are tried again.</summary>
     /// <param name="helps">Called once for pods with the same needs.</param>
-    /// <param name="now">The time.</param>
     public void Wake(Func<PodProfile, bool> helps, TimeSpan now)
     {
         Dictionary<PodProfile, bool> known = [];

@@ -9,8 +9,6 @@ internal sealed class Reservation
     /// <summary>Each claim with the name of the volume that it gets; null if one is to be made.</summary>
     private readonly (PersistentVolumeClaim Claim, string? Volume)[] _claims;
 
-    /// <param name="pod">The pod.</param>
-    /// <param name="node">Its node.</param>
     /// <param name="choices">Each claim with the volume that it gets; null if one is to be made.</param>
     public Reservation(
         Pod pod, string node, IReadOnlyList<(PersistentVolumeClaim Claim, PersistentVolume? Volume)> choices)

@@ -92,7 +92,6 @@ internal sealed class Reservations
 
     /// <summary>Takes a reservation that has ended; null if all go on.</summary>
     /// <param name="nodeOf">Null for one that is gone.</param>
-    /// <param name="now">The time.</param>
     /// <param name="error">Null if its claims are bound.</param>
     public Reservation? TakeEnded(Func<string, Node?> nodeOf, TimeSpan now, out string? error)
     {
@@ -100,7 +99,7 @@ internal sealed class Reservations
         {
             Reservation next = _changed.First();
             _changed.Remove(next);
-            // The caches change concurrently, so check for faults after completeness, on state at least as new.
+            // The caches change concurrently, so check for errors after completeness, on state at least as new.
             bool isComplete = next.IsComplete(_stored);
             error = next.FindError(Assumed, nodeOf(next.Node));
             if (isComplete || error is not null)

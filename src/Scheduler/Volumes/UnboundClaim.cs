@@ -45,7 +45,6 @@ internal sealed class UnboundClaim
     public string? SelectedNode { get; }
 
     /// <summary>The smallest volume that exists; null if none will do on the node.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="taken">Those that other claims of the pod get.</param>
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {

@@ -22,7 +22,6 @@ internal sealed class DecisionWriter : IAsyncDisposable
     }
 
     /// <summary>Waits for a free write slot, then returns while the decision is being written.</summary>
-    /// <param name="decision">To be written.</param>
     /// <param name="failed">Called if it could not be.</param>
     /// <param name="cancellation">Cancels the wait, but not the write.</param>
     public async Task StartAsync(Decision decision, Action<Decision> failed, CancellationToken cancellation)

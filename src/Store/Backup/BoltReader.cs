@@ -22,7 +22,6 @@ internal sealed class BoltReader
     private readonly string _name;
     private readonly long _length;
 
-    /// <param name="file">The file.</param>
     /// <param name="name">Its name, for messages.</param>
     /// <param name="length">The length of the bbolt file, without the checksum that follows it in a backup.</param>
     /// <exception cref="StoreDamageException">Neither meta page is valid.</exception>

@@ -22,13 +22,11 @@ internal readonly record struct HashKVRule(Revision HashRevision, Revision Compa
     /// </summary>
     public Revision VisibleAt => AnyLive ? HashRevision : CompactRevision;
 
-    /// <param name="revision">The version.</param>
     /// <param name="isTombstone">Whether it is a deletion.</param>
     /// <param name="next">The main revision of the key's next version; null if there is none.</param>
     public bool Includes(ChangeRevision revision, bool isTombstone, Revision? next) =>
         Includes(revision, isTombstone, isVisible: next is null || next > VisibleAt);
 
-    /// <param name="revision">The version.</param>
     /// <param name="isTombstone">Whether it is a deletion.</param>
     /// <param name="isVisible">
     /// Whether it is the newest version of its key at <see cref="VisibleAt"/>. It matters only for puts at or below the

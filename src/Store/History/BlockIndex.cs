@@ -43,7 +43,7 @@ internal readonly struct BlockIndex
     }
 
     /// <summary>
-    /// The offset of the change in the block; 0 if it is missing, so that a walk from the start reports the fault.
+    /// The offset of the change in the block; 0 if it is missing, so that a walk from the start reports the error.
     /// </summary>
     public int Find(ChangeRevision revision)
     {

@@ -20,7 +20,6 @@ internal sealed class HistoryCheckpoint
     private int _offset;
     private byte[] _footer = [];
 
-    /// <param name="history">The history.</param>
     /// <param name="position">
     /// The batch boundary up to which the checkpoint writes, from <see cref="HistoryStore.Position"/>.
     /// </param>

@@ -69,7 +69,6 @@ internal sealed class HistoryReclaim
     public bool IsUnread => _epoch > 0 && _history.Epochs.HasPassed(_epoch);
 
     /// <summary>Starts a pass if any segments are worth copying; otherwise null.</summary>
-    /// <param name="history">The history.</param>
     /// <param name="compactRevision">
     /// No read starts below this revision: the compact revision, or a lower one that is pinned.
     /// </param>

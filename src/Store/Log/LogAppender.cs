@@ -129,7 +129,6 @@ internal sealed partial class LogAppender : IDisposable
     /// Adds an entry; its payload is copied. An index at or below the last one truncates the log there.
     /// </summary>
     /// <param name="index">The entry's index, at most one after the last.</param>
-    /// <param name="term">The entry's term.</param>
     /// <param name="payload">The entry's content, which the log does not interpret.</param>
     /// <param name="isConfiguration">Whether the entry is a configuration change and not a batch.</param>
     public void Stage(LogIndex index, Term term, ReadOnlySpan<byte> payload, bool isConfiguration = false)

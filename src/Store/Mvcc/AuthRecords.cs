@@ -27,7 +27,6 @@ internal static class AuthRecords
     public static bool IsInPieces(byte[]? record) => record?.Length > TreeEntry.PayloadBytesMax;
 
     /// <summary>Adds a user or role to a Settings request.</summary>
-    /// <param name="request">The request.</param>
     /// <param name="setting">The setting's name, including its prefix.</param>
     /// <param name="record">Null to remove it.</param>
     /// <param name="pieces">The names of all existing pieces.</param>

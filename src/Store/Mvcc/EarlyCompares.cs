@@ -39,8 +39,6 @@ internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
     }
 
     /// <summary>Copies a validated transaction and adds the results of its compares in a published state.</summary>
-    /// <param name="view">The state.</param>
-    /// <param name="txn">The transaction.</param>
     /// <param name="isCopy">
     /// Whether the transaction is an earlier output of this method. Then only keys that have changed since are
     /// compared. Otherwise any results in it may come from a client, and are replaced.

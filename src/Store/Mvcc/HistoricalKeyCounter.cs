@@ -21,7 +21,6 @@ internal static class HistoricalKeyCounter
     /// <param name="history">The source of the changes.</param>
     /// <param name="view">The state that is read; it contains <paramref name="revision"/>.</param>
     /// <param name="interval">The interval of keys.</param>
-    /// <param name="revision">The earlier revision.</param>
     /// <param name="count">The number of keys now, which becomes the number at <paramref name="revision"/>.</param>
     public static bool TryCount(
         HistoryStore history, ReadView view, scoped KeyInterval interval, Revision revision, ref long count)

@@ -7,7 +7,6 @@ namespace Keelson.Store.Mvcc;
 /// <param name="keys">The tree before it: that of keys, or that of attachments to leases.</param>
 /// <param name="start">Where it begins in this tree.</param>
 /// <param name="end">The first position after its interval; empty for the end of the tree.</param>
-/// <param name="first">Its first change.</param>
 internal sealed class LargeDeletion(TreeRoot keys, byte[] start, byte[] end, ChangeRevision first)
 {
     private byte[] _key = start;

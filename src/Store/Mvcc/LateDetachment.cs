@@ -5,7 +5,6 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>Detaches the keys of one large deletion from their leases (<see cref="LateDetachments"/>).</summary>
-/// <param name="state">The state.</param>
 /// <param name="pages">The pages of its trees.</param>
 /// <param name="interval">The deleted keys. If one exists again, its new lease was detached from the old ones.</param>
 internal sealed class LateDetachment(WorkingState state, PageStore pages, scoped KeyInterval interval)

@@ -32,7 +32,6 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
     /// <summary>Adds a read of the current state, and its placeholder to the response.</summary>
     /// <param name="kind">The operation: a range, or a deletion that returns what it deletes.</param>
     /// <param name="range">The encoded RangeRequest.</param>
-    /// <param name="state">The state.</param>
     /// <param name="response">The response so far.</param>
     public bool TryAdd(OperationKind kind, byte[] range, WorkingState state, ProtoBuffer response)
     {

@@ -20,8 +20,6 @@ internal sealed class LeaseConditions(WorkingState state)
         LeaseEntry.WriteId(request.Message(LeaseField, LeaseEntry.IdBytes), lease);
 
     /// <summary>Adds a range that applies to all leases of the request. Ranges must ascend and be disjoint.</summary>
-    /// <param name="request">The conditional request.</param>
-    /// <param name="start">The first key.</param>
     /// <param name="end">The first key after the range; null for no upper bound.</param>
     public static void WriteRange(ProtoBuffer request, ReadOnlySpan<byte> start, byte[]? end)
     {

@@ -140,9 +140,7 @@ internal sealed class WorkingState
     /// Finds the newest version of a key; false if there is none or it is a tombstone. <see cref="RecordFound"/> may
     /// follow.
     /// </summary>
-    /// <param name="key">The key.</param>
     /// <param name="records">Whether <see cref="RecordFound"/> follows almost always.</param>
-    /// <param name="entry">The version found.</param>
     public bool TryFindNewest(ReadOnlySpan<byte> key, bool records, out VersionEntry entry)
     {
         if (!Keys.TryFindNewest(key, records, out ChangeRevision revision, out ReadOnlySpan<byte> payload))

@@ -10,7 +10,6 @@ namespace Keelson.Store.Requests;
 internal static class ResponseDecoder
 {
     /// <summary>Decodes a RangeResponse.</summary>
-    /// <param name="message">The response.</param>
     /// <param name="current">The store's newest revision.</param>
     /// <param name="collected">The results that did not go through the message.</param>
     public static RangeResult Range(
@@ -88,7 +87,6 @@ internal static class ResponseDecoder
     }
 
     /// <summary>Decodes a TxnResponse.</summary>
-    /// <param name="message">The response.</param>
     /// <param name="revision">The store's revision after the transaction.</param>
     /// <param name="resultsExpected">How many results it probably has.</param>
     public static TransactionResult Txn(ReadOnlySpan<byte> message, Revision revision, int resultsExpected = 0)

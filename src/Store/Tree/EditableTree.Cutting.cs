@@ -9,7 +9,6 @@ internal sealed partial class EditableTree
     private LeafFilter? _filter;
 
     /// <summary>Removes every version of the keys of an interval.</summary>
-    /// <param name="start">The first key.</param>
     /// <param name="end">The first key after the interval; empty for the end of the tree.</param>
     /// <param name="filter">Selects the entries to remove, which requires visiting each; null for all.</param>
     public void Cut(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, LeafFilter? filter = null)

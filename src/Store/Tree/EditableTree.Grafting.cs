@@ -10,7 +10,6 @@ internal sealed partial class EditableTree
     /// Returns false, and changes nothing, if the tree has entries between them.
     /// </summary>
     /// <param name="source">The leaf of an earlier root.</param>
-    /// <param name="slots">The entries.</param>
     /// <param name="live">How many of them are live.</param>
     /// <param name="next">The payload of the new versions, and the revision after that of the last one.</param>
     public bool TryGraft(LeafPage source, Range slots, int live, TreeEntry next)

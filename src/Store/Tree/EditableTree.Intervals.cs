@@ -14,7 +14,6 @@ internal sealed partial class EditableTree
     /// Adds a non-live version to every key that has a live one, and clears that one's live bit. A key's live version
     /// must be its newest.
     /// </summary>
-    /// <param name="start">The first key.</param>
     /// <param name="end">The first key after the interval; empty for the end of the tree.</param>
     /// <param name="first">The revision for the first key. Its sub revision rises by one from key to key.</param>
     /// <param name="payload">The payload of all new versions.</param>

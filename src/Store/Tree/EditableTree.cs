@@ -61,7 +61,6 @@ internal sealed partial class EditableTree
     /// Finds the newest version of a key; false when it has none. <see cref="InsertFound"/> can then insert without a
     /// second descent, if no other edit comes between. The payload is valid as long as the caller's pin.
     /// </summary>
-    /// <param name="key">The key.</param>
     /// <param name="inserts">
     /// Whether <see cref="InsertFound"/> follows almost always. The path is then copied before the leaf is searched, so
     /// that cold memory is read once and in order.

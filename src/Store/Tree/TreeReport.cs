@@ -1,6 +1,6 @@
 namespace Keelson.Store.Tree;
 
-/// <summary>The result of a verification: the faults (none in a sound tree) and the tree's sizes.</summary>
+/// <summary>The result of a verification: the errors (none in a sound tree) and the tree's sizes.</summary>
 internal sealed record TreeReport
 {
     public required IReadOnlyList<TreeError> Errors { get; init; }

@@ -9,7 +9,7 @@ namespace Keelson.Store.Tree;
 /// </summary>
 internal sealed class TreeVerifier
 {
-    /// <summary>A damaged tree can have very many faults; the first ones are enough.</summary>
+    /// <summary>A damaged tree can have very many errors; the first ones are enough.</summary>
     public const int ErrorsMax = 100;
 
     private readonly PageStore _pages;

@@ -47,7 +47,6 @@ internal sealed partial class WatchHub
 
     /// <param name="history">The source of the events.</param>
     /// <param name="previous">The source of previous values.</param>
-    /// <param name="options">The limits.</param>
     /// <param name="revision">The published revision. Watches without a start revision begin after it.</param>
     /// <param name="compactRevision">The oldest revision that can be watched; below 2 if nothing was compacted.</param>
     public WatchHub(

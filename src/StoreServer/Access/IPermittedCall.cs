@@ -32,7 +32,6 @@ internal interface IPermittedCall
     /// conditions already: concatenated protobuf messages have the fields of both.
     /// </summary>
     /// <param name="kind">What the request is.</param>
-    /// <param name="request">Its message.</param>
     /// <param name="hasLeaseConditions">False while a member runs a program that does not support them.</param>
     byte[] Condition(RequestKind kind, ReadOnlySpan<byte> request, bool hasLeaseConditions) =>
     [

@@ -10,8 +10,6 @@ namespace Keelson.StoreServer.Access;
 /// </summary>
 internal static class UserChanges
 {
-    /// <param name="state">The users.</param>
-    /// <param name="request">The new one.</param>
     /// <param name="password">Its hash; empty for a user without a password.</param>
     public static RpcResult<AccessChange> Add(AccessState state, AuthUserAddRequest request, ByteString password)
     {

@@ -10,8 +10,6 @@ namespace Keelson.StoreServer.CatchUp;
 /// Sends this member's state to a member that needs compacted log entries, one piece per request. It serves one member
 /// at a time; the others retry. Any thread.
 /// </summary>
-/// <param name="engine">Has the state.</param>
-/// <param name="clock">This member's time.</param>
 /// <param name="send">Sends a message to its receiver.</param>
 internal sealed class StateSender(StoreEngine engine, IClock clock, Action<StateMessage> send) : IDisposable
 {

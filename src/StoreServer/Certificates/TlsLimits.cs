@@ -5,7 +5,6 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Certificates;
 
 /// <summary>The versions and cipher suites that a server accepts and offers.</summary>
-/// <param name="Versions">The TLS versions.</param>
 /// <param name="Suites">Null for those of the platform.</param>
 internal sealed record TlsLimits(SslProtocols Versions, CipherSuitesPolicy? Suites)
 {

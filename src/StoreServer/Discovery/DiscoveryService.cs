@@ -74,7 +74,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
             : throw new IOException($"--discovery-endpoints: \"{endpoint}\" is not an address");
     }
 
-    /// <summary>Null if the service does not answer.</summary>
+    /// <summary>Null if the service does not respond.</summary>
     private async Task<RegisteredCluster?> TryReadAsync(EtcdClient client, CancellationToken cancellationToken)
     {
         RpcResult<RangeReply> size = await client.RangeAsync(
@@ -113,7 +113,7 @@ internal sealed class DiscoveryService(StoreServerOptions options, ILogger logge
         return result.IsOK;
     }
 
-    /// <summary>Null if the service does not answer.</summary>
+    /// <summary>Null if the service does not respond.</summary>
     private async Task<EtcdClient?> TrySignInAsync(EtcdChannel channel, CancellationToken cancellationToken)
     {
         var calls = new EtcdCallOptions { Timeout = options.Discovery.RequestTimeout };

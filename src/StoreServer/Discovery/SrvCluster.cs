@@ -9,7 +9,6 @@ namespace Keelson.StoreServer.Discovery;
 /// </summary>
 internal static class SrvCluster
 {
-    /// <param name="name">This member's.</param>
     /// <param name="own">Its advertised peer URLs: scheme, addresses and port.</param>
     /// <param name="targets">What the records say.</param>
     /// <exception cref="IOException">

@@ -16,7 +16,9 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
     private readonly LookupClient _client = new(new LookupClientOptions(FindServers(options)) { UseCache = false });
 
     /// <summary>The text of --initial-cluster.</summary>
-    /// <exception cref="IOException">The DNS does not answer, or its answer does not include this member.</exception>
+    /// <exception cref="IOException">
+    /// The DNS does not respond, or its response does not include this member.
+    /// </exception>
     public async Task<string> FindAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<SrvTarget> targets = await FindTargetsAsync("_etcd-server", cancellationToken);

@@ -5,7 +5,6 @@ namespace Keelson.StoreServer.Discovery;
 /// <summary>A member that an SRV record names.</summary>
 /// <param name="Scheme">https for the records of _etcd-server-ssl.</param>
 /// <param name="Host">Without the dot at its end.</param>
-/// <param name="Port">Its peer port.</param>
 /// <param name="Addresses">What the host resolves to.</param>
 internal sealed record SrvTarget(string Scheme, string Host, int Port, IReadOnlyList<IPAddress> Addresses)
 {

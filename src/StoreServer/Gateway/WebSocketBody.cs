@@ -7,7 +7,6 @@ namespace Keelson.StoreServer.Gateway;
 /// Presents a WebSocket as a request body and a response body: each incoming message is a part of the request, and what
 /// is written to the response between two flushes is sent as one message.
 /// </summary>
-/// <param name="socket">The connection.</param>
 /// <param name="closed">Called when the client has closed it.</param>
 internal sealed class WebSocketBody(WebSocket socket, Action closed) : Stream
 {

@@ -8,7 +8,7 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Renews leases, one answer per request and in order. A lease that is gone is no error: its TTL is 0, which protobuf
+/// Renews leases, one response per request and in order. A lease that is gone is no error: its TTL is 0, which protobuf
 /// leaves out.
 /// </summary>
 internal sealed class LeaseKeepAliveHandler(ServedStore store) : IStreamHandler

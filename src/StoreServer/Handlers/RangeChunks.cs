@@ -30,7 +30,6 @@ internal sealed class RangeChunks
     private long _keys = FirstKeys;
     private bool _isStarted;
 
-    /// <param name="store">Where to read.</param>
     /// <param name="request">A checked RangeRequest.</param>
     /// <param name="permit">The stream ends when the users change.</param>
     public RangeChunks(ServedStore store, byte[] request, long permit)

@@ -21,7 +21,6 @@ internal sealed class Profile
     private readonly string _type;
     private readonly string _unit;
 
-    /// <param name="type">What is counted.</param>
     /// <param name="unit">The unit of the values.</param>
     public Profile(string type, string unit)
     {

@@ -11,7 +11,6 @@ internal static class FormBody
     /// <summary>
     /// Empty where Go does not look for parameters: in a GET or DELETE, or with another content type.
     /// </summary>
-    /// <param name="context">The request.</param>
     /// <param name="bytesMax">Null is returned for a longer one.</param>
     public static async ValueTask<byte[]?> ReadParametersAsync(HttpContext context, int bytesMax)
     {

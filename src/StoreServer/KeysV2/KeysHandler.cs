@@ -21,9 +21,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 
     public required KeysCounts Counts { get; init; }
 
-    /// <param name="context">The request.</param>
     /// <param name="target">Its path and query.</param>
-    /// <param name="permission">The request's authorization.</param>
     public async Task HandleAsync(HttpContext context, RequestTarget target, KeysPermission permission)
     {
         if (!await V2Response.AllowsAsync(context, "HEAD", "GET", "PUT", "POST", "DELETE"))

@@ -15,7 +15,6 @@ internal static class KeysJson
         [.. Enumerable.Range(0, 0x20).Select(static value => (byte)value), .. "\"\\<>&"u8, 0xE2]);
 
     /// <param name="output">Receives the text and a line end.</param>
-    /// <param name="response">What to write.</param>
     /// <param name="hidesNodes">The client asked to leave them out.</param>
     public static void Write(IBufferWriter<byte> output, KeysEvent response, bool hidesNodes = false)
     {

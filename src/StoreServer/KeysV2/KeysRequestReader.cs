@@ -8,9 +8,7 @@ internal static class KeysRequestReader
     /// <summary>A longer path would not fit into one setting together with its node.</summary>
     private const int PathLengthMax = 8 << 10;
 
-    /// <param name="method">What to do.</param>
     /// <param name="path">The path of the node, decoded, as it came.</param>
-    /// <param name="form">The parameters.</param>
     public static (KeysRequest? Request, KeysError? Error) Read(KeysMethod method, string path, FormFields form)
     {
         if (form.Error is { } failure)

@@ -4,7 +4,6 @@ using Keelson.StoreServer.KeysV2.Nodes;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>A client that waits for changes.</summary>
-/// <param name="Range">Which ones.</param>
 /// <param name="First">The index of the first one.</param>
 /// <param name="Seen">
 /// The last change before the client was registered; the client reads the changes up to it by itself.

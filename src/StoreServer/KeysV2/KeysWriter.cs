@@ -32,8 +32,6 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
     private long _waitingBytes;
 
     /// <summary>Completes when the write is durable, or with the reason why it is not.</summary>
-    /// <param name="request">What to write.</param>
-    /// <param name="permission">The request's authorization.</param>
     public async Task<KeysResult> WriteAsync(KeysRequest request, KeysPermission permission)
     {
         if (!store.Cluster.Supports(RequestFeatures.Conditions))
@@ -163,8 +161,6 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
         }
     }
 
-    /// <param name="requests">What to write.</param>
-    /// <param name="permission">Their authorization.</param>
     private async Task<(StoreError Error, IReadOnlyList<KeysResult> Results)> TryWriteAsync(
         KeysRequest[] requests, KeysPermission permission)
     {

@@ -8,8 +8,6 @@ internal static class PercentEncoding
     private const int EscapeLength = 3;
 
     /// <summary>False when an escape is incomplete; <paramref name="error"/> then says so as Go does.</summary>
-    /// <param name="text">The text.</param>
-    /// <param name="decoded">Its bytes.</param>
     /// <param name="error">Go's words for what is wrong (net/url, EscapeError).</param>
     /// <param name="plusIsSpace">As in forms and queries, but not in paths.</param>
     public static bool TryDecode(ReadOnlySpan<byte> text, out byte[] decoded, out string error, bool plusIsSpace)

@@ -15,7 +15,6 @@ internal sealed class UsersHandler(ServedStore store)
 
     private const string ReadOnly = "auth: the v2 API has no users of its own here; manage those of the v3 API";
 
-    /// <param name="context">The request.</param>
     /// <param name="path">Its path below /v2/auth/.</param>
     public async Task HandleAsync(HttpContext context, string path)
     {

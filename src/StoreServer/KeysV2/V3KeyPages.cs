@@ -7,7 +7,6 @@ using Keelson.Store.Host.Engine;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>Reads v3 keys in ascending order as of one revision, a page at a time.</summary>
-/// <param name="engine">The store.</param>
 /// <param name="readsAll">Whether most keys are wanted, or only some here and there.</param>
 /// <param name="permit">See <see cref="Store.Requests.AccessPermit"/>.</param>
 internal sealed class V3KeyPages(StoreEngine engine, bool readsAll, long permit)

@@ -18,7 +18,6 @@ internal sealed class V3KeyView(ServedStore store)
     /// <summary>Null when there are no such keys.</summary>
     /// <param name="path">The path that the tree does not have.</param>
     /// <param name="isRecursive">Whether directories list what is below them.</param>
-    /// <param name="permission">The request's authorization.</param>
     /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
     public KeysEvent? Find(string path, bool isRecursive, KeysPermission permission)
     {
@@ -39,8 +38,6 @@ internal sealed class V3KeyView(ServedStore store)
 
     /// <summary>The refusal of a write that would hide v3 keys; null when there are none in its way.</summary>
     /// <param name="missing">The first path on the way to the node that the tree does not have.</param>
-    /// <param name="index">The tree's index.</param>
-    /// <param name="permission">The request's authorization.</param>
     /// <exception cref="StoreException">Stopped, or the permission is gone.</exception>
     public KeysError? Refuse(string missing, long index, KeysPermission permission) =>
         Find(missing, isRecursive: false, permission) is null

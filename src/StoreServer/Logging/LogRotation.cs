@@ -16,7 +16,7 @@ public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasL
 
     private const int MegabytesDefault = 100;
 
-    /// <summary>Null if the text is invalid; the fault then has etcd's message.</summary>
+    /// <summary>Null if the text is invalid; the error then has etcd's message.</summary>
     public static LogRotation? Parse(string text, out string fault)
     {
         fault = "";

@@ -72,7 +72,7 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         }
     }
 
-    /// <summary>Null if the member does not answer: it may be down, or compacted meanwhile.</summary>
+    /// <summary>Null if the member does not respond: it may be down, or compacted meanwhile.</summary>
     private async Task<HistoryReport?> RequestReportAsync(
         MemberId other, PeerRequest request, CancellationToken cancellationToken)
     {

@@ -11,7 +11,6 @@ namespace Keelson.StoreServer.Membership;
 /// (<see cref="AutomaticPromotion"/>). Adding a member that is never started therefore does not cost the quorum, as it
 /// does in an etcd cluster of one.
 /// </summary>
-/// <param name="Id">Its permanent id.</param>
 /// <param name="PeerUrls">In ordinal order.</param>
 /// <param name="IsLearner">Whether it stays a learner.</param>
 internal sealed record MemberAddition(MemberId Id, IReadOnlyList<string> PeerUrls, bool IsLearner) : IMemberChange

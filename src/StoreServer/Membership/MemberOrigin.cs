@@ -4,7 +4,6 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>A member's identity and initial cluster, fixed at its first start.</summary>
-/// <param name="Identity">The member's identity.</param>
 /// <param name="FirstMembers">The initial voters, in ascending order.</param>
 internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberId> FirstMembers)
 {

@@ -32,7 +32,7 @@ public sealed class MemberProbe(TransportSecurity security)
            select new Member { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } },
     ];
 
-    /// <exception cref="IOException">The member does not answer, or refuses.</exception>
+    /// <exception cref="IOException">The member does not respond, or refuses.</exception>
     public async Task<MemberListResponse> ListMembersAsync(string address, CancellationToken cancellation)
     {
         EndpointUrl at = PeerUrls.Parse([address])?[0] ?? throw new IOException($"\"{address}\" is no URL");

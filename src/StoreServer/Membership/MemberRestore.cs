@@ -11,7 +11,6 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 public static class MemberRestore
 {
-    /// <param name="snapshotFile">The backup.</param>
     /// <param name="directory">A new one, or an empty one.</param>
     /// <param name="options">As for a standalone store.</param>
     /// <param name="member">The member and its cluster; validated.</param>

@@ -3,7 +3,6 @@ using Keelson.StoreServer.Peers;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>A member's identity and peers at the start of its node.</summary>
-/// <param name="Origin">Who it is.</param>
 /// <param name="Others">The peers to connect to until the replicated state names the members.</param>
 internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Others)
 {

@@ -4,7 +4,6 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>The data on which a leader validates a membership change.</summary>
-/// <param name="Self">The leader.</param>
 /// <param name="Roster">All members, as of the newest state.</param>
 /// <param name="Leader">The replication progress of the others.</param>
 internal sealed record MembershipView(MemberId Self, MemberRoster Roster, LeaderView Leader)

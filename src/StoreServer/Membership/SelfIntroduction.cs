@@ -25,7 +25,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     private readonly string[] _urls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
 
     /// <summary>Returns the members, among them one for this member's URLs that has never run.</summary>
-    /// <exception cref="IOException">The cluster does not answer, or refuses.</exception>
+    /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
     public async Task<MemberListResponse> RunAsync(CancellationToken cancellation)
     {
         RequireFreePorts();

@@ -80,7 +80,6 @@ internal sealed class StoreMetrics
 
     public void LearnerPromoted() => _learnersPromoted.Add(1);
 
-    /// <param name="reason">The error's text.</param>
     public void LearnerRefused(string reason) => _meter.CreateCounter<long>(
         "etcd_server_learner_promote_failures", null,
         "The total number of failed learner promotions that this member answered.",

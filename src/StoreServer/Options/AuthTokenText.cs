@@ -30,7 +30,7 @@ internal sealed record AuthTokenText
 
     public TimeSpan Ttl { get; init; } = JwtTtl;
 
-    /// <summary>Null if the text is invalid; the fault then begins with etcd's message.</summary>
+    /// <summary>Null if the text is invalid; the error then begins with etcd's message.</summary>
     public static AuthTokenText? Parse(string text, out string error)
     {
         string[] parts = text.Split(',');

@@ -34,7 +34,6 @@ internal static class ConfigurationFields
 
     /// <summary>The flag of a field, its name in lower case; null when etcd does not read it there.</summary>
     /// <param name="group">Empty outside groups.</param>
-    /// <param name="name">The field's.</param>
     public static Flag? Find(string group, string name) => (group, name) switch
     {
         (ClientGroup, "allowed-hostname") => FlagTable.Find("client-cert-allowed-hostname"),

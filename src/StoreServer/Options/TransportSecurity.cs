@@ -23,7 +23,7 @@ public sealed record TransportSecurity
 
     public bool RequiresClientCertificate { get; init; }
 
-    /// <summary>Certificates that are refused though an authority signed them.</summary>
+    /// <summary>Certificates that are refused though a CA signed them.</summary>
     public string RevocationListFile { get; init; } = "";
 
     /// <summary>If there are any, the other side's certificate must have one of them.</summary>

@@ -11,7 +11,6 @@ internal sealed class PeerCaller(PeerOptions options)
     private const int ResponseBytesMax = 16 << 20;
 
     /// <param name="to">The receiver; 0 for any member that listens there.</param>
-    /// <param name="url">Where it listens.</param>
     /// <param name="request">The request to send.</param>
     /// <param name="cancellationToken">Ends the wait, but does not cancel the request on the other member.</param>
     /// <exception cref="PeerUnreachableException">The request was not sent.</exception>

@@ -8,7 +8,6 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>
 /// The response to a <see cref="PeerRequest"/>: a status as gRPC has it, and a message when that is OK.
 /// </summary>
-/// <param name="Status">How it went.</param>
 /// <param name="Index">A state that has applied the log up to this index reflects the response.</param>
 /// <param name="Message">Empty when the status is not OK.</param>
 internal readonly record struct PeerResponse(RpcStatus Status, LogIndex Index, ReadOnlyMemory<byte> Message)

@@ -9,7 +9,6 @@ using Keelson.StoreServer.Options;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>Encrypts the connections between members whose URLs ask for it.</summary>
-/// <param name="tls">The certificates.</param>
 /// <param name="checksAddresses">
 /// Whether a member must connect from an address that its certificate names, if it names any.
 /// </param>

@@ -40,7 +40,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         await HttpResponseWriter.WriteAsync(context, "application/json", Encoding.UTF8.GetBytes(body.ToJsonString()));
     }
 
-    /// <summary>Passes on the metrics of the first member that answers.</summary>
+    /// <summary>Passes on the metrics of the first member that responds.</summary>
     private async Task PassMetricsAsync(HttpContext context)
     {
         using var client = new HttpClient(new SocketsHttpHandler

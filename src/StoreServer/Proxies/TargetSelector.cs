@@ -1,9 +1,7 @@
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>Which member a gateway tries first, and which ones after it. Any thread.</summary>
-/// <param name="targets">All of them.</param>
 /// <param name="retryDelay">How long an unreachable target is tried last.</param>
-/// <param name="time">The clock.</param>
 internal sealed class TargetSelector(IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, TimeProvider time)
 {
     private readonly Lock _lock = new();

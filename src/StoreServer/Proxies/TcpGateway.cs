@@ -33,10 +33,7 @@ public sealed class TcpGateway : IAsyncDisposable
     /// <summary>With the port that was chosen.</summary>
     public IPEndPoint EndPoint => _forwarder.EndPoint;
 
-    /// <param name="listen">Where clients connect.</param>
-    /// <param name="targets">The members.</param>
     /// <param name="retryDelay">How long an unreachable target is skipped.</param>
-    /// <param name="logger">Logs unreachable targets.</param>
     /// <exception cref="IOException">The address cannot be listened on, or is among the targets.</exception>
     public static async Task<TcpGateway> StartAsync(
         IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)

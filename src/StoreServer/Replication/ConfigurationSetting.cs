@@ -13,7 +13,6 @@ namespace Keelson.StoreServer.Replication;
 /// Raft's configuration as a setting of the replicated state: 8 bytes of index, then the encoded configuration.
 /// </summary>
 /// <param name="Since">The entry that set it; 0 for the initial one.</param>
-/// <param name="Configuration">The configuration.</param>
 internal readonly record struct ConfigurationSetting(LogIndex Since, Configuration Configuration)
 {
     /// <summary>The prefix of this setting's name, which no other setting uses.</summary>

@@ -42,8 +42,6 @@ internal sealed class LocalBatches(ulong incarnation)
     /// <summary>
     /// Records that the first waiting batch was sent to that term's leader as <see cref="NextOrigin"/>.
     /// </summary>
-    /// <param name="term">The leader's.</param>
-    /// <param name="now">This member's time.</param>
     public void MarkFirstSent(Term term, long now)
     {
         (long arrival, Batch batch) = _waiting.First();

@@ -32,7 +32,6 @@ internal sealed class ReadBarrier
     private long _repeated;
 
     /// <param name="threads">Runs the reads' continuations.</param>
-    /// <param name="clock">This member's time.</param>
     /// <param name="wake">Wakes the commit loop.</param>
     /// <param name="applied">How far this member has applied.</param>
     public ReadBarrier(IEngineThreads threads, ClusterClock clock, Action wake, LogIndex applied)
@@ -58,7 +57,7 @@ internal sealed class ReadBarrier
     /// <summary>How long a read waits at most.</summary>
     public required long TimeoutMilliseconds { get; init; }
 
-    /// <summary>Read index requests that the leader did not answer in time.</summary>
+    /// <summary>Read index requests that the leader did not respond in time.</summary>
     public long Failed => Volatile.Read(ref _failed);
 
     /// <summary>Read index requests that were repeated because no response came.</summary>

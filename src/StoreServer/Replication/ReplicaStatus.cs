@@ -5,10 +5,8 @@ using Keelson.Raft.Membership;
 namespace Keelson.StoreServer.Replication;
 
 /// <summary>A member's last known status in its cluster.</summary>
-/// <param name="Role">Its role.</param>
 /// <param name="Term">The current term.</param>
 /// <param name="Leader">The leader; 0 while it is unknown.</param>
-/// <param name="Configuration">The current configuration.</param>
 internal sealed record ReplicaStatus(RaftRole Role, Term Term, MemberId Leader, Configuration Configuration)
 {
     /// <summary>Whether it leads a cluster without any other member, learners included.</summary>

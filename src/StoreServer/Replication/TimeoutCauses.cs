@@ -7,7 +7,6 @@ internal static class TimeoutCauses
 {
     /// <param name="status">The cluster's status when the wait ended.</param>
     /// <param name="leaderMilliseconds">For how long the leader has been the same, or none was known.</param>
-    /// <param name="options">The member's.</param>
     public static TimeoutCause Of(ReplicaStatus status, long leaderMilliseconds, ReplicaOptions options)
     {
         long waited = options.RequestTimeoutMilliseconds;

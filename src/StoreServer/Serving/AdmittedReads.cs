@@ -10,7 +10,6 @@ namespace Keelson.StoreServer.Serving;
 /// </summary>
 internal sealed class AdmittedReads(ReadGates gates)
 {
-    /// <param name="call">Ends the wait.</param>
     /// <param name="keys">How many keys the read visits, as far as is known.</param>
     /// <param name="measure">The size of the response, or why there will be none.</param>
     /// <param name="read">Writes the response.</param>

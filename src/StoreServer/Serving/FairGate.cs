@@ -4,7 +4,6 @@ namespace Keelson.StoreServer.Serving;
 /// Limits how many requests run at a time, and admits waiting ones round robin by client: a client that sends many
 /// waits behind its own requests.
 /// </summary>
-/// <param name="capacity">How many run.</param>
 /// <param name="waitingMax">
 /// How many may wait. A client may hold only as many queue slots as are still free, so there is always one for another
 /// client (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).

@@ -42,7 +42,6 @@ internal sealed class Passwords(long cost)
     /// The stored hash; null for an unknown user. That check takes just as long, so that timing does not reveal which
     /// users exist.
     /// </param>
-    /// <param name="cancellation">The caller left.</param>
     /// <inheritdoc cref="HashAsync"/>
     public async ValueTask<bool?> VerifyAsync(
         string user, string password, ByteString? hash, CancellationToken cancellation)

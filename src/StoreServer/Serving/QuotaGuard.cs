@@ -22,7 +22,6 @@ internal sealed class QuotaGuard
 
     /// <param name="quotaBytes">Zero when there is none.</param>
     /// <param name="identity">The member that raises the alarm.</param>
-    /// <param name="logger">Logs the alarm.</param>
     public QuotaGuard(long quotaBytes, NodeIdentity identity, ILogger logger)
     {
         Bytes = quotaBytes;

@@ -178,8 +178,6 @@ internal sealed class ServedStore
             : RefuseAsync(call);
 
     /// <summary>The same for callers that process the response themselves.</summary>
-    /// <param name="kind">What it is.</param>
-    /// <param name="request">Its message.</param>
     /// <param name="body">Receives the response's body; null to discard it.</param>
     /// <param name="call">The call that is answered; without one, the request is refused while there are users.</param>
     /// <param name="gone">Cancelled when the caller stops waiting.</param>

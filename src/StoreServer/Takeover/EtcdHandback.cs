@@ -18,7 +18,6 @@ namespace Keelson.StoreServer.Takeover;
 /// The last step of a downgrade: a member that stops leaves files on which etcd 3.5 starts. They are as those of
 /// <c>etcdutl snapshot restore</c>: a database, and a log whose only entry adds the member.
 /// </summary>
-/// <param name="directory">The data directory.</param>
 /// <param name="walFlag">--wal-dir, where etcd will look for its log.</param>
 internal sealed class EtcdHandback(string directory, string walFlag)
 {

@@ -30,7 +30,6 @@ internal static class EtcdRecord
     }
 
     /// <param name="type">What the data is.</param>
-    /// <param name="data">Its message.</param>
     /// <param name="checksum">The checksum of the earlier records; updated to include this one.</param>
     public static byte[] Encode(int type, ReadOnlySpan<byte> data, ref uint checksum)
     {

@@ -21,8 +21,6 @@ namespace Keelson.StoreServer.Takeover;
 /// cluster keep their ids (decision 10).
 /// </summary>
 /// <param name="disk">The data directory, open.</param>
-/// <param name="directory">Its path.</param>
-/// <param name="options">The member's.</param>
 /// <param name="logger">Logs what is done.</param>
 internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOptions options, ILogger logger)
 {

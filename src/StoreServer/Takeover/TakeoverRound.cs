@@ -145,7 +145,6 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         return null;
     }
 
-    /// <param name="Member">Who was asked.</param>
     /// <param name="End">Where its log ends, if it waits too.</param>
     /// <param name="Cluster">Its members, if it has begun.</param>
     private sealed record MemberReport(Member Member, EtcdPosition? End, MemberListResponse? Cluster)

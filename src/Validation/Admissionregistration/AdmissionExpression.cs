@@ -4,7 +4,7 @@ namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>A compiled expression of a webhook or a policy.</summary>
 /// <param name="Source">As it was written.</param>
-/// <param name="Program">Null if it has a fault.</param>
+/// <param name="Program">Null if it has an error.</param>
 /// <param name="Error">In upstream's words.</param>
 internal sealed record AdmissionExpression(string Source, CelProgram? Program, string Error = "")
 {

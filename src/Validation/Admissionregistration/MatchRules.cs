@@ -54,7 +54,7 @@ internal static class MatchRules
         }
     }
 
-    /// <summary>A missing value has no fault.</summary>
+    /// <summary>A missing value has no error.</summary>
     public static void CheckChoice(
         string? value, FieldPath field, FieldFaults errors, params ReadOnlySpan<string> supported)
     {

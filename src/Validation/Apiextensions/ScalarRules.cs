@@ -57,7 +57,6 @@ internal static class ScalarRules
     /// <param name="limits">Null for none.</param>
     /// <param name="unit">"items" or "properties".</param>
     /// <param name="path">Of the list or object.</param>
-    /// <param name="found">Receives the errors.</param>
     public static void CheckCount(
         int count, (long? Min, long? Max) limits, string unit, FieldPath? path, ValueErrors found)
     {

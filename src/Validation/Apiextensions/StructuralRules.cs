@@ -84,7 +84,6 @@ internal sealed class StructuralRules
     }
 
     /// <param name="schema">Outside of all alternatives.</param>
-    /// <param name="field">Its path.</param>
     /// <param name="level">For the error of a missing type.</param>
     private void Check(JSONSchemaProps schema, FieldPath field, string level)
     {

@@ -7,7 +7,7 @@ namespace Keelson.Validation.Apiextensions;
 /// <param name="root">Of the checked value in its object; null for the whole object.</param>
 internal sealed class ValueErrors(FieldPath? root)
 {
-    /// <summary>More do not fit into an answer.</summary>
+    /// <summary>More do not fit into a response.</summary>
     private const int CountMax = 4096;
 
     private readonly List<(FieldPath? Path, Action<FieldFaults, FieldPath, string> Add)> _all = [];

@@ -23,9 +23,7 @@ internal sealed class ValueRules
 
     /// <param name="value">A whole object, its status, or a default.</param>
     /// <param name="before">The same before an update; else null.</param>
-    /// <param name="schema">Of the value.</param>
     /// <param name="field">Of the value in its object; null for the whole.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void Check(
         DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
@@ -201,7 +199,6 @@ internal sealed class ValueRules
         return (valid, closest ?? found.Fork());
     }
 
-    /// <param name="Value">To be checked.</param>
     /// <param name="Before">The stored value at the same path, if there is one.</param>
     /// <param name="Path">From the value at which the check began.</param>
     private readonly record struct CheckedValue(DocumentNode Value, DocumentNode? Before, FieldPath? Path);

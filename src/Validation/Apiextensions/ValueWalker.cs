@@ -10,10 +10,7 @@ internal static class ValueWalker
     public static readonly FieldPath Root = FieldPath.Of("<nil>");
 
     /// <summary>Calls an action for each object and list that the schema describes, outer ones first.</summary>
-    /// <param name="value">The whole.</param>
-    /// <param name="schema">Of the whole.</param>
     /// <param name="field">Null for the root of an object.</param>
-    /// <param name="visit">The action.</param>
     public static void Visit(
         DocumentNode value, Schema? schema, FieldPath? field, Action<DocumentNode, Schema, FieldPath?> visit)
     {

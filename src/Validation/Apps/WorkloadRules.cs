@@ -12,7 +12,6 @@ internal static class WorkloadRules
 
     /// <param name="selector">Required.</param>
     /// <param name="kind">The kind in the message; upstream says "deployment" for replica sets too.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void CheckSelector(LabelSelector? selector, string kind, FieldFaults errors)
     {
         if (selector is null)

@@ -7,10 +7,7 @@ namespace Keelson.Validation.Core;
 /// </summary>
 internal static class PersistentSourceRules
 {
-    /// <param name="spec">The volume's spec.</param>
-    /// <param name="name">The volume's.</param>
     /// <param name="field">The path of the spec.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void Check(PersistentVolumeSpec spec, string name, FieldPath field, FieldFaults errors)
     {
         var type = new OneOf(field, "may not specify more than 1 volume type", errors);

@@ -61,7 +61,6 @@ internal static class ProviderVolumeRules
     /// <param name="name">Name of the secret; null if there is none.</param>
     /// <param name="ns">Namespace of the secret; null in a pod, where it is the pod's.</param>
     /// <param name="volume">Path of the volume's source.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void CheckSecret(string? name, string? ns, FieldPath volume, FieldFaults errors)
     {
         if (name?.Length == 0)

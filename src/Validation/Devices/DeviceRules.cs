@@ -30,10 +30,7 @@ internal static class DeviceRules
     }
 
     /// <summary>Checks that names are unique.</summary>
-    /// <param name="names">The items' names.</param>
     /// <param name="child">The name's field in an item; null if the item is the name.</param>
-    /// <param name="field">The list's path.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void CheckUnique(IEnumerable<string>? names, string? child, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);

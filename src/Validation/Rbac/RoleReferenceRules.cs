@@ -13,9 +13,7 @@ internal static class RoleReferenceRules
 
     private static readonly FieldPath Field = FieldPath.Of("roleRef");
 
-    /// <param name="role">The referenced role.</param>
     /// <param name="kinds">The allowed kinds of roles.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void Check(RoleRef role, ReadOnlySpan<string> kinds, FieldFaults errors)
     {
         if (role.ApiGroup != Group)

@@ -10,7 +10,6 @@ internal static class ParameterRules
 
     /// <param name="parameters">Names and values.</param>
     /// <param name="mayBeEmpty">Whether parameters are optional.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void Check(Dictionary<string, string>? parameters, bool mayBeEmpty, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("parameters");

@@ -62,7 +62,7 @@ public abstract class AdmissionFixture
              "response":{"uid":"{{review["request"]!["uid"]}}",{{fields}} } }
             """);
 
-    /// <summary>The fields of an answer with a patch.</summary>
+    /// <summary>The fields of a response with a patch.</summary>
     private protected static string Patch(string operations) => $$"""
         "allowed":true,"patchType":"JSONPatch","patch":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(operations))}}"
         """;
@@ -76,7 +76,7 @@ public abstract class AdmissionFixture
         }
     }
 
-    /// <summary>Registers a webhook that always gives the same answer.</summary>
+    /// <summary>Registers a webhook that always gives the same response.</summary>
     private protected Task AddAsync(
         string kind, string name, string rules, string response = "\"allowed\":true", string more = "{}")
     {

@@ -10,7 +10,7 @@ internal sealed class TestReviewer : HttpMessageHandler
     public ConcurrentQueue<JsonNode> Reviews { get; } = new();
 
     /// <summary>
-    /// The status for a spec. A number is an HTTP error that repeats the review, and null is no answer at all.
+    /// The status for a spec. A number is an HTTP error that repeats the review, and null is no response at all.
     /// </summary>
     public Func<JsonNode, string?> Response { get; set; } = static _ => "{}";
 

@@ -10,7 +10,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Keelson.ApiServer.Tests.Authentication;
 
-/// <summary>Goal: while the store does not answer, a token that needs it is neither accepted nor refused.</summary>
+/// <summary>Goal: while the store does not respond, a token that needs it is neither accepted nor refused.</summary>
 public sealed class TokenOutageTests
 {
     private const string Reviews = "/apis/authentication.k8s.io/v1/tokenreviews";

@@ -108,7 +108,7 @@ public sealed class NodeAccessTests
             """);
         Assert.That((await _quay.SendAsync(HttpMethod.Get, $"{Space}/secrets/brief")).Code, Is.EqualTo(200));
         await _server.SendAsync(HttpMethod.Delete, $"{Space}/pods/punt", """{"gracePeriodSeconds":0}""");
-        // A deletion takes effect with the hub's next event.
+        // A deletion takes effect with the watch cache's next event.
         for (int tries = 0; (await _quay.SendAsync(HttpMethod.Get, $"{Space}/secrets/brief")).Code != 403; tries++)
         {
             Assert.That(tries, Is.LessThan(100));

@@ -123,7 +123,7 @@ internal sealed class KmsTests
         pause.SetResult();
         Assert.That(await secrets, Is.EqualTo(["ADDED s"]));
 
-        // The hub has passed the limit range, and admission gets it all the same.
+        // The watch cache has passed the limit range, and admission gets it all the same.
         await reader.ExpectAsync(
             201, HttpMethod.Post, $"{Space}/serviceaccounts", """{"metadata":{"name":"default"}}""");
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));

@@ -20,7 +20,7 @@ public sealed class LongListTests
     public async Task List_TooLongForProtobuf_SaysThatItIsJson()
     {
         await using TestApiServer server = await TestApiServer.StartAsync();
-        // The first part of the list is short, so that the answer has begun before the format changes.
+        // The first part of the list is short, so that the response has begun before the format changes.
         await CreateAsync(server, "a", 40, bytes: 1);
         await CreateAsync(server, "b", 18, bytes: 1_000_000);
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps);

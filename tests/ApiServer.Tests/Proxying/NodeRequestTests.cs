@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.ApiServer.Tests.Proxying;
 
-/// <summary>Goal: what clients ask of a node reaches it, and its answer reaches them in their protocol.</summary>
+/// <summary>Goal: what clients ask of a node reaches it, and its response reaches them in their protocol.</summary>
 public sealed class NodeRequestTests
 {
     private const string Pod = "/api/v1/namespaces/default/pods/sloop";

@@ -108,7 +108,6 @@ public sealed class MediaTypeTests
     /// <param name="method">The HTTP method.</param>
     /// <param name="path">Includes the query.</param>
     /// <param name="type">Media type of the body.</param>
-    /// <param name="body">The body.</param>
     /// <param name="accept">Accepted media type; by default that of the body.</param>
     private async Task<(HttpStatusCode Code, string Type, byte[] Response)> SendAsync(
         HttpMethod method, string path, string type, byte[] body, string? accept = null)

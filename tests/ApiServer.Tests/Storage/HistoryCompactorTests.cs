@@ -101,7 +101,7 @@ public sealed class HistoryCompactorTests
         Assert.That(await IsKeptAsync(old), Is.False);
     }
 
-    // The hub counts these bytes.
+    // The watch cache counts these bytes.
     [Test]
     public async Task History_OfManyBytes_Goes_WhileAYoungWatchGoesOn()
     {

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.ApiServer.Tests.WatchCache;
 
-/// <summary>Goal: followers of the hub have the state of the store, whatever happened in between.</summary>
+/// <summary>Goal: listeners of the watch cache have the state of the store, whatever happened in between.</summary>
 public sealed class CacheListenerTests
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
@@ -89,7 +89,7 @@ public sealed class CacheListenerTests
         Assert.That(Has("new"));
     }
 
-    // Invalid objects can be written by others; all watches depend on the hub.
+    // Invalid objects can be written by others; all watches depend on the watch cache.
     [Test]
     public async Task Hub_WithPolicyThatMakesNoSense_GoesOn([Values] bool hasForgotten)
     {
@@ -105,7 +105,7 @@ public sealed class CacheListenerTests
         Assert.That(await _cacher.WaitAsync(last, TestTimeout, CancellationToken.None), Is.True);
     }
 
-    // What the hub missed is in the store's history, and no event tells them so.
+    // What the watch cache missed is in the store's history, and no event tells them so.
     [Test]
     public async Task Watches_OfAHubThatBeginsAnew_AreWoken()
     {

@@ -39,7 +39,7 @@ public sealed class EventLogTests
         Assert.That(piece, Has.Count.EqualTo(51));
     }
 
-    // A lease deletes many objects in one revision, and watches may read while the hub adds them.
+    // A lease deletes many objects in one revision, and watches may read while the watch cache adds them.
     [Test]
     public void Collect_BetweenEventsOfOneRevision_LeavesThemForLater()
     {

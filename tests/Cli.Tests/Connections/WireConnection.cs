@@ -37,7 +37,6 @@ internal sealed class WireConnection : IDisposable
     /// <summary>Number of streams that the server has reset.</summary>
     public int ResetsCount { get; private set; }
 
-    /// <param name="server">The server's address.</param>
     /// <param name="received">Receives each message; called sequentially per connection.</param>
     public static async Task<WireConnection> OpenAsync(Uri server, Action<int, byte[]> received)
     {

@@ -15,7 +15,7 @@ internal sealed class UnreadResponsesTests
     private const long LimitBytes = 512L << 20;
     private const int Connections = 4;
 
-    /// <summary>Per connection. The kernel keeps the answers to the first hundred thousand.</summary>
+    /// <summary>Per connection. The kernel keeps the responses to the first hundred thousand.</summary>
     private const int CallsMax = 300_000;
 
     private const int CallsTogether = 100;

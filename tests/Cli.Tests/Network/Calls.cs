@@ -30,7 +30,7 @@ internal static class Calls
         }
     }
 
-    /// <summary>The answer over TCP, or the name of the error, or <see cref="Silence"/>.</summary>
+    /// <summary>The response over TCP, or the name of the error, or <see cref="Silence"/>.</summary>
     public static Task<string> CallAsync(
         this NetworkNamespace client, string address, int port, string request = "", TimeSpan? timeout = null) =>
         TryAsync(timeout ?? CallTimeout, async cancellation =>
@@ -48,7 +48,7 @@ internal static class Calls
     public static async Task<string[]> CallOftenAsync(this NetworkNamespace client, string address, int port) =>
         [.. (await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.CallAsync(address, port)))).Distinct()];
 
-    /// <summary>The answer to one more datagram of a flow.</summary>
+    /// <summary>The response to one more datagram of a flow.</summary>
     public static Task<string> ExchangeAsync(this Socket flow) => TryAsync(CallTimeout, async cancellation =>
     {
         byte[] response = new byte[100];

@@ -80,7 +80,7 @@ internal sealed class UpNodeTests
         return ((TokenRequest)await _client.Connection.SendAsync(request, default)).Status.Token;
     }
 
-    /// <summary>Trusts the authority that pods are given for the API server.</summary>
+    /// <summary>Trusts the CA that pods are given for the API server.</summary>
     private async Task<(int Code, string Text)> AskAsync(string? token, string path)
     {
         NodeStatus node = (await _client.GetAsync<Node>("", Environment.MachineName.ToLowerInvariant())).Status;

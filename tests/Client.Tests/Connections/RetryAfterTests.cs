@@ -8,7 +8,7 @@ namespace Keelson.Client.Tests.Connections;
 /// <summary>Goal: a busy server gets the pause that it asks for, and the request once it has time.</summary>
 public sealed class RetryAfterTests
 {
-    // Codes of the answers, with ! if they say when to come again; the number of requests; the last code.
+    // Codes of the responses, with ! if they say when to come again; the number of requests; the last code.
     [TestCase("429! 503! 200", 3, 200)]
     [TestCase("429 200", 1, 429)]
     [TestCase("409! 200", 1, 409)]

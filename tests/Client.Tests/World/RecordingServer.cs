@@ -93,7 +93,7 @@ internal sealed class RecordingServer : IDisposable
             RemoteCertificateValidationCallback = (_, _, chain, errors) =>
             {
                 facts.AddRange(chain?.ChainElements.Select(static each => $"TLS: {each.Certificate.Subject}") ?? []);
-                // Clients come without a certificate, or with one of an authority that the machine does not know.
+                // Clients come without a certificate, or with one of a CA that the machine does not know.
                 return !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
             },
         });

@@ -1,6 +1,6 @@
 namespace Keelson.Compatibility.KeysV2;
 
-/// <summary>Requests whose answers are compared.</summary>
+/// <summary>Requests whose responses are compared.</summary>
 internal static class KeysRequests
 {
     /// <summary>Each write is made to each of these, in a tree that is made anew.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Keelson.Compatibility.KeysV2;
 
-/// <summary>An answer of the v2 API as far as two servers must agree.</summary>
+/// <summary>A response of the v2 API as far as two servers must agree.</summary>
 internal static class KeysResponse
 {
     private const int LongTtl = 10;

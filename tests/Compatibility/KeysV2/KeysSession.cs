@@ -43,7 +43,7 @@ internal sealed class KeysSession(string endpoint) : IDisposable
     public async Task<HttpResponseMessage> BeginAsync(string request) =>
         await _http.SendAsync(Parse(request), HttpCompletionOption.ResponseHeadersRead);
 
-    /// <summary>Begins to wait, makes a change, and returns the answer that the wait gets.</summary>
+    /// <summary>Begins to wait, makes a change, and returns the response that the wait gets.</summary>
     public async Task<string> WaitAsync(string wait, string change)
     {
         using HttpResponseMessage response = await BeginAsync(wait);

@@ -3,7 +3,9 @@ using Keelson.Compatibility.Processes;
 
 namespace Keelson.Compatibility.KeysV2;
 
-/// <summary>The v2 API beside that of a real etcd: the same requests in the same order get the same answers.</summary>
+/// <summary>
+/// The v2 API beside that of a real etcd: the same requests in the same order get the same responses.
+/// </summary>
 public sealed partial class KeysV2Tests
 {
     private const long FirstIndex = 20;

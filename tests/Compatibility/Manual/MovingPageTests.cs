@@ -68,7 +68,6 @@ internal sealed partial class MovingPageTests : PageFixture
     }
 
     /// <summary>Starts a mirror, writes to its source in every way, ends it and compares both sides.</summary>
-    /// <param name="machine">Where it runs.</param>
     /// <param name="command">The page's, whose revision is an example.</param>
     /// <param name="before">The output of the command before, which names the real revision.</param>
     /// <param name="clients">etcdctl for the source and for the destination.</param>

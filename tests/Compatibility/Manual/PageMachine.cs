@@ -16,7 +16,6 @@ internal sealed class PageMachine : IDisposable
     private readonly string _name;
     private readonly RunningCommand _supervisor;
 
-    /// <param name="name">The host name.</param>
     /// <param name="network">The file of its network namespace.</param>
     public PageMachine(string name, string network)
     {

@@ -8,7 +8,7 @@ namespace Keelson.Compatibility.Responses;
 /// </summary>
 internal sealed class KnownDifferences
 {
-    /// <summary>Differences below this heading do not count: no other server could give these answers.</summary>
+    /// <summary>Differences below this heading do not count: no other server could give these responses.</summary>
     private const string NotCounted = "# cannot be equal:";
 
     /// <summary>Answers below this heading differ in some runs only.</summary>
@@ -40,7 +40,7 @@ internal sealed class KnownDifferences
         }
     }
 
-    /// <summary>Null if the request is not listed; else whether its answer should be equal one day.</summary>
+    /// <summary>Null if the request is not listed; else whether its response should be equal one day.</summary>
     public bool? Find(string id)
     {
         foreach ((string pattern, bool counts) in _entries)

@@ -5,7 +5,7 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Responses;
 
 /// <summary>
-/// Goal: thousands of recorded requests get the same answers as from the real kube-apiserver; every difference is
+/// Goal: thousands of recorded requests get the same responses as from the real kube-apiserver; every difference is
 /// listed with its reason. The recordings are not part of this repository; without them the tests are ignored.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
@@ -13,7 +13,7 @@ public sealed partial class RecordedResponsesTests
 {
     private const string MasterToken = "secret-of-admin";
 
-    /// <summary>Of the answers that count.</summary>
+    /// <summary>Of the responses that count.</summary>
     private const double EqualShareMin = 0.98;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);

@@ -35,7 +35,6 @@ internal sealed class ConfigMaps
     public static string NamesOf(JsonNode list) => string.Join(' ', list["items"]!.AsArray().Select(NameOf!));
 
     /// <param name="name">Must not exist yet.</param>
-    /// <param name="color">Its label.</param>
     public Task<JsonNode> AddAsync(string name, string color = "red") =>
         SucceedAsync(HttpMethod.Post, "", Describe(name, color));
 

@@ -41,7 +41,6 @@ internal static class AttachmentSamples
         Status = { Conditions = [new NodeCondition { Type = "Ready", Status = isReady ? "True" : "Unknown" }] },
     };
 
-    /// <param name="node">Where.</param>
     /// <param name="state">"asked", "late", "refused", "attached" or "leaving".</param>
     public static VolumeAttachment Attachment(string node, string state) => new()
     {

@@ -34,7 +34,6 @@ internal static class JobSamples
     ];
 
     /// <summary>Pods of an indexed job: index, phase, and how many failed before.</summary>
-    /// <param name="job">Their owner.</param>
     /// <param name="pods">For example "0:Failed/1 1:Running".</param>
     public static Pod[] IndexPods(Job job, string pods) =>
     [

@@ -84,8 +84,6 @@ public sealed class ControllerLoopTests
         Assert.That(server.Requests.Count - before, Is.InRange(least, most));
     });
 
-    /// <param name="server">To work at.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="test">What happens while the controller works.</param>
     /// <param name="earlier">A term before that.</param>
     private static async Task RunAsync(

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Controllers.Tests.Loop;
 
-/// <summary>Goal: each answer of the server has its meaning for a plan.</summary>
+/// <summary>Goal: each response of the server has its meaning for a plan.</summary>
 public sealed class PlanExecutorTests
 {
     private static readonly Pod Target = Samples.Pod("a");
@@ -50,7 +50,7 @@ public sealed class PlanExecutorTests
         };
         (Outcome outcome, int written) = await RunAsync(server, plan);
         Assert.That(outcome, Is.EqualTo(Outcome.Refused));
-        // Batches of 1, 2 and 4, and the answer to the refusal.
+        // Batches of 1, 2 and 4, and the response to the refusal.
         Assert.That((server.Requests.Count, server.Pods.Count, written), Is.EqualTo((8, 4, 5)));
         Assert.That(server.Requests[^1].Verb, Is.EqualTo(ApiVerb.Update));
     }

@@ -90,7 +90,6 @@ public sealed class EvictionLimiterTests
     }
 
     /// <param name="description">Status and zone.</param>
-    /// <param name="name">Of the node.</param>
     private static Node Create(string description, string name)
     {
         string[] parts = description.Split(' ');

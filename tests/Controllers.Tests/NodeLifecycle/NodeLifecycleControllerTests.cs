@@ -20,7 +20,7 @@ public sealed class NodeLifecycleControllerTests
         await cluster.Client.CreateAsync(node);
         await UntilMarkedAsync(cluster, "a");
 
-        // The controller misses an answer that follows its mark at once. A kubelet then answers again.
+        // The controller misses a response that follows its mark at once. A kubelet then answers again.
         Pod pod = await cluster.Client.GetAsync<Pod>(Space, "a");
         for (int responses = 0; responses < 5 && !PodStates.IsReady(pod); responses++)
         {

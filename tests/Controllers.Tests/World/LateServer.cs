@@ -15,10 +15,10 @@ internal sealed class LateServer(TimeProvider time) : IApiConnection
     /// <summary>The reason to refuse the n-th request, which counts from 0; null to accept it.</summary>
     public Func<int, Status?> Refuse { get; init; } = static _ => null;
 
-    /// <summary>The answer to the first request is lost, though not the request.</summary>
+    /// <summary>The response to the first request is lost, though not the request.</summary>
     public bool LosesFirstResponse { get; init; }
 
-    /// <summary>Called when a pod has been stored, and before the answer.</summary>
+    /// <summary>Called when a pod has been stored, and before the response.</summary>
     public Action Stored { get; init; } = static () => { };
 
     /// <summary>Somebody deletes the first pod before a watch tells of it.</summary>

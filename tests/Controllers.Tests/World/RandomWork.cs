@@ -11,7 +11,6 @@ namespace Keelson.Controllers.Tests.World;
 /// any two writes of a plan.
 /// </summary>
 /// <param name="cluster">What they work on.</param>
-/// <param name="random">Decides.</param>
 /// <param name="plan">Of the controller, for the present state.</param>
 internal sealed class RandomWork(ClusterModel cluster, Random random, Func<Plan> plan)
 {

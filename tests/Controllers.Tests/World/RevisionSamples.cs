@@ -10,8 +10,6 @@ internal static class RevisionSamples
 {
     public static RevisionHistory History() => new(Revision("new", "web:1"), [Revision("old", "web:0")], 0, []);
 
-    /// <param name="name">Of the pod.</param>
-    /// <param name="owner">The set.</param>
     /// <param name="text">Its revision, and after a colon its state if it is not ready: "old:Failed".</param>
     public static Pod Pod(string name, KubernetesObject owner, string text)
     {

@@ -64,7 +64,6 @@ internal static class Samples
         return deployment;
     }
 
-    /// <param name="name">Of the pod.</param>
     /// <param name="owner">Null for a pod without a controller.</param>
     /// <param name="state">"ready", or a phase; "ending" for a pod that is being deleted.</param>
     public static Pod Pod(string name, KubernetesObject? owner = null, string state = "ready")

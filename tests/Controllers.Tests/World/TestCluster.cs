@@ -59,9 +59,8 @@ internal sealed class TestCluster : IAsyncDisposable
         TimeProvider? time = null, ICloudProvider? cloud = null, Interference? interference = null) =>
         new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud, interference ?? new());
 
-    /// <summary>Asks again until the answer is yes.</summary>
+    /// <summary>Asks again until the response is yes.</summary>
     /// <param name="expected">For the message if it never is.</param>
-    /// <param name="isSo">The question.</param>
     public static async Task UntilAsync(string expected, Func<Task<bool>> isSo)
     {
         long start = TimeProvider.System.GetTimestamp();

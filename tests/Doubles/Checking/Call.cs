@@ -22,8 +22,8 @@ internal sealed record Call(long Number, int Client, Operation Request, long Inv
     public OperationResult? Result { get; set; }
 
     /// <summary>
-    /// For a call without an answer: the revision that it created according to the log. 0 if it created none, or is not
-    /// in the log.
+    /// For a call without a response: the revision that it created according to the log. 0 if it created none, or is
+    /// not in the log.
     /// </summary>
     public long PlacedRevision { get; set; }
 

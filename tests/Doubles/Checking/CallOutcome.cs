@@ -3,7 +3,7 @@ namespace Keelson.Simulation.Checking;
 /// <summary>What the client knows about a call.</summary>
 internal enum CallOutcome
 {
-    /// <summary>No answer: the call may have taken effect, may still do so, or never.</summary>
+    /// <summary>No response: the call may have taken effect, may still do so, or never.</summary>
     Unknown = 0,
 
     /// <summary>The store answered, possibly with one of etcd's errors.</summary>

@@ -46,7 +46,7 @@ internal static class CompactionOrder
         return null;
     }
 
-    /// <summary>The same in the order of the answers' revisions.</summary>
+    /// <summary>The same in the order of the responses' revisions.</summary>
     private static string? CheckRevisionOrder(IReadOnlyList<Call> calls)
     {
         List<Call> placed = [.. calls.Where(call => call.Succeeded).OrderBy(call => call.Revision)];

@@ -3,13 +3,13 @@ using Keelson.Simulation.Model;
 namespace Keelson.Simulation.Checking;
 
 /// <summary>
-/// Decides exactly, in the time of a sort, whether a history is linearizable. No search is needed, because every answer
-/// has a revision, which gives its place in the order. The calls are replayed in that order, and the order is compared
-/// with real time. For example, a read that returns revision 5 must not begin after another call has returned revision
-/// 6.
+/// Decides exactly, in the time of a sort, whether a history is linearizable. No search is needed, because every
+/// response has a revision, which gives its place in the order. The calls are replayed in that order, and the order is
+/// compared with real time. For example, a read that returns revision 5 must not begin after another call has returned
+/// revision 6.
 /// </summary>
 /// <remarks>
-/// For calls without an answer it needs the log (<see cref="Call.PlacedRevision"/>); those that are not in the log did
+/// For calls without a response it needs the log (<see cref="Call.PlacedRevision"/>); those that are not in the log did
 /// not happen. Each revision is created by exactly one write, and no revision is missing. Serializable reads may return
 /// an old state, but not a future one. Deletions by expired leases are calls of the client <see cref="Store"/>.
 /// </remarks>

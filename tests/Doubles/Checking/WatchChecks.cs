@@ -10,7 +10,6 @@ namespace Keelson.Simulation.Checking;
 internal static class WatchChecks
 {
     /// <summary>Runs all checks.</summary>
-    /// <param name="log">The watch.</param>
     /// <param name="truth">The model after all writes.</param>
     /// <param name="all">The result of <see cref="AllEvents"/>.</param>
     public static string? Check(WatchLog log, EtcdModel truth, IReadOnlyList<WatchEvent> all)

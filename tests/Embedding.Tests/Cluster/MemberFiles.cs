@@ -5,7 +5,7 @@ using Keelson.Cluster;
 
 namespace Keelson.Embedding.Tests.Cluster;
 
-/// <summary>An authority, and what it signs for members and clients on this machine.</summary>
+/// <summary>A CA, and what it signs for members and clients on this machine.</summary>
 internal sealed class MemberFiles(string directory) : IDisposable
 {
     private readonly X509Certificate2 _ca = CreateCA();
@@ -22,7 +22,7 @@ internal sealed class MemberFiles(string directory) : IDisposable
         return files;
     }
 
-    /// <summary>A client that trusts the authority.</summary>
+    /// <summary>A client that trusts the CA.</summary>
     /// <param name="name">Whose certificate it shows; null for none.</param>
     public HttpClient Connect(string? name)
     {

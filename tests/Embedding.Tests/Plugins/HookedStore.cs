@@ -3,7 +3,7 @@ using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Plugins;
 
-/// <summary>Passes all calls to a store, and lets a test act before an answer is returned.</summary>
+/// <summary>Passes all calls to a store, and lets a test act before a response is returned.</summary>
 public class HookedStore : DispatchProxy
 {
     private IKeelsonStore? _store;

@@ -81,7 +81,7 @@ public sealed class SampleTests : IDisposable
         }
     }
 
-    /// <summary>Counts once through each program; again where no answer came: the leader may have changed.</summary>
+    /// <summary>Counts once through each program; again where no response came: the leader may have changed.</summary>
     private static async Task<int> CountAsync(HttpClient client, string[] addresses, int last)
     {
         foreach (string address in addresses)

@@ -2,7 +2,9 @@ using Keelson.Network.Balancers;
 
 namespace Keelson.Network.Tests.Balancers;
 
-/// <summary>Goal: only whole questions for the node's addresses are answered. Real packets prove the answers.</summary>
+/// <summary>
+/// Goal: only whole questions for the node's addresses are answered. Real packets prove the responses.
+/// </summary>
 public sealed class NeighbourFrameTests
 {
     private const string Arp = "0200000000FE 0806 0001 0800 06 04 0001 0200000000FE 0A0000FE 000000000000 0A000064";

@@ -6,7 +6,7 @@ using Keelson.NodeAgent.Simulated;
 
 namespace Keelson.NodeAgent.Tests.Probes;
 
-/// <summary>Goal: a probe asks what the kubelet's would, and always has an answer.</summary>
+/// <summary>Goal: a probe asks what the kubelet's would, and always has a response.</summary>
 public sealed class NetworkProberTests
 {
     // A pod has no address while its sandbox ends, and its containers may run a moment longer.

@@ -16,10 +16,7 @@ internal static class TestClaims
             + "'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1Gi'}}}}"));
 
     /// <summary>Makes a volume, and a claim of the same name unless there is one.</summary>
-    /// <param name="cluster">Where.</param>
-    /// <param name="name">Of both.</param>
     /// <param name="spec">The volume's source, and more of its spec.</param>
-    /// <param name="access">Its access mode.</param>
     public static async Task BindAsync(
         this TestCluster cluster, string name, string spec, string access = "ReadWriteOnce")
     {

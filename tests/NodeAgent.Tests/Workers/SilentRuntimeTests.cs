@@ -8,7 +8,7 @@ using Keelson.NodeAgent.Tests.Configs;
 
 namespace Keelson.NodeAgent.Tests.Workers;
 
-/// <summary>Goal: a node waits as long as the kubelet does for a runtime that does not answer.</summary>
+/// <summary>Goal: a node waits as long as the kubelet does for a runtime that does not respond.</summary>
 public sealed class SilentRuntimeTests
 {
     [TestCase(0, 120)]

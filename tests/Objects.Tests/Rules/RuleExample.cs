@@ -6,8 +6,6 @@ using Keelson.Objects.Rules;
 namespace Keelson.Objects.Tests.Rules;
 
 /// <summary>An object and the expected validation errors.</summary>
-/// <param name="Kind">The object's kind.</param>
-/// <param name="Value">The object.</param>
 /// <param name="Before">The object that it replaces; null for a creation.</param>
 /// <param name="Part">The subresource that is updated; null for the whole object.</param>
 /// <param name="Errors">Each in the form <c>field: message</c>.</param>

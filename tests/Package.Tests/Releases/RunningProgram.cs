@@ -10,7 +10,6 @@ internal sealed class RunningProgram : IDisposable
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<string> _printed = [];
 
-    /// <param name="build">Has the program.</param>
     /// <param name="line">Its arguments, in which @ stands for the directory.</param>
     public RunningProgram(Build build, string line)
     {

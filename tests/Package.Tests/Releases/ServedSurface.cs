@@ -5,7 +5,6 @@ namespace Keelson.Package.Tests.Releases;
 /// <summary>The routes and metrics of a build's servers, a line each, found by asking them.</summary>
 internal static partial class ServedSurface
 {
-    /// <param name="build">Has the program.</param>
     /// <param name="known">Lines of earlier releases, whose routes are asked for in any case.</param>
     public static async Task<(List<string> Routes, List<string> Metrics)> ReadAsync(
         Build build, IEnumerable<string> known)

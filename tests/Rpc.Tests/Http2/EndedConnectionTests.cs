@@ -27,7 +27,6 @@ public sealed class EndedConnectionTests
     public Task Connection_EndsBecauseOfAViolation_HoldsNoMemory() =>
         EndAsync([], FrameType.Data, [.. Request(3), .. Frame.Write(FrameType.WindowUpdate, 0, 0)]);
 
-    /// <param name="settings">Of the client.</param>
     /// <param name="awaited">The part of the first response that is read.</param>
     /// <param name="last">What the client sends before it leaves.</param>
     private static async Task EndAsync(byte[] settings, FrameType awaited, byte[]? last = null)

@@ -234,7 +234,7 @@ public sealed class RulesTests
         }
     }
 
-    /// <summary>A client that asks for answers and reads none must not fill the memory.</summary>
+    /// <summary>A client that asks for responses and reads none must not fill the memory.</summary>
     [Test]
     public async Task Pings_NobodyReadsTheAnswers_EndTheConnection()
     {

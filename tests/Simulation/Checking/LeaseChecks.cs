@@ -19,7 +19,6 @@ internal sealed record LeaseChecks(long DriftPerMillion, long LateMicroseconds)
     private const long ResolutionMicroseconds = 1000;
 
     /// <summary>Describes an error; null if there is none.</summary>
-    /// <param name="lease">The lease.</param>
     /// <param name="now">Virtual time at the end of the run.</param>
     /// <param name="standstill">Total time without a leader or a running store, in microseconds.</param>
     public string? Check(LeaseSpan lease, long now, long standstill) =>

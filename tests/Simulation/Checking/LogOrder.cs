@@ -3,8 +3,8 @@ using Keelson.Simulation.Model;
 namespace Keelson.Simulation.Checking;
 
 /// <summary>
-/// Compares all answers with the committed log. The model executes the same batches at the same cluster times and must
-/// give every answer, including those about leases and alarms. The order of the log must also respect real time.
+/// Compares all responses with the committed log. The model executes the same batches at the same cluster times and
+/// must give every response, including those about leases and alarms. The order of the log must also respect real time.
 /// </summary>
 internal sealed class LogOrder
 {
@@ -32,7 +32,7 @@ internal sealed class LogOrder
     public string? Violation { get; private set; }
 
     /// <summary>
-    /// Replays the log, and determines the revisions of calls without an answer (<see cref="Call.PlacedRevision"/>).
+    /// Replays the log, and determines the revisions of calls without a response (<see cref="Call.PlacedRevision"/>).
     /// </summary>
     public static LogOrder Of(IReadOnlyList<Call> calls, IReadOnlyList<LoggedBatch> log)
     {

@@ -2,7 +2,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Simulation.Checking;
 
-/// <summary>Goal: every answer that contradicts the log is detected.</summary>
+/// <summary>Goal: every response that contradicts the log is detected.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class LogOrderTests
 {

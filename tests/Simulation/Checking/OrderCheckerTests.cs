@@ -38,7 +38,7 @@ public sealed class OrderCheckerTests
         Assert.That(refused, Is.GreaterThan(400));
     }
 
-    /// <summary>The log determines one explanation of lost answers; the search may find others.</summary>
+    /// <summary>The log determines one explanation of lost responses; the search may find others.</summary>
     [Test]
     public void RevisionOrder_SpoiledHistoriesWithLostAnswers_AcceptsNothingThatHasNoOrder()
     {

@@ -4,7 +4,7 @@ using Keelson.Store;
 
 namespace Keelson.Simulation.Cluster;
 
-/// <summary>Checks a cluster's answers like those of a single store, and compares its members.</summary>
+/// <summary>Checks a cluster's responses like those of a single store, and compares its members.</summary>
 internal sealed class ClusterChecker(ClusterStage stage, IReadOnlyList<ClusterNode> core)
 {
     private const long MicrosecondsPerMillisecond = 1000;

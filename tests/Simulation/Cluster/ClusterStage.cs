@@ -14,7 +14,6 @@ internal sealed class ClusterStage
     private readonly LogMatching _logs = new();
 
     /// <param name="seed">Determines everything.</param>
-    /// <param name="canary">The planted fault.</param>
     /// <param name="hasLoad">Whether there are clients and watches, and changes of the members.</param>
     public ClusterStage(ulong seed, ClusterCanary canary, bool hasLoad = true)
     {
@@ -101,7 +100,7 @@ internal sealed class ClusterStage
     /// <summary>Null if the members do not change.</summary>
     public MembershipChanges? MembershipChanges { get; }
 
-    /// <summary>No client waits for an answer.</summary>
+    /// <summary>No client waits for a response.</summary>
     public bool IsQuiet => Clients.TrueForAll(client => !client.IsWaiting);
 
     /// <summary>The member runs, or can be restarted.</summary>

@@ -10,8 +10,6 @@ internal sealed class LogMatching
     private readonly Dictionary<(long Index, long Term), (ulong Hash, long? PreviousTerm)> _written = [];
 
     /// <summary>Records an entry that a member writes.</summary>
-    /// <param name="index">The entry's index.</param>
-    /// <param name="term">The entry's term.</param>
     /// <param name="hash">Hash of its bytes.</param>
     /// <param name="previousTerm">Term of the previous entry in this log; null if the log begins here.</param>
     /// <exception cref="InvalidOperationException">Another entry has the same index and term.</exception>

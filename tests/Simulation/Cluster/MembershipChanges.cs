@@ -19,7 +19,6 @@ internal sealed class MembershipChanges
     private readonly Distribution _interval;
     private (ClusterNode Leader, int Boot, IMemberChange Change, ConfigurationRequest Request)? _inProgress;
 
-    /// <param name="stage">The cluster.</param>
     /// <param name="pause">Time between two changes.</param>
     public MembershipChanges(ClusterStage stage, Distribution pause)
     {

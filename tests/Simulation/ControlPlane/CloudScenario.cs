@@ -69,7 +69,7 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
             : null;
     }
 
-    /// <summary>For the next call: how long its answer takes, and whether that is lost.</summary>
+    /// <summary>For the next call: how long its response takes, and whether that is lost.</summary>
     private (TimeSpan Delay, bool IsLost) DrawOutcome() =>
         (TimeSpan.FromSeconds(user.Random.Below(3)), _isFlaky && user.Random.Below(4) == 0);
 

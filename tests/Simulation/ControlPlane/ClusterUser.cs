@@ -6,7 +6,6 @@ namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>A user whose requests always arrive.</summary>
 /// <param name="Client">As an administrator.</param>
-/// <param name="Time">The clock.</param>
 /// <param name="Random">This user's own generator, so that other users' draws do not affect it.</param>
 internal sealed record ClusterUser(ApiClient Client, TimeProvider Time, SeededRandom Random)
 {

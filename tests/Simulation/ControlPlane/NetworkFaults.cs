@@ -11,7 +11,7 @@ internal sealed class NetworkFaults(SeededRandom random)
     /// <summary>One in this many messages is lost; 0 for none.</summary>
     public int LosesOneIn { get; set; }
 
-    /// <summary>In one of this many writes, the writer dies before it gets the answer; 0 for none.</summary>
+    /// <summary>In one of this many writes, the writer dies before it gets the response; 0 for none.</summary>
     public int KillsOneIn { get; set; }
 
     /// <summary>

@@ -48,7 +48,7 @@ internal sealed class SimulatedProcess : IApiConnection
         }
 
         await TravelAsync(cancellation);
-        // A request that has reached the server takes effect, even if nobody waits for the answer any more.
+        // A request that has reached the server takes effect, even if nobody waits for the response any more.
         ApiDocument response = await _connection.SendAsync(request, CancellationToken.None);
         if (request.Verb != ApiVerb.Get && _faults.KillsAfterWrite())
         {

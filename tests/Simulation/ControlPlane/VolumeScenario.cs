@@ -125,7 +125,6 @@ internal sealed class VolumeScenario(ClusterUser user, Verdict verdict) : IScena
         return volume;
     }
 
-    /// <param name="name">The set's name.</param>
     /// <param name="replicas">The initial number of replicas.</param>
     /// <param name="classes">
     /// The claims' storage classes; null means the default class and adds an ephemeral volume.

@@ -1,6 +1,6 @@
 namespace Keelson.Simulation.Model;
 
-/// <summary>Goal: every type of answer occurs often enough.</summary>
+/// <summary>Goal: every type of response occurs often enough.</summary>
 public sealed class OperationGeneratorTests
 {
     private const int OperationCount = 10_000;

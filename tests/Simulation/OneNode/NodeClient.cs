@@ -10,8 +10,8 @@ using OperationResult = Keelson.Simulation.Model.OperationResult;
 namespace Keelson.Simulation.OneNode;
 
 /// <summary>
-/// A client that makes one call after another, with pauses. It never repeats a write; the outcome of a call without an
-/// answer stays unknown.
+/// A client that makes one call after another, with pauses. It never repeats a write; the outcome of a call without a
+/// response stays unknown.
 /// </summary>
 internal class NodeClient
 {
@@ -58,7 +58,7 @@ internal class NodeClient
         return call;
     }
 
-    /// <summary>Checks for an answer; called after every event.</summary>
+    /// <summary>Checks for a response; called after every event.</summary>
     public void Observe()
     {
         if (_waiting is not { } call || IsPaused)
@@ -182,7 +182,7 @@ internal class NodeClient
             _world.Note($"read fails: {exception.Message}");
         }
 
-        // Disk reads take virtual time, and the answer comes after it.
+        // Disk reads take virtual time, and the response comes after it.
         _world.After(1, "answer to a read", () =>
         {
             if (_waiting != call)

@@ -8,7 +8,7 @@ using OperationResult = Keelson.Simulation.Model.OperationResult;
 
 namespace Keelson.Simulation.OneNode;
 
-/// <summary>Checks a run by the answers to clients and watches, the log, and the store's final content.</summary>
+/// <summary>Checks a run by the responses to clients and watches, the log, and the store's final content.</summary>
 internal sealed class RunChecker(
     IReadOnlyList<Call> calls, IReadOnlyList<LoggedBatch> entries, IReadOnlyList<WatchLog> watches)
 {

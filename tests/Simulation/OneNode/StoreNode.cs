@@ -14,7 +14,7 @@ namespace Keelson.Simulation.OneNode;
 /// </summary>
 internal class StoreNode
 {
-    /// <summary>How long a stop waits for answers; the same as in the engine.</summary>
+    /// <summary>How long a stop waits for responses; the same as in the engine.</summary>
     private const long DrainMicroseconds = 10_000_000;
 
     private readonly SimulatedWorld _world;
@@ -224,7 +224,7 @@ internal class StoreNode
             return;
         }
 
-        // Without a quorum there are no answers, so the engine only waits for a limited time.
+        // Without a quorum there are no responses, so the engine only waits for a limited time.
         if (Machine!.IsPaused || (!engine.IsDrained && _world.Now < deadline))
         {
             AwaitStop(engine, deadline);

@@ -9,7 +9,7 @@ using Keelson.StoreServer.Access;
 namespace Keelson.Simulation.Users;
 
 /// <summary>
-/// Makes one change at a time through whichever member answers, and retries each until it is confirmed.
+/// Makes one change at a time through whichever member responds, and retries each until it is confirmed.
 /// </summary>
 internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
 {
@@ -101,7 +101,7 @@ internal sealed class Administrator(SimulatedWorld world, UsersStage stage)
             RangeEnd = ByteString.CopyFromUtf8("b"),
         });
 
-    /// <summary>Retries until the change is made, by this attempt or by an earlier one that got no answer.</summary>
+    /// <summary>Retries until the change is made, by this attempt or by an earlier one that got no response.</summary>
     private async Task RepeatAsync(Func<AccessState, RpcResult<AccessChange>> compute)
     {
         while (await stage.CallAsync(_random, member => TryAsync(member, compute, ++_attempt)) is not { IsOK: true })

@@ -16,9 +16,8 @@ internal sealed class PermissionModel(int users)
     public void End(long moment) => _times.Add((moment, Now, Now));
 
     /// <summary>Describes a wrong answer to a write; null if it is right.</summary>
-    /// <param name="user">Who wrote.</param>
     /// <param name="sent">When the write was sent, by the same clock as the changes.</param>
-    /// <param name="answered">When the answer came.</param>
+    /// <param name="answered">When the response came.</param>
     /// <param name="isPermitted">Whether the write was permitted.</param>
     public string? Check(int user, long sent, long answered, bool isPermitted)
     {

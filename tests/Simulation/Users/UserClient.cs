@@ -5,7 +5,7 @@ using Keelson.Simulation.World;
 
 namespace Keelson.Simulation.Users;
 
-/// <summary>Writes as one user, and checks each answer against the permissions at that time.</summary>
+/// <summary>Writes as one user, and checks each response against the permissions at that time.</summary>
 internal sealed class UserClient(SimulatedWorld world, UsersStage stage, int number)
 {
     private const int DelayMicroseconds = 60_000;

@@ -59,7 +59,7 @@ internal sealed class UsersRun
         await Task.WhenAll([_administrator.RunAsync(), .. _clients.Select(static client => client.RunAsync())]);
     }
 
-    /// <summary>Without faults, everybody gets an answer, and the right one.</summary>
+    /// <summary>Without faults, everybody gets a response, and the right one.</summary>
     private async Task SettleAsync()
     {
         PermissionModel.Facts now = _users.Rights.Now;

@@ -26,7 +26,7 @@ internal sealed class UsersStage(SimulatedWorld world, IReadOnlyList<ClusterNode
     /// <summary>The first wrong answer.</summary>
     public string? Violation { get; set; }
 
-    /// <summary>Calls a random member; null if there is no answer, since the member may have died.</summary>
+    /// <summary>Calls a random member; null if there is no response, since the member may have died.</summary>
     public async Task<RpcStatus?> CallAsync(SeededRandom random, Func<MemberAccess, Task<RpcStatus>> call)
     {
         MemberAccess member = Members[random.Below(Members.Count)];

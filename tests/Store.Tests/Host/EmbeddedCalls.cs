@@ -27,7 +27,6 @@ internal static class EmbeddedCalls
     /// that are posted to the thread never run.
     /// </summary>
     /// <param name="isScheduler">Whether the thread has a task scheduler instead of a synchronization context.</param>
-    /// <param name="call">The call.</param>
     public static Task BlockOnABusyThread(bool isScheduler, Func<Task> call)
     {
         TaskScheduler scheduler =

@@ -106,7 +106,7 @@ public sealed class FailedStoreTests
         _disk.Faults = null;
     }
 
-    /// <summary>Its long answer is read later, when the transaction has taken place.</summary>
+    /// <summary>Its long response is read later, when the transaction has taken place.</summary>
     [Test]
     public void Transact_WhoseAnswerCannotBeRead_SaysIt()
     {

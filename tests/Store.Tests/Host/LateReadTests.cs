@@ -124,7 +124,7 @@ public sealed class LateReadTests
         return StoreEngine.Open(SimulatedEngine.Busy, dependencies);
     }
 
-    /// <summary>The real threads, but that which reads for answers rests while the test says so.</summary>
+    /// <summary>The real threads, but that which reads for responses rests while the test says so.</summary>
     private sealed class HeldThreads : IEngineThreads
     {
         private volatile bool _holds;

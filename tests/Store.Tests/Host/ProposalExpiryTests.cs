@@ -9,7 +9,7 @@ using Keelson.Store.Requests;
 namespace Keelson.Store.Tests.Host;
 
 /// <summary>
-/// Callers get their answer even if the disk hangs. When they reuse their memory, neither the request in the log nor
+/// Callers get their response even if the disk hangs. When they reuse their memory, neither the request in the log nor
 /// another request changes.
 /// </summary>
 internal sealed class ProposalExpiryTests

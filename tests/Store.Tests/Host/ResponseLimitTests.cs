@@ -9,9 +9,9 @@ using Keelson.Store.Requests;
 namespace Keelson.Store.Tests.Host;
 
 /// <summary>
-/// A write takes place even if its response is larger than a message can be. Its caller gets the error that the answer
-/// is too large, and the store continues. If the store stopped instead, it would stop again at each start, because the
-/// request is in the log.
+/// A write takes place even if its response is larger than a message can be. Its caller gets the error that the
+/// response is too large, and the store continues. If the store stopped instead, it would stop again at each start,
+/// because the request is in the log.
 /// </summary>
 /// <param name="largeRequestKeys">With 1, everything is read after the batch.</param>
 [TestFixture(1)]

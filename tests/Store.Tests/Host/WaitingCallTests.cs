@@ -88,7 +88,7 @@ public sealed class WaitingCallTests
         Assert.That(Task.WaitAll(tasks, TimeSpan.FromSeconds(20)), "calls hang");
     }
 
-    /// <summary>Another thread reads for a long answer, and told its caller of it by one of the pool.</summary>
+    /// <summary>Another thread reads for a long response, and told its caller of it by one of the pool.</summary>
     [Test]
     public void Transact_WithALongAnswerWhileOthersHoldTheThreadPool_NeedsNoThreadOfIt()
     {

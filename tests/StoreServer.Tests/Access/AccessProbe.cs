@@ -3,7 +3,6 @@ using Google.Protobuf;
 namespace Keelson.StoreServer.Tests.Access;
 
 /// <summary>A request, and who may make it.</summary>
-/// <param name="Path">The call.</param>
 /// <param name="Right">What its caller needs.</param>
 /// <param name="Request">The request, or the first of a stream.</param>
 /// <param name="Name">Tells several requests of a call apart.</param>

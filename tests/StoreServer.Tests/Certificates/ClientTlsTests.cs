@@ -45,7 +45,7 @@ public sealed class ClientTlsTests
         await using SecureNode open = await SecureNode.StartAsync(Pair);
         Assert.That(await open.PutAsync(_files.Client(null)), Is.EqualTo(RpcStatus.OK));
 
-        // As in etcd, naming the authority is enough.
+        // As in etcd, naming the CA is enough.
         await using SecureNode node = await SecureNode.StartAsync([.. Pair, "--trusted-ca-file", _files.AuthorityFile]);
         Assert.That((await node.PutAsync(_files.Client(null))).Code, Is.EqualTo(StatusCode.Unavailable));
         await node.Log.WaitForAsync("rejected connection on client endpoint");
@@ -285,7 +285,7 @@ public sealed class ClientTlsTests
         Assert.That(await SecureNode.FailAsync(flags), Does.Contain("cannot start").And.Contain(_files.PathOf(file)));
     }
 
-    /// <summary>Whether there is any answer.</summary>
+    /// <summary>Whether there is any response.</summary>
     private async Task<bool> IsServedAsync(X509Certificate2? certificate, int port)
     {
         using var handler = new SocketsHttpHandler { SslOptions = _files.Client(certificate) };

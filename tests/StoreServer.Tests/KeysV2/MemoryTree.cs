@@ -42,7 +42,7 @@ internal sealed class MemoryTree : ISettings
         Now = new KeysTime(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
     }
 
-    /// <summary>Makes a request, written as its method, path and parameters, and returns the answer's text.</summary>
+    /// <summary>Makes a request, written as its method, path and parameters, and returns the response's text.</summary>
     public string Send(string request)
     {
         string[] parts = request.Split(' ', 3);

@@ -20,7 +20,7 @@ internal sealed class DamagedValueTests
         Assert.That(
             await ReadAsync(node, way), Does.Match("etcdserver: corrupt cluster: .*history-.* is damaged at offset"));
 
-        // The alarm was proposed before the answer, so it is in the log before this put.
+        // The alarm was proposed before the response, so it is in the log before this put.
         RpcStatus put = await node.SendBytesAsync("/etcdserverpb.KV/Put", new PutRequest { Key = Key }.ToByteArray());
         Assert.That(put, Is.EqualTo(EtcdErrors.Corrupt));
         using HttpResponseMessage health = await node.Http.GetAsync(new Uri(node.Uri, "/health"));

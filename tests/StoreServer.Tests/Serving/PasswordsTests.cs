@@ -48,7 +48,7 @@ internal sealed class PasswordsTests
         await ((Task)Task.WhenAll(guesses)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // Goal: the time of an answer does not tell whether there is such a user.
+    // Goal: the time of a response does not tell whether there is such a user.
     [Test]
     public async Task Login_OfNobody_TakesAsLongAsAWrongPassword()
     {

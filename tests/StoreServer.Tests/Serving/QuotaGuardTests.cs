@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.StoreServer.Tests.Serving;
 
 /// <summary>
-/// A request that is refused for lack of space gets its answer in time, even if the alarm cannot be raised.
+/// A request that is refused for lack of space gets its response in time, even if the alarm cannot be raised.
 /// </summary>
 internal sealed class QuotaGuardTests
 {

@@ -7,13 +7,13 @@ namespace Keelson.ApiServer.Admission.Matching;
 
 /// <summary>
 /// Answers the authorizer calls of CEL expressions. An expression cannot wait for a webhook, so its evaluation stops
-/// and is restarted once the answer has arrived.
+/// and is restarted once the response has arrived.
 /// </summary>
 internal sealed class AuthorizerDecisions(Authorizer authorizer, WriteRequest write)
 {
     private Dictionary<AuthorizationQuery, CelDecision>? _known;
 
-    /// <summary>Null if the answer needs a call to a webhook.</summary>
+    /// <summary>Null if the response needs a call to a webhook.</summary>
     public CelDecision? Find(AuthorizationQuery attributes)
     {
         AccessRequest request = RequestOf(attributes);

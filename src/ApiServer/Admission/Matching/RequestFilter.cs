@@ -53,7 +53,6 @@ internal sealed class RequestFilter
     /// The group and version in which the filter matches the request; null if it does not. The namespace selector is
     /// not checked.
     /// </summary>
-    /// <param name="attributes">The request.</param>
     /// <param name="others">The same resource in its other groups and versions.</param>
     public ServedKind? FindForm(AdmissionAttributes attributes, ServedKind[] others) =>
         (_rules is null ? attributes.Path.Kind : FindIn(_rules, attributes, others)) is { } form

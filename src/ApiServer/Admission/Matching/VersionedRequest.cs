@@ -41,7 +41,6 @@ internal sealed class VersionedRequest(
     public static CelValue CelOf(ApiDocument? document) => CelOf(JsonOf(document));
 
     /// <param name="apiVersion">The fields of v1 and v1beta1 are the same.</param>
-    /// <param name="uid">Of this call.</param>
     public byte[] WriteReview(string apiVersion, string uid) => Write(json =>
     {
         json.WriteString("kind", "AdmissionReview");

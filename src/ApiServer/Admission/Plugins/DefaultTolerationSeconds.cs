@@ -4,7 +4,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission.Plugins;
 
 /// <summary>
-/// A pod stays for five minutes on a node that does not answer, unless it says otherwise (kubernetes,
+/// A pod stays for five minutes on a node that does not respond, unless it says otherwise (kubernetes,
 /// plugin/pkg/admission/defaulttolerationseconds).
 /// </summary>
 internal sealed class DefaultTolerationSeconds : PodPlugin

@@ -54,7 +54,6 @@ internal sealed class AdmissionPolicy
     public bool NeedsNamespace { get; }
 
     /// <summary>Empty if the request passes.</summary>
-    /// <param name="input">What expressions see.</param>
     /// <param name="audit">Gets the policy's annotations; null if the request is not recorded.</param>
     public async ValueTask<IReadOnlyList<PolicyFinding>> EvaluateAsync(ExpressionInput input, AuditNotes? audit)
     {

@@ -5,7 +5,7 @@ namespace Keelson.ApiServer.Admission.Policies;
 
 /// <summary>A policy and the bindings that put it to use, in the order of their names.</summary>
 /// <param name="Policy">As it is stored.</param>
-/// <param name="Compiled">Made by the first request that needs it, so that the hub does not wait.</param>
+/// <param name="Compiled">Made by the first request that needs it, so that the watch cache does not wait.</param>
 /// <param name="Bindings">At least one.</param>
 internal sealed record BoundPolicy(
     ValidatingAdmissionPolicy Policy,

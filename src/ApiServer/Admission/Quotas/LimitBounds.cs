@@ -6,7 +6,6 @@ namespace Keelson.ApiServer.Admission.Quotas;
 /// Finds where an object violates the bounds of a limit range (kubernetes,
 /// plugin/pkg/admission/limitranger/admission.go).
 /// </summary>
-/// <param name="item">The bounds.</param>
 /// <param name="own">Of one container, pod or claim.</param>
 internal sealed class LimitBounds(LimitRangeItem item, ResourceRequirements own)
 {

@@ -12,7 +12,6 @@ namespace Keelson.ApiServer.Admission.Quotas;
 /// Stores an object in one transaction with its quota usage. So no quota is exceeded, or charged for an object that was
 /// not stored, however many servers write and at whatever point one fails.
 /// </summary>
-/// <param name="storage">Has the quotas.</param>
 /// <param name="known">Says which namespaces have quotas.</param>
 /// <param name="next">Does the write.</param>
 internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuota> known, IClaimWriter next)
@@ -30,7 +29,7 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
             ? WriteLockedAsync(write, admitted)
             : next.WriteAsync(write, admitted);
 
-    /// <summary>The spec counts too: clients may read a new status before the hub has it.</summary>
+    /// <summary>The spec counts too: clients may read a new status before the watch cache has it.</summary>
     private bool IsCharged(AdmissionRequest admitted) =>
         known.In(admitted.Value.Metadata.Namespace) is { Count: > 0 } quotas
         && QuotaCharge.IsPossible(admitted)

@@ -43,7 +43,7 @@ internal sealed class Webhook(KubernetesObject configuration, ValidatingWebhook 
 
     public WebhookAddress Address { get; } = WebhookAddress.Of(spec.ClientConfig);
 
-    /// <summary>Compiled by the first request that needs them, so that the hub does not wait.</summary>
+    /// <summary>Compiled by the first request that needs them, so that the watch cache does not wait.</summary>
     public AdmissionExpression[] Conditions => _conditions.Value;
 
     public CircuitBreaker Breaker { get; } = new();

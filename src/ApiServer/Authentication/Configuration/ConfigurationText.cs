@@ -43,7 +43,7 @@ internal static class ConfigurationText
         }
     }
 
-    /// <exception cref="FormatException">There are faults.</exception>
+    /// <exception cref="FormatException">There are errors.</exception>
     public static void ThrowIfAny(FieldFaults errors, string kind)
     {
         if (errors.Count > 0)

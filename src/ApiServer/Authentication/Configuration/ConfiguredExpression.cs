@@ -9,11 +9,9 @@ namespace Keelson.ApiServer.Authentication.Configuration;
 /// <summary>An expression of a configuration, compiled.</summary>
 internal sealed record ConfiguredExpression(string Source, CelProgram Program)
 {
-    /// <summary>Null if the expression is invalid; the error is added to the faults.</summary>
+    /// <summary>Null if the expression is invalid; the error is added to the errors.</summary>
     /// <param name="source">As the file has it.</param>
-    /// <param name="environment">Has its variable.</param>
     /// <param name="field">Where the file has it.</param>
-    /// <param name="errors">Of the file.</param>
     /// <param name="isCondition">It must be true or false.</param>
     public static ConfiguredExpression? Compile(
         string source, CelEnvironment environment, FieldPath field, FieldFaults errors, bool isCondition = false)

@@ -17,7 +17,6 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenR
 
     /// <param name="token">As the client sent it.</param>
     /// <param name="claims">What it says, unchecked.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public async ValueTask<TokenResult> FindAsync(string token, ClaimSet claims, CancellationToken cancellation) =>
         (await _known.GetAsync(Encoding.UTF8.GetBytes(token), _ => CheckAsync(token, claims), cancellation)).Result;
 

@@ -15,7 +15,6 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// </summary>
 /// <param name="section">Has passed <see cref="JwtRules"/>.</param>
 /// <param name="compiled">Its expressions, by the part of it that has each.</param>
-/// <param name="claims">The token's.</param>
 internal sealed class UserMapping(
     JwtSection section, IReadOnlyDictionary<object, ConfiguredExpression> compiled, ClaimSet claims)
 {
@@ -42,7 +41,7 @@ internal sealed class UserMapping(
         return _error is null ? new TokenResult(user.AsAuthenticated()) : TokenResult.Refuse($"oidc: {_error}");
     }
 
-    /// <summary>Only the first fault is reported.</summary>
+    /// <summary>Only the first error is reported.</summary>
     private string Refuse(string why)
     {
         _error ??= why;

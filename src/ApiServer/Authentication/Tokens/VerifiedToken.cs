@@ -5,7 +5,6 @@ namespace Keelson.ApiServer.Authentication.Tokens;
 /// <param name="Id">Identifies the token in logs.</param>
 /// <param name="Audiences">Who should accept it.</param>
 /// <param name="NotBefore">The start of its lifetime.</param>
-/// <param name="Expires">The end.</param>
 internal sealed record VerifiedToken(
     TokenClaims Claims, string Id, IReadOnlyList<string> Audiences, DateTime NotBefore, DateTime Expires)
 {

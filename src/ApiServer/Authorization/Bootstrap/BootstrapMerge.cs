@@ -13,7 +13,6 @@ internal static class BootstrapMerge
     public const string AutoUpdate = "rbac.authorization.kubernetes.io/autoupdate";
 
     /// <param name="found">The stored object; not changed.</param>
-    /// <param name="expected">The default.</param>
     public static KubernetesObject Apply(KubernetesObject found, KubernetesObject expected)
     {
         KubernetesObject merged = found.Clone();

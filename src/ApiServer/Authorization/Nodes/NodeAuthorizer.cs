@@ -28,7 +28,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
 
     /// <summary>
     /// Waits until the graph has all pods that were bound before the call. It may miss the latest ones if the store or
-    /// the hub lags.
+    /// the watch cache lags.
     /// </summary>
     public async ValueTask CatchUpAsync(CancellationToken cancellation)
     {
@@ -40,7 +40,6 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     }
 
     /// <param name="node">The user's; empty if the user does not say which one it is.</param>
-    /// <param name="request">The request.</param>
     public NodeVerdict Decide(string node, AccessRequest request) =>
         node.Length == 0 ? $"unknown node for user \"{request.User.Name}\""
         : !request.IsResource ? DecideByRules(request)

@@ -14,8 +14,8 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 
 /// <summary>
 /// Which objects belong to which nodes: through their pods, the pods' claims and the claims' volumes (kubernetes,
-/// plugin/pkg/auth/authorizer/node/graph.go). Read when the first node asks, and kept up to date by the hub from then
-/// on, so that a server without nodes does nothing for them.
+/// plugin/pkg/auth/authorizer/node/graph.go). Read when the first node asks, and kept up to date by the watch cache
+/// from then on, so that a server without nodes does nothing for them.
 /// </summary>
 internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogger logger) : ICacheListener
 {
@@ -30,7 +30,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     private HashSet<string>? _changed;
     private Task<bool>? _reading;
 
-    /// <summary>The hub restarts its watch, and may have missed events.</summary>
+    /// <summary>The watch cache restarts its watch, and may have missed events.</summary>
     public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
         lock (_gate)
@@ -78,7 +78,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
         }
     }
 
-    /// <summary>Reads the graph unless that was done; false if the store does not answer.</summary>
+    /// <summary>Reads the graph unless that was done; false if the store does not respond.</summary>
     public Task<bool> ReadAsync()
     {
         lock (_gate)

@@ -34,8 +34,6 @@ internal sealed class NodeLinks
     /// updates: a bound pod gains references only through ephemeral containers and generated resource claims, and an
     /// unbound pod has no links.
     /// </summary>
-    /// <param name="key">The object's key.</param>
-    /// <param name="stored">Its bytes.</param>
     public bool CanSkip(string key, ReadOnlySpan<byte> stored) =>
         stored.StartsWith("{"u8) && key.StartsWith(PodPrefix, StringComparison.Ordinal)
         && (_pods.ContainsKey(key)

@@ -3,8 +3,6 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Authorization.Nodes;
 
 /// <summary>The claim that a persistent volume is bound to, and the secrets that a node needs to mount it.</summary>
-/// <param name="Namespace">Of the claim.</param>
-/// <param name="Claim">Its name.</param>
 /// <param name="Secrets">With their namespaces.</param>
 internal sealed record VolumeLinks(
     string Namespace, string Claim, IReadOnlyList<(string Namespace, string Name)> Secrets)

@@ -5,8 +5,6 @@ namespace Keelson.ApiServer.Authorization.Rbac;
 
 /// <summary>A binding: grants a role to subjects, in one namespace or in the whole cluster.</summary>
 /// <param name="Namespace">Empty for a cluster role binding.</param>
-/// <param name="Name">The binding's name.</param>
-/// <param name="Role">The granted role.</param>
 /// <param name="Subjects">Users, groups and service accounts.</param>
 internal sealed record Grant(string Namespace, string Name, RoleRef Role, IReadOnlyList<Subject> Subjects)
 {

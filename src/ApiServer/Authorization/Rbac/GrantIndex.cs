@@ -59,7 +59,6 @@ internal sealed class GrantIndex
     /// Cluster-wide bindings first, then those of the namespace. A binding that matches the user and a group is
     /// returned twice.
     /// </summary>
-    /// <param name="user">The user.</param>
     /// <param name="ns">Empty for cluster-wide bindings only.</param>
     public IEnumerable<Grant> Find(UserInfo user, string ns)
     {

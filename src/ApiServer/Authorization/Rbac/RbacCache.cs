@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Authorization.Rbac;
 
 /// <summary>
-/// The present roles and bindings, kept up to date by the hub. Requests take <see cref="Current"/>, an immutable value
-/// that each change replaces.
+/// The present roles and bindings, kept up to date by the watch cache. Requests take <see cref="Current"/>, an
+/// immutable value that each change replaces.
 /// </summary>
 internal sealed class RbacCache(ObjectStorage storage, ServedKinds kinds, TimeProvider time, ILogger logger)
     : ICacheListener, IWriteObserver
@@ -45,7 +45,7 @@ internal sealed class RbacCache(ObjectStorage storage, ServedKinds kinds, TimePr
         }
     }
 
-    /// <summary>Keeps the old policy if the store does not answer.</summary>
+    /// <summary>Keeps the old policy if the store does not respond.</summary>
     public async ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {
         RbacPolicy policy = RbacPolicy.Empty;

@@ -50,7 +50,6 @@ internal sealed record RbacPolicy(RoleSet Roles, GrantIndex Grants)
     }
 
     /// <summary>All rules that apply to a user.</summary>
-    /// <param name="user">The user.</param>
     /// <param name="ns">Rules of this namespace are included; empty for cluster-wide rules only.</param>
     /// <param name="errors">Why the result may be incomplete; usually empty.</param>
     public IReadOnlyList<PolicyRule> RulesOf(UserInfo user, string ns, out string errors)

@@ -10,8 +10,6 @@ internal static class RuleMatching
 {
     private const string All = "*";
 
-    /// <param name="rule">The rule.</param>
-    /// <param name="request">The request.</param>
     /// <param name="resource">Its <see cref="AccessRequest.FullResource"/>, computed once for all rules.</param>
     public static bool Allows(PolicyRule rule, AccessRequest request, string resource) =>
         Has(rule.Verbs, request.Verb) && (request.IsResource

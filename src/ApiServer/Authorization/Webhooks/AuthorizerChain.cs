@@ -36,7 +36,7 @@ internal sealed class AuthorizerChain
             ? null
             : new AuthorizerChain(options, time, logger);
 
-    /// <summary>Reloads the file if it has changed, which drops the cached answers of its webhooks.</summary>
+    /// <summary>Reloads the file if it has changed, which drops the cached responses of its webhooks.</summary>
     public Task PollAsync() => _file?.PollAsync(ApplyAsync) ?? Task.CompletedTask;
 
     private static AuthorizerStep[] OfModes(AccessOptions options, TimeProvider time, ILogger logger)

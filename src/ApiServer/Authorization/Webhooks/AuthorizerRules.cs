@@ -73,7 +73,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
         }
     }
 
-    /// <summary>Null if the file has faults.</summary>
+    /// <summary>Null if the file has errors.</summary>
     private WebhookAuthorizer? Compile(WebhookSection hook, FieldPath field)
     {
         TimeSpan timeout = ReadTimeout(hook.Timeout, field.Child("timeout"));

@@ -32,7 +32,6 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
     private volatile Dictionary<string, RemoteApi> _apis = [];
     private volatile IReadOnlyList<ServedGroupVersion> _versions = [];
 
-    /// <param name="services">Its dependencies.</param>
     /// <param name="random">Chooses among the pods of a server.</param>
     public Aggregator(AggregationServices services, RandomNames random)
     {
@@ -95,7 +94,7 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
     }
 
     /// <summary>
-    /// Delays the response to a write of an APIService until it is in effect, unless its server is slow to answer.
+    /// Delays the response to a write of an APIService until it is in effect, unless its server is slow to respond.
     /// </summary>
     public async ValueTask SettleAsync(WriteRequest write, Revision revision)
     {
@@ -110,7 +109,7 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
-    /// <summary>Call it after the hub has stopped.</summary>
+    /// <summary>Call it after the watch cache has stopped.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

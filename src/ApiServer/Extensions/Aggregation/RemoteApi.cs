@@ -16,7 +16,7 @@ internal sealed class RemoteApi
     /// <summary>Upstream's interval between checks.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    /// <summary>The backoff between checks while the server does not answer.</summary>
+    /// <summary>The backoff between checks while the server does not respond.</summary>
     private static readonly ExponentialBackoff RetryDelay = new(RetryDelays.UntilOthersAct, Interval);
 
     private readonly APIService _service;
@@ -79,7 +79,7 @@ internal sealed class RemoteApi
         }
     }
 
-    /// <summary>Null if the store does not answer; the route stays then.</summary>
+    /// <summary>Null if the store does not respond; the route stays then.</summary>
     private async Task<Availability?> CheckAsync(CancellationToken stop)
     {
         if (await new ServiceLookup(_services.Storage).FindAsync(Reference, stop) is not { } endpoints)

@@ -20,10 +20,7 @@ internal static class RemoteCheck
 
     private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
 
-    /// <param name="spec">Of the APIService.</param>
     /// <param name="route">Has all endpoints that might answer.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="stop">Cancels it.</param>
     /// <returns>The route without the endpoints that failed, and the condition.</returns>
     public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
         APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)

@@ -11,7 +11,6 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 /// Keeps a local APIService for each served version of a custom group, as tools expect (kubernetes,
 /// pkg/controlplane/controller/crdregistration).
 /// </summary>
-/// <param name="catalog">The definitions.</param>
 /// <param name="registered">All APIServices.</param>
 internal sealed class DefinitionApiServices(
     DefinitionCatalog catalog, ObjectCache<APIService> registered, DefinitionServices services, ObjectWriter writer)

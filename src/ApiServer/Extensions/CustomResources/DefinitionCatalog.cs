@@ -12,8 +12,8 @@ using Keelson.Objects.Schemas;
 namespace Keelson.ApiServer.Extensions.CustomResources;
 
 /// <summary>
-/// Keeps the served kinds in sync with the stored definitions. The hub only says which have changed: they can be large,
-/// so they are read and compiled here, where that delays no events of other kinds.
+/// Keeps the served kinds in sync with the stored definitions. The watch cache only says which have changed: they can
+/// be large, so they are read and compiled here, where that delays no events of other kinds.
 /// </summary>
 internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheListener
 {
@@ -56,8 +56,8 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheLis
     }
 
     /// <summary>
-    /// Waits until the changes that the hub has seen are served: a client that watches a definition learns of them as
-    /// soon as the hub does.
+    /// Waits until the changes that the watch cache has seen are served: a client that watches a definition learns of
+    /// them as soon as the watch cache does.
     /// </summary>
     public ValueTask<bool> CatchUpAsync(CancellationToken cancellation) =>
         WaitAsync(new Revision(Volatile.Read(ref _wanted)), cancellation);
@@ -71,7 +71,6 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheLis
     public Task RunAsync(CancellationToken stop) => _loop.RunAsync(FollowAsync, stop);
 
     /// <param name="name">Null for all.</param>
-    /// <param name="revision">Of the change.</param>
     private void MarkChanged(string? name, Revision revision)
     {
         lock (_lock)

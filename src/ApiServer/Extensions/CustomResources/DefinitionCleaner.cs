@@ -91,7 +91,6 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
     /// <param name="writer">For this definition.</param>
     /// <param name="kind">In which the object is stored.</param>
     /// <param name="nameParts">The object's namespace, if it has one, and its name.</param>
-    /// <param name="stop">Cancels it.</param>
     private static async Task<bool> DeleteAsync(
         ObjectWriter writer, ServedKind kind, string[] nameParts, CancellationToken stop)
     {

@@ -13,7 +13,6 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
     public void Wake() => _wake.Writer.TryWrite(true);
 
     /// <param name="work">False if something is left to do.</param>
-    /// <param name="stop">Ends the loop.</param>
     public async Task RunAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
     {
         await using ITimer timer =

@@ -10,8 +10,7 @@ namespace Keelson.ApiServer.Extensions.ResourceMetrics;
 /// Requests that come close together share one reading.
 /// </summary>
 /// <param name="read">A node's page /stats/summary; null if the node has no agent that can be reached.</param>
-/// <param name="time">The clock.</param>
-/// <param name="logger">Logs nodes that do not answer.</param>
+/// <param name="logger">Logs nodes that do not respond.</param>
 internal sealed class NodeScraper(
     Func<Node, CancellationToken, Task<byte[]?>> read, TimeProvider time, ILogger logger) : IDisposable
 {
@@ -33,7 +32,7 @@ internal sealed class NodeScraper(
     private readonly SemaphoreSlim _slots = new(ConcurrencyMax);
     private long _swept;
 
-    /// <summary>Null if the node does not answer.</summary>
+    /// <summary>Null if the node does not respond.</summary>
     public Task<NodeSample?> ReadAsync(Node node)
     {
         lock (_lock)

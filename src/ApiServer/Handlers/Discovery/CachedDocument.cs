@@ -6,9 +6,7 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Handlers.Discovery;
 
 /// <summary>A document that is the same for all clients, ready to be sent.</summary>
-/// <param name="Content">The body.</param>
 /// <param name="ContentType">For the header.</param>
-/// <param name="Hash">Of the content.</param>
 internal sealed record CachedDocument(ReadOnlyMemory<byte> Content, string ContentType, string Hash)
 {
     public static CachedDocument Make(Action<JsonWriter> write, string contentType = MediaRange.Json)

@@ -5,7 +5,6 @@ using Keelson.Objects.Tables;
 namespace Keelson.ApiServer.Handlers.OpenApi;
 
 /// <summary>An operation at a path.</summary>
-/// <param name="Path">The path.</param>
 /// <param name="Verb">In Kubernetes' words: "update".</param>
 internal sealed record ApiOperation(ResourcePath Path, string Verb)
 {

@@ -6,7 +6,6 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// <summary>Writes an OpenAPI document for some group versions.</summary>
 internal static class OpenApiDocument
 {
-    /// <param name="json">The destination.</param>
     /// <param name="version">Of the OpenAPI specification.</param>
     /// <param name="described">The group versions to describe.</param>
     /// <param name="apiVersions">The built-in group versions.</param>

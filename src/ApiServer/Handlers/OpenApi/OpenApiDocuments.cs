@@ -29,9 +29,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
 
     /// <summary>Null if the path is no OpenAPI document.</summary>
-    /// <param name="http">The request.</param>
     /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
-    /// <param name="cancellation">Of the request.</param>
     public async ValueTask<Response?> FindAsync(
         HttpContext http, IReadOnlyList<ServedGroupVersion> remote, CancellationToken cancellation)
     {
@@ -99,7 +97,6 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     /// </summary>
     /// <param name="version">The requested group version.</param>
     /// <param name="hash">The hash in the request; may be empty.</param>
-    /// <param name="cancellation">Of the request.</param>
     private async ValueTask<Response> FindVersionAsync(
         ServedGroupVersion version, string hash, CancellationToken cancellation)
     {

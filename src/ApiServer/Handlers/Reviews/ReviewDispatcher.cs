@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Handlers.Reviews;
 
 /// <summary>
 /// Reviews: questions about users and permissions. A client asks by creating an object, which is returned with the
-/// answer and not stored.
+/// response and not stored.
 /// </summary>
 internal sealed class ReviewDispatcher(
     RbacCache rbac, Authorizer authorizer, RequestAuthenticator authentication, TimeProvider time)

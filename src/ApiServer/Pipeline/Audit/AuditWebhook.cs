@@ -8,8 +8,6 @@ namespace Keelson.ApiServer.Pipeline.Audit;
 /// Sends events to a collector in batches (apiserver, plugin/pkg/audit/buffered and webhook). No request waits for it:
 /// events that do not fit in the buffer, or that the collector does not accept, are dropped and reported.
 /// </summary>
-/// <param name="http">Has the credentials.</param>
-/// <param name="url">The collector's.</param>
 /// <param name="time">For batching and retry delays.</param>
 internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvider time)
 {

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Pipeline.Audit;
 
 /// <summary>A request that the policy records, from its arrival to its end.</summary>
-/// <param name="http">The request.</param>
 /// <param name="info">What it asks for.</param>
 /// <param name="rule">The first of the policy's that matches.</param>
 internal sealed class AuditedRequest(HttpContext http, RequestInfo info, AuditRule rule)

@@ -7,7 +7,6 @@ using Keelson.Objects.ManagedFields;
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
 /// <summary>A write as managedFields see it: in the version and the form that the client uses.</summary>
-/// <param name="request">Has a manager.</param>
 /// <param name="now">In whole seconds.</param>
 internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 {

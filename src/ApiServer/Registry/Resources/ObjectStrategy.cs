@@ -59,14 +59,12 @@ internal class ObjectStrategy
 
     /// <summary>Applies an update of the status subresource: takes the new status and keeps everything else.</summary>
     /// <param name="value">As sent by the client.</param>
-    /// <param name="before">The stored object.</param>
     public virtual KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before) =>
         throw new InvalidOperationException($"{value.Kind} has no status");
 
     /// <summary>Applies an update of another subresource: takes that part and keeps everything else.</summary>
     /// <param name="part">"scale", for example.</param>
     /// <param name="value">As sent by the client.</param>
-    /// <param name="before">The stored object.</param>
     public virtual KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before) =>
         throw new InvalidOperationException($"{value.Kind} has no part {part}");
 
@@ -101,7 +99,6 @@ internal class ObjectStrategy
     /// <summary>
     /// Seconds between the deletion and the object's removal, for graceful termination; null if it is removed at once.
     /// </summary>
-    /// <param name="value">The stored object.</param>
     /// <param name="asked">From the deletion's options.</param>
     public virtual long? GracePeriodOf(KubernetesObject value, long? asked) => null;
 
@@ -112,7 +109,6 @@ internal class ObjectStrategy
 
     /// <summary>Whether an update changes more than metadata and status, so that controllers have to act.</summary>
     /// <param name="value">Its metadata is replaced for the comparison, and restored.</param>
-    /// <param name="before">The stored object.</param>
     public virtual bool HasSpecChanged(KubernetesObject value, KubernetesObject before)
     {
         Objects.MetaV1.ObjectMeta own = value.Metadata;

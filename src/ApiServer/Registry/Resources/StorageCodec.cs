@@ -88,10 +88,9 @@ internal class StorageCodec
         KubernetesObject value, CancellationToken cancellation) =>
         new(Encode(value) is { Length: <= JsonBytesMax } json ? json : EncodeProtobuf(value));
 
-    /// <summary>The bytes for the answer to a write, from those that it stores.</summary>
+    /// <summary>The bytes for the response to a write, from those that it stores.</summary>
     /// <param name="stored">From <see cref="EncodeAsync"/>.</param>
     /// <param name="value">What they were made from.</param>
-    /// <param name="request">The write.</param>
     public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> ToResponseAsync(
         ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request) => new(stored);
 
@@ -187,8 +186,6 @@ internal class StorageCodec
             : Decode(stored, revision);
 
     /// <summary>Writes a stored object as clients receive it.</summary>
-    /// <param name="json">The destination.</param>
-    /// <param name="stored">The stored value.</param>
     /// <param name="revision">Of the object's last change.</param>
     /// <param name="isItem">It is in a list, where built-in kinds say apiVersion and kind only once.</param>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>

@@ -3,7 +3,6 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Registry.Resources;
 
 /// <summary>An object in its stored form.</summary>
-/// <param name="Kind">The object's kind.</param>
 /// <param name="Value">The stored bytes; the provider says how long they are valid.</param>
 /// <param name="Revision">Of the last change; clients see it as resourceVersion.</param>
 internal readonly record struct StoredObject(ServedKind Kind, ReadOnlyMemory<byte> Value, Revision Revision)

@@ -4,7 +4,6 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Registry.Resources;
 
 /// <summary>A write's target and options, without the object.</summary>
-/// <param name="Kind">The stored kind.</param>
 /// <param name="Namespace">Empty for cluster-scoped kinds.</param>
 /// <param name="Name">Empty for a creation, where the body has the name.</param>
 internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Name)

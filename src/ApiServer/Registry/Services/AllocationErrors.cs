@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Registry.Services;
 /// <summary>Why a service does not get an address or a port, in kube-apiserver's forms.</summary>
 internal static class AllocationErrors
 {
-    /// <summary>Null if there is no fault.</summary>
+    /// <summary>Null if there is no error.</summary>
     public static StatusError? Invalid(Service service, FieldFaults errors) =>
         StatusErrors.InvalidIfAny(service, errors.All);
 

@@ -67,7 +67,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     /// <summary>
     /// Creates the default ServiceCIDR and repairs stored services; must finish before requests are served.
     /// </summary>
-    /// <exception cref="IOException">The store did not answer in time.</exception>
+    /// <exception cref="IOException">The store did not respond in time.</exception>
     public async Task StartAsync(CancellationToken stopping)
     {
         using var limit = new CancellationTokenSource(ProgressTimeout, _time);

@@ -39,7 +39,6 @@ internal static class MatchLabelKeysRule
     /// <param name="selector">Null selects nothing; then the keys are ignored.</param>
     /// <param name="keys">Keys that the pod lacks are ignored.</param>
     /// <param name="relation">In or NotIn.</param>
-    /// <param name="labels">The pod's labels.</param>
     private static void Add(
         LabelSelector? selector, List<string>? keys, string relation, Dictionary<string, string> labels)
     {

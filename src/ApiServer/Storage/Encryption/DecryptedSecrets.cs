@@ -17,7 +17,7 @@ internal sealed class DecryptedSecrets(KmsPlugin plugin, EncryptionMetrics metri
     private readonly Dictionary<SealedValue, DecryptedSecret> _known = [];
     private readonly Queue<SealedValue> _order = new();
 
-    /// <summary>Calls in flight. Each request and the hub add at most one, and wait for it.</summary>
+    /// <summary>Calls in flight. Each request and the watch cache add at most one, and wait for it.</summary>
     private readonly Dictionary<SealedValue, Task> _inFlight = [];
 
     /// <summary>Null if the plugin must be called.</summary>

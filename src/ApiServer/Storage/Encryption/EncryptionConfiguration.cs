@@ -49,7 +49,7 @@ internal sealed partial class EncryptionConfiguration
         }
     }
 
-    /// <summary>The faults of a list that must not be empty, each with its field path.</summary>
+    /// <summary>The errors of a list that must not be empty, each with its field path.</summary>
     public static IEnumerable<string> Validate<T>(string name, T[]? list, Func<T, IEnumerable<string>> check)
         where T : new() => list is null or []
         ? [$"{name}: at least one is required"]

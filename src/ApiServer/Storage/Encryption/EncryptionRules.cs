@@ -24,9 +24,6 @@ internal sealed class EncryptionRules
     private readonly EncryptionMetrics _metrics;
     private readonly List<KmsProvider> _plugins = [];
 
-    /// <param name="text">The file.</param>
-    /// <param name="resources">Of the server.</param>
-    /// <param name="metrics">Of the server.</param>
     /// <param name="connect">Gives the provider for a plugin.</param>
     /// <exception cref="FormatException">It is no valid configuration.</exception>
     public EncryptionRules(

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Storage.Encryption;
 
 /// <summary>
 /// The client of a KMS plugin. Each call has its own connection: calls are rare, and a restarted plugin is reached at
-/// once. Each returns an answer or an error within the timeout.
+/// once. Each returns a response or an error within the timeout.
 /// </summary>
 internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
 {

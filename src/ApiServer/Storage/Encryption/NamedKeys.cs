@@ -5,7 +5,6 @@ internal sealed class NamedKeys
 {
     public NamedKey[]? Keys { get; set; }
 
-    /// <param name="path">The provider's field.</param>
     /// <param name="sizes">The lengths that a key may have.</param>
     public IEnumerable<string> FindErrors(string path, int[] sizes) =>
         EncryptionConfiguration.Validate($"{path}.keys", Keys, key => key.FindErrors(sizes));

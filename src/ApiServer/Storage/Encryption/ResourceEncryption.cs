@@ -33,8 +33,6 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     /// <param name="options">Null if nothing is encrypted.</param>
     /// <param name="kinds">Those that are built in.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="logger">Receives what fails.</param>
     /// <exception cref="FormatException">The configuration is invalid.</exception>
     public ResourceEncryption(
         EncryptionOptions? options, ServedKinds kinds, Meter meter, TimeProvider time, ILogger logger)

@@ -8,9 +8,8 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// Where a webhook or the server behind an APIService listens. Its pods are called directly, because the API server's
 /// machine need not be a node (kube-aggregator, pkg/controllers/status/remote; apiserver, pkg/util/proxy).
 /// </summary>
-/// <param name="Authorities">Host and port of each; empty if there is a fault.</param>
+/// <param name="Authorities">Host and port of each; empty if there is an error.</param>
 /// <param name="Reason">Why there is none, as the condition of an APIService says it.</param>
-/// <param name="Message">The condition's message.</param>
 internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string Reason = "", string Message = "")
 {
     public const string ServiceLabel = WellKnown.ServiceNameLabel;

@@ -13,7 +13,7 @@ internal sealed class ServiceLookup(ObjectStorage storage)
 {
     private static readonly StorageCodec Slices = new(EndpointSlice.Definition);
 
-    /// <summary>Null if the store does not answer, or has an object that cannot be read.</summary>
+    /// <summary>Null if the store does not respond, or has an object that cannot be read.</summary>
     public async Task<ResolvedService?> FindAsync(ServiceReference wanted, CancellationToken cancellation)
     {
         try

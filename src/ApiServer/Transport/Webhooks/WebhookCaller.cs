@@ -15,7 +15,6 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// </summary>
 /// <param name="storage">Has services and their slices.</param>
 /// <param name="random">Chooses among the pods of a service.</param>
-/// <param name="time">The clock.</param>
 internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, TimeProvider time) : IDisposable
 {
     /// <summary>A patch may replace an object of 3 MiB, and is sent in base64.</summary>
@@ -40,11 +39,10 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <summary>For webhooks that have a URL; pods are always dialed directly.</summary>
     public IWebProxy Proxy { get; init; } = new EnvironmentProxy();
 
-    /// <summary>Never throws: a cancellation is a fault too.</summary>
-    /// <param name="address">Of the webhook.</param>
+    /// <summary>Never throws: a cancellation is an error too.</summary>
     /// <param name="review">JSON.</param>
-    /// <param name="timeout">For everything, from looking for the service to the answer's last byte.</param>
-    /// <param name="bytesMax">A longer answer is a fault.</param>
+    /// <param name="timeout">For everything, from looking for the service to the response's last byte.</param>
+    /// <param name="bytesMax">A longer answer is an error.</param>
     /// <param name="cancellation">Of the client's request.</param>
     public async Task<WebhookReply> PostAsync(
         WebhookAddress address,

@@ -15,7 +15,6 @@ internal sealed class WebhookHandler(HttpMessageHandler inner, bool mayLeaveHost
 
     /// <summary>Also repeats a call when the webhook asks for that with Retry-After, as client-go does.</summary>
     /// <param name="inner">Sends single requests.</param>
-    /// <param name="time">For the delays.</param>
     /// <param name="mayLeaveHost">False if the inner handler adds credentials.</param>
     public static HttpMessageHandler WithRetries(
         HttpMessageHandler inner, TimeProvider time, bool mayLeaveHost = false) =>

@@ -5,7 +5,6 @@ namespace Keelson.NodeAgent.Network.Cni;
 /// <summary>Another program's network configuration in the runtime's folder.</summary>
 internal sealed record CniFile(string Path, CniFileKind Kind)
 {
-    /// <param name="path">Of the file.</param>
     /// <param name="ownName">The name of our own file.</param>
     public static CniFile Read(string path, string ownName)
     {

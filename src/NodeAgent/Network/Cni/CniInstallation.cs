@@ -7,7 +7,6 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.NodeAgent.Network.Cni;
 
 /// <summary>The plugin's files in the folders of the container runtime.</summary>
-/// <param name="folders">The runtime's.</param>
 /// <param name="dataDirectory">The plugin's own; it also tells this node's configuration from another's.</param>
 internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 {

@@ -5,7 +5,7 @@ using Keelson.NodeAgent.Network.Netlink;
 
 namespace Keelson.NodeAgent.Network.Cni;
 
-/// <summary>The answer to ADD: what earlier plugins of the chain have made, and then what this one has.</summary>
+/// <summary>The response to ADD: what earlier plugins of the chain have made, and then what this one has.</summary>
 internal sealed class CniResult
 {
     private readonly CniCall _call;

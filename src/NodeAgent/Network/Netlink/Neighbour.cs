@@ -3,7 +3,6 @@ using System.Net;
 namespace Keelson.NodeAgent.Network.Netlink;
 
 /// <summary>A permanent pair of an IP address and a hardware address at a link.</summary>
-/// <param name="Link">The link's index.</param>
 /// <param name="Address">The neighbour's, or that of the tunnel's other end.</param>
 /// <param name="Mac">In hexadecimal digits.</param>
 /// <param name="IsForwarding">

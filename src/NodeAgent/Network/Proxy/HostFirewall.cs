@@ -25,7 +25,6 @@ internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogg
     /// <summary>A firewall that refuses is logged, and the others are still written.</summary>
     /// <param name="chains">From <see cref="ListChainsAsync"/>.</param>
     /// <param name="open">The node in each family that is to be open; the rules of others are removed.</param>
-    /// <param name="cancellation">Cancels it.</param>
     public async Task SetAsync(string chains, IReadOnlyList<ProxyNode> open, CancellationToken cancellation)
     {
         HashSet<string> failing = [];

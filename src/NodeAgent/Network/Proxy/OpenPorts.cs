@@ -5,7 +5,6 @@ namespace Keelson.NodeAgent.Network.Proxy;
 
 /// <summary>Keeps a listener open for each key. A port that is in use is logged once, and retried.</summary>
 /// <param name="open">Throws <see cref="IOException"/> or <see cref="SocketException"/> if it cannot.</param>
-/// <param name="logger">Logs those failures.</param>
 internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, ILogger logger) : IAsyncDisposable
     where TKey : notnull
 {

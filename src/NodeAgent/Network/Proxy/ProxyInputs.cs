@@ -27,7 +27,6 @@ internal sealed class ProxyInputs
     private Changes _changes = new();
     private Waiter<bool> _changed = new();
 
-    /// <param name="options">What to follow.</param>
     /// <param name="nodes">This node, and where it has the pod network all others.</param>
     public ProxyInputs(NodeNetworkOptions options, SharedInformer<Node> nodes)
     {
@@ -103,7 +102,6 @@ internal sealed class ProxyInputs
     public void Wake() => Mark(static all => all.HasRanges = true);
 
     /// <summary>Brings the rules up to date.</summary>
-    /// <param name="tables">Of each family.</param>
     /// <param name="hasPodNetwork">Our plugin gives pods their interfaces.</param>
     /// <param name="plansAll">Not only what has changed.</param>
     public void Plan(IReadOnlyList<FamilyRules> tables, bool hasPodNetwork, bool plansAll)

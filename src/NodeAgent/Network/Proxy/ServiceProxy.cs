@@ -38,8 +38,6 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private long? _firewallCheckedAt;
     private bool _isFailing;
 
-    /// <param name="options">What to do.</param>
-    /// <param name="inputs">The objects.</param>
     /// <param name="nameServer">Where the node answers DNS; null for nowhere.</param>
     /// <param name="hasPodNetwork">Whether our plugin gives pods their interfaces now.</param>
     /// <param name="metrics">Records the writes.</param>

@@ -11,7 +11,6 @@ namespace Keelson.NodeAgent.Network.Proxy;
 /// </summary>
 internal static class StaleFlows
 {
-    /// <param name="family">Of the table.</param>
     /// <param name="changed">Destinations with the backends that they have now.</param>
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Delete(IPFamily family, Dictionary<Destination, HashSet<IPEndPoint>> changed)

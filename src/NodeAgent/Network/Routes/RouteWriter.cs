@@ -6,7 +6,6 @@ using Keelson.NodeAgent.Network.Netlink;
 namespace Keelson.NodeAgent.Network.Routes;
 
 /// <summary>Reads the kernel's tunnels and routes, and writes where they differ from a plan.</summary>
-/// <param name="kernel">The node's.</param>
 /// <param name="problems">Gets what the kernel refuses; the rest is still done.</param>
 internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
 {

@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Volumes.Drivers;
 /// csi_mounter.go: SetUpAt). The caller holds the volume's lock.
 /// </summary>
 /// <param name="agent">What the node's workers share.</param>
-/// <param name="source">The volume.</param>
 /// <param name="attachment">What the driver said when it attached the volume.</param>
 internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<string, string> attachment)
 {
@@ -18,7 +17,6 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
     private readonly CsiSecrets _secrets = new(agent);
 
     /// <param name="changesGroup">False while containers have the files in use.</param>
-    /// <param name="cancellation">Cancels the calls.</param>
     public async Task PublishAsync(bool changesGroup, CancellationToken cancellation)
     {
         DriverClient driver;

@@ -18,7 +18,7 @@ internal sealed class CsiNodeInfo(AgentContext agent)
     /// <summary>Makes the CSINode, unless this node has one.</summary>
     public Task CreateAsync(CancellationToken cancellation) => WriteAsync(() => ReadAsync(cancellation), cancellation);
 
-    /// <exception cref="IOException">The driver's answer does not fit the node.</exception>
+    /// <exception cref="IOException">The driver's response does not fit the node.</exception>
     public Task AddAsync(string driver, NodeGetInfoResponse info, CancellationToken cancellation)
     {
         Dictionary<string, string> labels = info.AccessibleTopology?.Segments.ToDictionary() ?? [];

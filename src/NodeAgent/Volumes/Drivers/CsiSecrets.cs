@@ -14,7 +14,6 @@ internal sealed class CsiSecrets(AgentContext agent)
 
     /// <param name="field">Of the volume, for errors.</param>
     /// <param name="reference">Null for none.</param>
-    /// <param name="cancellation">Cancels the request.</param>
     public async Task<Dictionary<string, string>> ReadAsync(
         string field, SecretReference? reference, CancellationToken cancellation)
     {

@@ -10,7 +10,6 @@ namespace Keelson.NodeAgent.Volumes.Drivers;
 /// A CSI volume of a pod, inline or persistent, and what its driver is told of it (kubernetes,
 /// pkg/volume/csi/csi_mounter.go and csi_block.go).
 /// </summary>
-/// <param name="Volume">The pod's.</param>
 /// <param name="Settings">Null for a driver that has no CSIDriver object.</param>
 internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
 {

@@ -144,7 +144,7 @@ internal sealed class PluginWatcher(AgentContext agent)
             await _info.AddAsync(client.Name, node, cancellation);
         });
         var status = new RegistrationStatus { PluginRegistered = error is null, Error = error ?? "" };
-        // A registrar exits on being told of a failure, before it answers.
+        // A registrar exits on being told of a failure, before it responds.
         string? notifyError = await ValidateAsync(() => socket.CallAsync(
             (channel, options) => new RegistrationClient(channel).NotifyRegistrationStatusAsync(status, options),
             cancellation));

@@ -11,7 +11,6 @@ internal struct GatheredSend
     private long _startedAt;
 
     /// <summary>Sends the connection's pending output. Called by the thread that found no send in progress.</summary>
-    /// <param name="connection">The connection.</param>
     /// <param name="isLast">Whether no other response can follow, since no call is open.</param>
     public void Start(IThreadPoolWorkItem connection, bool isLast = false)
     {

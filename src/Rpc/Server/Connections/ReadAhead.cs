@@ -12,7 +12,6 @@ internal sealed class ReadAhead : IAsyncDisposable
     private readonly CancellationTokenSource _disconnected = new();
     private readonly Task _reading;
 
-    /// <param name="stream">The connection.</param>
     /// <param name="first">What was read of it already.</param>
     public ReadAhead(Stream stream, ReadOnlyMemory<byte> first = default)
     {

@@ -78,7 +78,6 @@ internal sealed partial class SocketPoller
     public void Forget(long tag) => _streams.TryRemove(tag, out _);
 
     /// <summary>Reports to the stream if its socket is readable now, and whenever more arrives.</summary>
-    /// <param name="socket">The socket.</param>
     /// <param name="tag">From <see cref="Register"/>.</param>
     /// <param name="isFirst">Whether the socket is not watched yet.</param>
     public void Watch(SafeHandle socket, long tag, bool isFirst)

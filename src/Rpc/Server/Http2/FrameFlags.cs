@@ -9,7 +9,7 @@ internal enum FrameFlags : byte
     /// <summary>DATA and HEADERS: the last frame of this direction.</summary>
     EndStream = 1,
 
-    /// <summary>SETTINGS and PING: the answer to one.</summary>
+    /// <summary>SETTINGS and PING: the response to one.</summary>
     Acknowledgement = EndStream,
 
     /// <summary>HEADERS and CONTINUATION: no CONTINUATION follows.</summary>

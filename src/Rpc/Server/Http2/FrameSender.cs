@@ -9,7 +9,6 @@ namespace Keelson.Rpc.Server.Http2;
 /// Sends the frames of a connection, and tracks its open streams and their windows. Small responses that are written at
 /// the same time are sent together. Any thread.
 /// </summary>
-/// <param name="transport">The connection.</param>
 /// <param name="encoding">Of the response headers.</param>
 internal sealed class FrameSender(Stream transport, Encoding encoding) : IThreadPoolWorkItem
 {

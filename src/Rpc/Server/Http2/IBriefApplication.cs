@@ -4,7 +4,6 @@ namespace Keelson.Rpc.Server.Http2;
 internal interface IBriefApplication
 {
     /// <summary>Whether the request to this path never blocks its thread, and never computes for long.</summary>
-    /// <param name="target">The path.</param>
     /// <param name="isComplete">Whether the whole body has arrived.</param>
     bool IsBrief(string target, bool isComplete);
 }

@@ -1,7 +1,7 @@
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
-/// Pings a client that has sent nothing for long, and disconnects it if it does not answer. Also closes a connection
+/// Pings a client that has sent nothing for long, and disconnects it if it does not respond. Also closes a connection
 /// that has had no requests for the idle timeout.
 /// </summary>
 internal sealed class KeepAliveTimer : IAsyncDisposable
@@ -13,7 +13,6 @@ internal sealed class KeepAliveTimer : IAsyncDisposable
     private long _lastReadAt = Environment.TickCount64;
     private bool _isPinged;
 
-    /// <param name="options">The times.</param>
     /// <param name="sender">Sends the pings, and knows whether there are requests.</param>
     /// <param name="close">Closes the connection.</param>
     public KeepAliveTimer(HttpServerOptions options, FrameSender sender, Action close)

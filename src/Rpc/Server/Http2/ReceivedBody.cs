@@ -48,7 +48,6 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
     }
 
     /// <summary>False if nobody will read the bytes.</summary>
-    /// <param name="bytes">What has arrived.</param>
     /// <param name="isLast">Whether these bytes end the body.</param>
     /// <param name="resumesInline">Whether a waiting reader continues on this thread, before this returns.</param>
     public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesInline = false)

@@ -37,8 +37,7 @@ internal sealed class StoreVerification
         _sliceEntries = sliceEntries;
     }
 
-    /// <summary>Returns a description of each fault; none when the store is sound.</summary>
-    /// <param name="disk">The store's directory.</param>
+    /// <summary>Returns a description of each error; none when the store is sound.</summary>
     /// <param name="progress">Notified of what was read.</param>
     /// <param name="sliceEntries">How many tree entries are compared at a time; bounds the memory.</param>
     /// <exception cref="DiskException">The disk failed.</exception>
@@ -124,7 +123,7 @@ internal sealed class StoreVerification
     }
 
     /// <summary>
-    /// After a damaged segment the check continues with the next one, so that all faults are reported.
+    /// After a damaged segment the check continues with the next one, so that all errors are reported.
     /// </summary>
     private void VerifyHistory(RootRecord root, HistoryStore history)
     {

@@ -19,7 +19,7 @@ internal sealed class TreeHistoryComparison
     /// <summary>Entries per slice; the tree is walked once for each slice.</summary>
     public const int SliceEntriesDefault = 1 << 20;
 
-    /// <summary>A store that lost a file has very many faults; the first ones are enough.</summary>
+    /// <summary>A store that lost a file has very many errors; the first ones are enough.</summary>
     private const int ErrorsMax = 100;
 
     private const int EntriesPerPin = 16 * 1024;

@@ -36,7 +36,6 @@ internal static class LogDirectory
     /// <summary>
     /// Whether the log will have its own directory after it is moved to the requested location. Changes nothing.
     /// </summary>
-    /// <param name="directory">The data directory.</param>
     /// <param name="wanted">The log's directory; empty to leave it where it is.</param>
     /// <exception cref="IOException">The log cannot be there.</exception>
     public static bool WillBeSeparate(string directory, string wanted)

@@ -6,7 +6,6 @@ namespace Keelson.Store.Host.Engine;
 
 /// <summary>What an engine gets from outside.</summary>
 /// <param name="Disk">The store's directory; closed with the engine.</param>
-/// <param name="Clock">The clock.</param>
 /// <param name="Random">The source of randomness.</param>
 internal sealed record EngineDependencies(IDisk Disk, IClock Clock, IRandom Random)
 {

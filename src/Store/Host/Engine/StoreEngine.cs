@@ -229,8 +229,6 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// change before that. After TimedOut or Canceled the request may still be applied: <paramref name="response"/>
     /// must then not be used again.
     /// </summary>
-    /// <param name="kind">What it is.</param>
-    /// <param name="request">Its message.</param>
     /// <param name="response">Receives the response's body; null to discard it.</param>
     /// <param name="continuesOn">Where the caller continues; an embedder's code needs a thread of its own.</param>
     /// <param name="timeout">How long the caller waits; without a limit when left out.</param>

@@ -36,7 +36,6 @@ internal sealed class WatchService
     private bool _closed;
 
     /// <param name="createHub">Creates a hub that starts at a given state.</param>
-    /// <param name="state">The published root.</param>
     /// <param name="epochs">Where history readers announce themselves.</param>
     /// <param name="clock">For the progress interval.</param>
     /// <param name="progressInterval">How often idle watches that asked for progress notifications get one.</param>

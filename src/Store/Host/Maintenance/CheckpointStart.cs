@@ -5,7 +5,6 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Host.Maintenance;
 
 /// <summary>The state that a checkpoint saves, pinned until it is written.</summary>
-/// <param name="State">The published root.</param>
 /// <param name="HistoryPosition">The end of the history in that state.</param>
 /// <param name="Tree">Its pages, pinned.</param>
 internal sealed record CheckpointStart(StoreState State, HistoryPosition HistoryPosition, TreeCheckpoint Tree)

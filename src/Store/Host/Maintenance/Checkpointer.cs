@@ -72,7 +72,6 @@ internal sealed class Checkpointer
     public long LastWrittenBytes { get; private set; }
 
     /// <summary>Pins the state to save. On the apply thread, between batches.</summary>
-    /// <param name="state">The published root.</param>
     /// <param name="relocate">
     /// Tree segments whose live pages are written anew, so that their files can be removed.
     /// </param>

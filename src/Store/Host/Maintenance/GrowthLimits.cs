@@ -5,8 +5,6 @@ namespace Keelson.Store.Host.Maintenance;
 /// <summary>
 /// Decides when a checkpoint is due, from the memory, the disk space and the log that a start would replay. Any thread.
 /// </summary>
-/// <param name="parts">The store.</param>
-/// <param name="reserve">The disk reserve.</param>
 /// <param name="tail">What a start would replay.</param>
 internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, ReplayBacklog tail)
 {

@@ -41,9 +41,6 @@ internal sealed class MaintenanceLoop
     private CheckpointStart? _started;
     private bool _requested;
 
-    /// <param name="parts">The store.</param>
-    /// <param name="apply">Its state.</param>
-    /// <param name="segments">The log's segments.</param>
     /// <param name="limits">What makes checkpoints due.</param>
     /// <param name="watchesReadFrom">The oldest revision that watches may still read.</param>
     public MaintenanceLoop(

@@ -43,8 +43,6 @@ internal sealed class Reclaimer
     private HistoryReclaim? _replaced;
     private int _rootsSinceReplaced;
 
-    /// <param name="parts">The store.</param>
-    /// <param name="published">The published root.</param>
     /// <param name="reserve">Whether the disk has space for a copy.</param>
     /// <param name="betweenPieces">Called between pieces, for work that must not wait for a whole pass.</param>
     public Reclaimer(StoreParts parts, Func<StoreState> published, DiskReserve reserve, Action betweenPieces)

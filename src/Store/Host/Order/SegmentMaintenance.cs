@@ -81,7 +81,6 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     public void Exchange(LogAppender log) => Exchange(log, LogRetention.None);
 
     /// <summary>Returns completed work to the log and collects new work. Commit loop.</summary>
-    /// <param name="log">The log.</param>
     /// <param name="hold">
     /// The log to retain for other members, if the disk had enough space at the last checkpoint.
     /// </param>

@@ -27,7 +27,6 @@ internal sealed class SingleNodeOrder : IBatchOrder
 
     /// <param name="log">Positioned after the last entry.</param>
     /// <param name="segments">Prepares the log's next segments.</param>
-    /// <param name="writing">Where writes go.</param>
     public SingleNodeOrder(LogAppender log, SegmentMaintenance segments, LogWriting writing)
     {
         _log = log;

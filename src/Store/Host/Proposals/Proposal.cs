@@ -50,8 +50,6 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
 
     public ValueTask<RequestOutcome> Task => new(this, _source.Version);
 
-    /// <param name="kind">What it is.</param>
-    /// <param name="request">Its message.</param>
     /// <param name="response">Where the response goes.</param>
     /// <param name="continuesOn">Where the caller continues.</param>
     /// <param name="timeout">How long the caller waits.</param>

@@ -3,7 +3,6 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store.Host.Proposals;
 
 /// <summary>How the caller of a method of the embedding API waits for its result.</summary>
-/// <param name="Cancellation">Ends the wait.</param>
 /// <param name="Waits">Whether the call blocks its thread, and therefore awaits nothing.</param>
 internal readonly record struct StoreCaller(CancellationToken Cancellation, bool Waits = false)
 {

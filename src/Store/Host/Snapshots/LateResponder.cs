@@ -10,7 +10,6 @@ namespace Keelson.Store.Host.Snapshots;
 /// Completes requests that were applied but whose responses still need long reads. A dedicated thread reads for one
 /// request at a time, so that other requests do not wait and still have a processor.
 /// </summary>
-/// <param name="threads">Where callers continue.</param>
 /// <param name="readers">Admits readers until the store stops.</param>
 /// <param name="revisionPins">Keeps old versions until they are read.</param>
 /// <param name="bytesMax">The maximum size of a response.</param>

@@ -29,7 +29,6 @@ internal sealed class SnapshotHistory : IBackupVersions
     private int _position;
     private int _next;
 
-    /// <param name="snapshot">What is read.</param>
     /// <param name="through">The last revision that is read.</param>
     /// <param name="filter">Which versions; <see cref="KeptByCompaction(Snapshot)"/> for a backup.</param>
     public SnapshotHistory(Snapshot snapshot, Revision through, VersionFilter filter)
@@ -38,9 +37,7 @@ internal sealed class SnapshotHistory : IBackupVersions
     }
 
     /// <inheritdoc cref="SnapshotHistory(Snapshot, Revision, VersionFilter)"/>
-    /// <param name="snapshot">What is read.</param>
     /// <param name="through">The last revision that is looked at.</param>
-    /// <param name="filter">Which frames.</param>
     /// <param name="cursor">Sets the start, and whether batch ends are included.</param>
     public SnapshotHistory(Snapshot snapshot, Revision through, VersionFilter filter, HistoryCursor cursor)
     {

@@ -64,7 +64,7 @@ internal sealed class StateBuild : IDisposable
     public RootRecord? Result { get; private set; }
 
     /// <summary>
-    /// Adds the next piece. Returns what is wrong with it, or null. After a fault the build must be discarded.
+    /// Adds the next piece. Returns what is wrong with it, or null. After an error the build must be discarded.
     /// </summary>
     /// <exception cref="Base.Seams.DiskException">The disk failed.</exception>
     public string? Add(ReadOnlySpan<byte> piece)

@@ -36,7 +36,6 @@ internal sealed class StateFrames
     /// <summary>
     /// Starts after <paramref name="held"/> if the member can continue from there, otherwise at the beginning.
     /// </summary>
-    /// <param name="snapshot">What is read.</param>
     /// <param name="held">The position that the other member has reached.</param>
     /// <param name="resumes">Whether it can continue from that position.</param>
     public static StateFrames After(Snapshot snapshot, StatePosition held, out bool resumes)

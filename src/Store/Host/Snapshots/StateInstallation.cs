@@ -17,7 +17,6 @@ namespace Keelson.Store.Host.Snapshots;
 /// </remarks>
 internal static class StateInstallation
 {
-    /// <param name="disk">The directory.</param>
     /// <param name="state">What <see cref="StateBuild"/> made.</param>
     /// <param name="hardState">The member's last term and vote.</param>
     /// <param name="segmentBytes">The size of the log's segments.</param>

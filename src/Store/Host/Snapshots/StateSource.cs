@@ -36,7 +36,6 @@ internal sealed class StateSource : IDisposable
     private bool _hasFrame;
 
     /// <summary>Takes ownership of the snapshot.</summary>
-    /// <param name="snapshot">What is sent.</param>
     /// <param name="held">The position that the receiver has reached.</param>
     /// <param name="pieceBytes">The size at which a piece is complete.</param>
     /// <exception cref="StoreDamageException">The history is damaged where the receiver's ends.</exception>

@@ -1,7 +1,6 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>The response to a request that succeeded, and what waiters for a change receive.</summary>
-/// <param name="Action">What was done.</param>
 /// <param name="Node">The node afterwards; of a deleted one only its key and indexes.</param>
 internal sealed record KeysEvent(KeysAction Action, NodeView Node)
 {

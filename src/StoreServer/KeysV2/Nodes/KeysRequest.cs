@@ -1,7 +1,6 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>A request for /v2/keys, whose parameters were checked.</summary>
-/// <param name="Method">What to do.</param>
 /// <param name="Path">The clean path of the node.</param>
 internal sealed record KeysRequest(KeysMethod Method, string Path)
 {

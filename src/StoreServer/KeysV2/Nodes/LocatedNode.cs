@@ -1,10 +1,7 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>A node and where it was found.</summary>
-/// <param name="Path">Its clean path.</param>
 /// <param name="Parent">The number of its directory; 0 for the root.</param>
-/// <param name="Name">Its name there.</param>
-/// <param name="Node">What is stored.</param>
 internal sealed record LocatedNode(string Path, long Parent, string Name, Node Node)
 {
     public static readonly LocatedNode Root = new(NodePath.Root, 0, "", new Node { Directory = TreeHead.Root });

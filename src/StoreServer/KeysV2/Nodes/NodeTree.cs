@@ -65,8 +65,6 @@ internal sealed class NodeTree(ISettings settings, KeysTime now)
     }
 
     /// <summary>A node without its children.</summary>
-    /// <param name="path">Its path.</param>
-    /// <param name="node">What is stored.</param>
     /// <param name="ttl">The seconds that it has left.</param>
     public NodeView ToView(string path, Node node, long ttl) => new(path)
     {

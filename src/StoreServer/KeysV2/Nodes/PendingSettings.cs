@@ -13,7 +13,6 @@ internal sealed class PendingSettings(ISettings settings) : ISettings
 
     public bool IsEmpty => _changes.Count == 0;
 
-    /// <param name="name">The setting.</param>
     /// <param name="value">Null to remove it.</param>
     public void Set(byte[] name, byte[]? value)
     {

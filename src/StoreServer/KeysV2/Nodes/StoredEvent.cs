@@ -4,8 +4,6 @@ using Keelson.Base.Codec;
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>A change as it is kept. Values are not repeated: they stay until their last event is gone.</summary>
-/// <param name="Action">What was done.</param>
-/// <param name="Path">To which node.</param>
 /// <param name="Node">What it is afterwards; of a removed one only the indexes and whether it was a directory.</param>
 /// <param name="Previous">What it was before.</param>
 internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, Node? Previous)

@@ -53,7 +53,7 @@ internal sealed class CompiledRule
 
     public ValidationRule Source { get; }
 
-    /// <summary>Null if the rule is empty or has a fault.</summary>
+    /// <summary>Null if the rule is empty or has an error.</summary>
     public CelProgram? Program { get; }
 
     public string? Error { get; }

@@ -12,7 +12,6 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 /// pkg/apiserver/schema/cel/validation.go). A method returns false when the budget is used up; no rule runs after that.
 /// </summary>
 /// <param name="budget">For all rules together.</param>
-/// <param name="errors">Receives the errors.</param>
 /// <param name="ratcheted">
 /// Receives the failures of values that an update leaves unchanged; null turns ratcheting off.
 /// </param>
@@ -25,7 +24,6 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
 
     /// <param name="value">A whole object; of its metadata, only the names.</param>
     /// <param name="before">Null for a new one.</param>
-    /// <param name="schema">Of its version.</param>
     /// <param name="errors">Has the errors of the schema's other checks, and receives those of the rules.</param>
     /// <returns>Warnings: the rules that fail only for what has not changed.</returns>
     public static IReadOnlyList<string> Check(
@@ -193,7 +191,6 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
 
     /// <param name="Value">A part of the object.</param>
     /// <param name="Before">Its old value, if the two can be correlated.</param>
-    /// <param name="View">Its schema.</param>
     /// <param name="Field">Null for the object itself.</param>
     /// <param name="Nearest">
     /// This part, or its nearest ancestor that has an old value. Never the whole object, whose metadata changes.

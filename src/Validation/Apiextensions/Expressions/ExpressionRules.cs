@@ -30,10 +30,8 @@ internal sealed class ExpressionRules
 
     private ExpressionRules(FieldFaults errors) => _errors = errors;
 
-    /// <param name="root">Of a version.</param>
     /// <param name="field">Where it stands in the definition.</param>
     /// <param name="isSound">Nothing else is wrong with the schema; only then are its rules compiled.</param>
-    /// <param name="errors">Receives the errors.</param>
     public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults errors)
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
@@ -83,7 +81,6 @@ internal sealed class ExpressionRules
 
     /// <param name="location">Checked with its descendants, which come first.</param>
     /// <param name="wellFormed">Receives the locations with rules at and below which nothing is wrong.</param>
-    /// <param name="errors">Receives the errors.</param>
     private static void CheckWellFormed(RuleLocation location, List<RuleLocation> wellFormed, FieldFaults errors)
     {
         int start = errors.Count;
@@ -262,7 +259,6 @@ internal sealed class ExpressionRules
             root, Excess($"{Name} estimated rule cost total for entire OpenAPIv3 schema", total, TotalCostMax));
     }
 
-    /// <param name="View">A schema.</param>
     /// <param name="Field">Where it stands in the definition.</param>
     /// <param name="CountMax">
     /// How many of its values an object can have; null if a list or a map above has no limit.

@@ -61,7 +61,7 @@ internal abstract class ClientFixture
             Namespace);
     }
 
-    /// <summary>Requires that the server refuses a call, and returns the Status in its answer.</summary>
+    /// <summary>Requires that the server refuses a call, and returns the Status in its response.</summary>
     protected static async Task<V1Status> RefusalOfAsync(Func<Task> call)
     {
         HttpOperationException refused = (await Assert.ThrowsAsync<HttpOperationException>(call))!;

@@ -205,7 +205,7 @@ internal sealed class TypedCallTests : ClientFixture
         await CreateMapAsync("b", "back");
         V1Status response = await Client.CoreV1.DeleteCollectionNamespacedConfigMapAsync(
             Namespace, labelSelector: "tier=front");
-        // The server answers with what it deleted, and the client shows that as a Status.
+        // The server responds with what it deleted, and the client shows that as a Status.
         Assert.That(response.Kind, Is.EqualTo("ConfigMapList"));
         Assert.That(NamesIn(await Client.CoreV1.ListNamespacedConfigMapAsync(Namespace)), Is.EqualTo("b"));
     }
