@@ -21,8 +21,8 @@ internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
     /// </summary>
     private const int SharedMax = 1024;
 
-    private readonly ConcurrentDictionary<string, CachedResponse> _accepted = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, CachedResponse> _refused = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CachedReview> _accepted = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CachedReview> _refused = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TaskCompletionSource<T>> _shared = new(StringComparer.Ordinal);
 
     /// <param name="request">All that the response depends on.</param>
@@ -51,8 +51,8 @@ internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
         return await first.Task.WaitAsync(cancellation);
     }
 
-    private CachedResponse? Find(ConcurrentDictionary<string, CachedResponse> responses, string key) =>
-        responses.TryGetValue(key, out CachedResponse? entry) && time.GetElapsedTime(entry.At) < entry.Ttl
+    private CachedReview? Find(ConcurrentDictionary<string, CachedReview> responses, string key) =>
+        responses.TryGetValue(key, out CachedReview? entry) && time.GetElapsedTime(entry.At) < entry.Ttl
             ? entry
             : null;
 
@@ -76,17 +76,17 @@ internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, Tim
         (bool isYes, TimeSpan ttl) = classify(response);
         if (ttl > TimeSpan.Zero)
         {
-            ConcurrentDictionary<string, CachedResponse> responses = isYes ? _accepted : _refused;
+            ConcurrentDictionary<string, CachedReview> responses = isYes ? _accepted : _refused;
             if (responses.Count >= ResponsesMax)
             {
                 responses.Clear();
             }
 
-            responses[key] = new CachedResponse(response, time.GetTimestamp(), ttl);
+            responses[key] = new CachedReview(response, time.GetTimestamp(), ttl);
         }
 
         return response;
     }
 
-    private sealed record CachedResponse(T Response, long At, TimeSpan Ttl);
+    private sealed record CachedReview(T Response, long At, TimeSpan Ttl);
 }

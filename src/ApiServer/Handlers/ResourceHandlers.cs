@@ -21,7 +21,7 @@ internal sealed class ResourceHandlers
         {
             ["get"] = new GetHandler(storage, cacher),
             ["list"] = list,
-            ["watch"] = new WatchHandler(storage, cacher),
+            ["watch"] = new ResourceWatchHandler(storage, cacher),
             ["create"] = new WriteHandler(writer.CreateAsync),
             ["update"] = new WriteHandler(writer.ReplaceAsync),
             ["patch"] = new PatchHandler(writer),

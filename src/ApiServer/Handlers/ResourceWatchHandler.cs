@@ -7,7 +7,7 @@ using Keelson.ApiServer.WatchCache;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Streams the changes of a collection, beginning at a version.</summary>
-internal sealed class WatchHandler(ObjectStorage storage, Cacher cacher) : IResourceHandler
+internal sealed class ResourceWatchHandler(ObjectStorage storage, Cacher cacher) : IResourceHandler
 {
     /// <summary>By default a watch ends after 30 to 60 minutes, so that clients spread over the servers.</summary>
     private const int SecondsMin = 1800;
