@@ -64,7 +64,7 @@ internal sealed class Cacher : IAsyncDisposable
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>In milliseconds, for the deadlines of watchers.</summary>
-    public long Now => _time.GetTimestamp() * 1000 / _time.TimestampFrequency;
+    public long Now => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>
     /// The events of a kind. A kind that is new to the watch cache gets a feed that begins at the present revision.
