@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Keelson.Base.Codec;
 
 namespace Keelson.Client.Connections;
 
@@ -104,13 +105,13 @@ internal static class ClusterEntry
     }
 
     /// <summary>
-    /// Uri reads 010.0.0.1 as 8.0.0.1, and takes 127.1 and 0x7f.1 too. For Go they are no addresses (net/netip,
-    /// parseIPv4Fields), so credentials must not be sent there.
+    /// Uri reads 010.0.0.1 as 8.0.0.1. For Go it is no address (net/netip, parseIPv4Fields), so credentials must not be
+    /// sent there.
     /// </summary>
     private static Uri RequireDecimal(ConfigEntry cluster, string field, Uri url) =>
         url.HostNameType == UriHostNameType.IPv4
         && url.OriginalString.Trim().Split('/', '\\', '?', '#')[2].Split('@')[^1].Split(':')[0] is var host
-        && host != url.Host
+        && IPText.Expand(host) != url.Host
             ? throw cluster.Error($"{field} takes four decimal numbers without leading zeros, not \"{host}\"")
             : url;
 }

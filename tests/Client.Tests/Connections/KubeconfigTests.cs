@@ -88,10 +88,8 @@ public sealed class KubeconfigTests
 
     [TestCase("server: 'https://0177.0.0.1:6443/127.0.0.1'")]
     [TestCase("server: 'https://127.0.0.010'")]
-    [TestCase("server: 'https://0x7f.1'")]
-    [TestCase("server: 'https://2130706433'")]
     [TestCase("server: 'https://127.0.0.1', proxy-url: 'http://u:p@0177.0.0.1:3128'")]
-    public void Address_ThatGoDoesNotParse_IsRefused(string cluster) => Assert.That(
+    public void Address_InOctal_IsRefused(string cluster) => Assert.That(
         () => Read($$"""
             current-context: a
             contexts: [{name: a, context: {cluster: a} }]

@@ -21,8 +21,8 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
     /// <exception cref="IOException">The issuer is not reached, or its documents are not right.</exception>
     public async Task<SecurityKey[]> FetchKeysAsync(CancellationToken cancellation)
     {
-        var location = new Uri(
-            DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration");
+        var location = new Uri(IPText.Expand(
+            DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration"));
         // Keys are fetched too rarely to keep a connection. Proxy environment variables apply, as in Go.
         using var http = new HttpClient(new SocketsHttpHandler
         {
@@ -95,7 +95,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
     private Uri FindKeys(ClaimSet? document, Uri location) =>
         document?.FindText("issuer") is var named && named != Url
             ? throw new IOException($"expected the issuer \"{Url}\" in {location}, found \"{named}\"")
-        : Uri.TryCreate(document!.FindText("jwks_uri"), UriKind.Absolute, out Uri? keys)
+        : Uri.TryCreate(IPText.Expand(document!.FindText("jwks_uri") ?? ""), UriKind.Absolute, out Uri? keys)
             && keys.Scheme == Uri.UriSchemeHttps ? keys
         : throw new IOException($"expected a jwks_uri with https in {location}");
 }
