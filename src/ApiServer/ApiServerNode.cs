@@ -75,7 +75,7 @@ public sealed class ApiServerNode : IAsyncDisposable
         var node = new ApiServerNode(options, certificates);
         try
         {
-            node._core = await ApiServerCore.StartAsync(options, store, node._server, TimeProvider.System, logger);
+            node._core = await ApiServerCore.StartAsync(options, store, node._server, options.Time, logger);
             await node._server.StartAsync(node._core.Application, CancellationToken.None);
             await node._core.AnnounceAsync(node.EndPoint);
             node._renewal = new CertificateRenewal(certificates, node.KubeconfigPath, node.Address, logger);

@@ -111,6 +111,9 @@ public sealed record ApiServerOptions
     /// <summary>How many threads may work for one flow at a time.</summary>
     internal int ThreadsPerFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
 
+    /// <summary>For timestamps, tokens and timeouts. Sockets and the renewal of certificates keep real time.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>For names and uids in a simulation; null for cryptographic random numbers.</summary>
     internal IRandom? Random { get; init; }
 

@@ -179,6 +179,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Listen = _options.Listen,
         Certificates = certificates,
         DataDirectory = Directory,
+        Time = _context.Time,
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },

@@ -38,6 +38,15 @@ internal sealed class ControlPlaneHostTests : HostFixture
     }
 
     [Test]
+    public async Task Objects_AreDatedByTheHostsClock()
+    {
+        Clock.Advance(TimeSpan.FromDays(3));
+        await using ControlPlaneHost plane = await StartAsync(Options);
+        Namespace created = await plane.Admin.CreateAsync(new Namespace { Metadata = new() { Name = "dated" } });
+        Assert.That(created.Metadata.CreationTimestamp, Is.EqualTo(Clock.GetUtcNow()).Within(1).Seconds);
+    }
+
+    [Test]
     public async Task Start_AfterAFailedOne_FindsTheDirectoryFreeAndTheObjectsKept()
     {
         await using (ControlPlaneHost first = await StartAsync(Options))
