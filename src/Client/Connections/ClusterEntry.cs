@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using Keelson.Base.Codec;
 
 namespace Keelson.Client.Connections;
 
