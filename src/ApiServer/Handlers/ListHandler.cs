@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Handlers;
 
 /// <summary>
 /// Lists objects as of one revision. Values are read from the store. If the request has selectors and the watch cache
-/// has headers, only the matching objects are read.
+/// has an index, only the matching objects are read.
 /// </summary>
 internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResourceHandler
 {
@@ -26,23 +26,21 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
         }
 
         ListParameters parameters = read.Value;
-        string prefix = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
-        bool isCurrent = parameters is { IsExact: false, Continue: null };
         if (parameters.Version.Value > 0
             && await Freshness.WaitAsync(cacher, parameters.Version, call.Cancellation) is { } timedOut)
         {
             return timedOut;
         }
 
-        if (isCurrent && parameters.Selection is { IsEmpty: false, HasCustomFields: false }
-            && await SelectByHeadersAsync(call, kind, prefix, parameters.Selection) is { } selected)
-        {
-            var chosen = new SelectedObjects(storage, selected, call.Cancellation);
-            return await ListResponse.BeginAsync(call, kind, parameters, chosen);
-        }
-
-        return await ListResponse.BeginAsync(call, kind, parameters, Scan(call, prefix, parameters));
+        return await ListResponse.BeginAsync(call, kind, parameters, await OpenAsync(call, kind, parameters));
     }
+
+    /// <summary>Chooses between the index and a scan, for the objects in the request's namespace.</summary>
+    public async ValueTask<IObjectSource> OpenAsync(ApiCall call, ServedKind kind, ListParameters parameters) =>
+        parameters is { IsExact: false, Continue: null, Selection: { IsEmpty: false, HasCustomFields: false } }
+        && await SelectAsync(call, kind, parameters.Selection) is { } selected
+            ? new SelectedObjects(storage, selected, call.Cancellation)
+            : Scan(call, ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace), parameters);
 
     /// <summary>Decodes the present objects in the request's namespace that are selected.</summary>
     /// <param name="kind">Need not be the request's.</param>
@@ -51,11 +49,7 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
     public async ValueTask<ApiResult<List<KubernetesObject>>> ReadAsync(
         ApiCall call, ServedKind kind, SelectionPredicate selection, Func<KubernetesObject, KubernetesObject> keep)
     {
-        string prefix = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
-        IObjectSource source =
-            !selection.IsEmpty && await SelectByHeadersAsync(call, kind, prefix, selection) is { } selected
-                ? new SelectedObjects(storage, selected, call.Cancellation)
-                : Scan(call, prefix, new ListParameters(selection));
+        IObjectSource source = await OpenAsync(call, kind, new ListParameters(selection));
         var reader = new AttributesReader(kind.Description);
         List<KubernetesObject> all = [];
         while (source.HasMore)
@@ -98,15 +92,21 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
         return new ScannedObjects(pages);
     }
 
-    /// <summary>The objects that match by their headers; null if a scan is better, or there are no headers.</summary>
-    private async ValueTask<IndexSelection?> SelectByHeadersAsync(
-        ApiCall call, ServedKind kind, string prefix, SelectionPredicate selection)
+    /// <summary>The objects that match by the index; null if a scan is better, or there is no index.</summary>
+    private async ValueTask<IndexSelection?> SelectAsync(ApiCall call, ServedKind kind, SelectionPredicate selection)
     {
         SelectorIndex index = cacher.CacheOf(kind).Index;
+        var scope = WatchScope.Of(kind.Description, call.Info.Namespace, selection);
         if (index.Snapshot is null)
         {
-            index.StartBuilding(cacher.Stopping);
-            return null;
+            Task building = index.BuildOnceAsync(cacher.Stopping);
+            // After a restart, every node would scan all pods and nodes for its own.
+            if (!scope.IsNarrow || call.Info.Namespace.Length > 0)
+            {
+                return null;
+            }
+
+            await building.WaitAsync(call.Cancellation);
         }
 
         ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
@@ -115,16 +115,19 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
             return null;
         }
 
-        // The watch cache's revision is read first: headers are then at least as new.
+        // The watch cache's revision is read first: the index is then at least as new.
         Revision reached = cacher.Reached;
-        if (index.Snapshot is not { } snapshot)
+        if (index.SnapshotOf(scope) is not { } snapshot)
         {
             return null;
         }
 
         List<SelectorAttributes> entries = [];
-        snapshot.Collect(prefix, selection, entries);
-        return entries.Count <= Math.Max(ObjectStorage.KeysPerTxnMax, snapshot.Count / FewDivisor)
+        snapshot.Collect(
+            scope.IsNode ? ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace) : scope.Value,
+            selection,
+            entries);
+        return entries.Count <= Math.Max(ObjectStorage.KeysPerTxnMax, (index.Snapshot?.Count ?? 0) / FewDivisor)
             ? new IndexSelection(entries, snapshot.Revision > reached ? snapshot.Revision : reached)
             : null;
     }

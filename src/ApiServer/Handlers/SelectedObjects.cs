@@ -5,7 +5,7 @@ using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Handlers;
 
-/// <summary>Reads the objects whose headers matched.</summary>
+/// <summary>Reads the objects whose attributes matched.</summary>
 internal sealed class SelectedObjects(ObjectStorage storage, IndexSelection choice, CancellationToken cancellation)
     : IObjectSource
 {

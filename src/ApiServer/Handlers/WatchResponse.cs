@@ -1,9 +1,9 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
-using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Etcd;
 using Microsoft.AspNetCore.Http;
@@ -40,9 +40,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        bool isSingleScope = call.Info.Namespace.Length > 0 || !source.Kind.Description.IsNamespaced;
-        string? exact = Selection.Name is { } name && isSingleScope ? source.Prefix + name : null;
-        var watcher = new WatchSignal(source.Prefix, exact);
+        var watcher = new WatchSignal(source.Scope);
         source.Cache.Log.Register(watcher);
         try
         {
@@ -102,7 +100,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// <summary>Sends the existing objects as ADDED events. Returns false if the stream has ended.</summary>
     private async ValueTask<bool> SendExistingAsync(PipeWriter output, CancellationToken cancellation)
     {
-        ObjectPages pages = source.ReadExisting();
+        IObjectSource pages = await source.OpenExistingAsync();
         var reader = new AttributesReader(source.Kind.Description, Selection);
         while (pages.HasMore)
         {
@@ -129,7 +127,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     }
 
     /// <summary>Writes the next page; null on success.</summary>
-    private async ValueTask<StatusError?> WriteExistingAsync(ObjectPages pages, AttributesReader reader)
+    private async ValueTask<StatusError?> WriteExistingAsync(IObjectSource pages, AttributesReader reader)
     {
         ApiResult<RangeReply> read = await call.Turns.RunAsync(pages, static pages => pages.ReadNextAsync());
         using RangeReply? page = read.Value;
@@ -138,7 +136,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         foreach (StoredValue stored in own.Value?.Values ?? [])
         {
             var value = new StoredObject(source.Kind, stored.Value, stored.ModRevision);
-            if (Selection.IsEmpty || Selection.Matches(reader.Read(Encoding.UTF8.GetString(stored.Key.Span), value)))
+            if (Selection.IsEmpty || pages.IsSelected
+                || Selection.Matches(reader.Read(Encoding.UTF8.GetString(stored.Key.Span), value)))
             {
                 Encoder.TryWrite(stored.Key, value, "ADDED");
             }
@@ -202,8 +201,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         // An object that becomes unreadable is not reported as deleted: controllers would delete what belongs to it.
         if (isWanted)
         {
-            Encoder.TryWrite(
-                storeEvent.Change.Current.Key, storeEvent.ObjectOf(source.Kind), wasWanted ? "MODIFIED" : "ADDED");
+            TryWrite(storeEvent, storeEvent.ObjectOf(source.Kind), wasWanted ? "MODIFIED" : "ADDED");
         }
         else if (wasWanted && storeEvent.Attributes is not { IsUnreadable: true })
         {
@@ -216,11 +214,36 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     {
         ReadOnlyMemory<byte> key = storeEvent.Change.Current.Key;
         StoredObject last = storeEvent.PreviousOf(source.Kind);
-        if (storeEvent.PreviousAttributes is { IsUnreadable: true } || !Encoder.TryWrite(key, last, "DELETED"))
+        if (storeEvent.PreviousAttributes is { IsUnreadable: true } || !TryWrite(storeEvent, last, "DELETED"))
         {
             KubernetesObject named = source.Kind.Codec.Salvage(new StoredValue { Key = key });
             Encoder.TryWrite(key, last with { Value = StorageCodec.Encode(named) }, "DELETED");
         }
+    }
+
+    /// <summary>Copies the frame if another watch has encoded it. False if the object cannot be decoded.</summary>
+    private bool TryWrite(StoreEvent storeEvent, in StoredObject value, string type)
+    {
+        if (Serializer.SharedFormat is not { } format)
+        {
+            return Encoder.TryWrite(storeEvent.Change.Current.Key, value, type);
+        }
+
+        var key = new FrameKey(storeEvent, type, source.Kind.Description, format);
+        if (source.Cacher.Frames.Find(key) is { } frame)
+        {
+            _frames.Write(frame);
+            return true;
+        }
+
+        int start = _frames.Length;
+        bool isWritten = Encoder.TryWrite(storeEvent.Change.Current.Key, value, type);
+        if (isWritten)
+        {
+            source.Cacher.Frames.Add(key, _frames.Written[start..].ToArray());
+        }
+
+        return isWritten;
     }
 
     /// <summary>After the regular interval, or shortly before the end.</summary>
@@ -240,7 +263,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
 
         FlushResult flushed = await output.WriteAsync(_frames.WrittenMemory, cancellation);
-        _frames.Clear();
+        _frames.Release();
         return !flushed.IsCompleted;
     }
 }

@@ -13,16 +13,6 @@ namespace Keelson.ApiServer.Handlers;
 internal sealed class WatchSource(
     ObjectStorage storage, Cacher cacher, ServedKind kind, ApiCall call, SelectionPredicate selection)
 {
-    /// <summary>Limit of concurrent reads of the store's history, which are expensive.</summary>
-    private const int HistoryReadsMax = 32;
-
-    /// <summary>
-    /// Progress notifications are needed because no event may come to show that the watch has caught up.
-    /// </summary>
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
-
-    private static readonly SemaphoreSlim HistoryReads = new(HistoryReadsMax);
-
     private readonly List<StoreEvent> _events = [];
 
     /// <summary>
@@ -39,17 +29,20 @@ internal sealed class WatchSource(
 
     public string Prefix { get; } = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
 
+    public WatchScope Scope { get; } = WatchScope.Of(kind.Description, call.Info.Namespace, selection);
+
     /// <summary>The events of the last read.</summary>
     public IReadOnlyList<StoreEvent> Events => _events;
 
-    /// <summary>The last read found nothing, in any namespace.</summary>
+    /// <summary>The last read found nothing in the log.</summary>
     public bool IsIdle { get; private set; }
 
     /// <summary>All events up to this revision were read.</summary>
     public Revision Position { get; set; }
 
     /// <summary>Reads all existing objects in pages; afterwards the watch continues at the pages' revision.</summary>
-    public ObjectPages ReadExisting() => new(storage, Prefix) { Cancellation = call.Cancellation, Turns = call.Turns };
+    public ValueTask<IObjectSource> OpenExistingAsync() =>
+        new ListHandler(storage, cacher).OpenAsync(call, kind, new ListParameters(selection));
 
     /// <summary>Reads the next events. Returns an error if the watch cannot continue.</summary>
     public async ValueTask<StatusError?> ReadAsync()
@@ -57,20 +50,18 @@ internal sealed class WatchSource(
         _events.Clear();
         // The watch cache's revision is read first: the log has at least all events up to it.
         Revision reached = cacher.Reached;
-        if (Cache.Log.Collect(Position, reached, _events) is { } position)
-        {
-            Position = position;
-        }
-        else if (await ReadHistoryAsync() is { } error)
+        Revision? position = Cache.Log.Collect(Scope, Position, reached, _events);
+        Position = position ?? Position;
+        if (position is null && await ReadHistoryAsync() is { } error)
         {
             return error;
         }
 
-        IsIdle = _events.Count == 0;
+        IsIdle = position is not null && _events.Count == 0;
         return await DecryptEventsAsync() ?? (_ownReader is null ? null : await CopyEventsAsync());
     }
 
-    /// <summary>Makes sure that an event has the headers that the selectors need.</summary>
+    /// <summary>Makes sure that an event has the attributes that the selectors need.</summary>
     public void ReadAttributes(StoreEvent storeEvent)
     {
         if (_ownReader is null)
@@ -141,47 +132,14 @@ internal sealed class WatchSource(
     /// <summary>Reads a piece of the store's history, or finds that nothing happened until the log begins.</summary>
     private async ValueTask<StatusError?> ReadHistoryAsync()
     {
-        await HistoryReads.WaitAsync(call.Cancellation);
-        try
+        var request = new CatchUpRequest(Scope, Position);
+        if (await Cache.CatchUp.ReadAsync(request, call.Cancellation, cacher.Stopping) is { } error)
         {
-            byte[] prefix = System.Text.Encoding.UTF8.GetBytes(Cache.Log.Prefix);
-            bool isCreated = false;
-            await foreach (WatchReply batch in storage.WatchAsync(
-                prefix, Position, ProgressInterval, call.Cancellation))
-            {
-                if (batch.End is { } end)
-                {
-                    return end == EtcdErrors.Compacted
-                        ? StatusErrors.Expired(
-                            $"too old resource version: {Position.Value} ({batch.CompactRevision.Value})")
-                        : StorageErrors.Of(end);
-                }
-
-                if (batch.Events.Count > 0)
-                {
-                    _events.AddRange(
-                        batch.Events.Select(change => new StoreEvent(change).DecryptNow(storage.Transformer)));
-                    Position = _events[^1].Revision;
-                    return _events.Exists(storeEvent => storeEvent.LacksPrevious)
-                        ? StatusErrors.Expired($"too old resource version: {Position.Value}")
-                        : null;
-                }
-
-                // The first reply only confirms the watch. Later ones without events report its progress.
-                if (isCreated && batch.Header.Revision >= Cache.Log.CompleteAfter)
-                {
-                    Position = batch.Header.Revision;
-                    return null;
-                }
-
-                isCreated = true;
-            }
-
-            return null;
+            return error;
         }
-        finally
-        {
-            HistoryReads.Release();
-        }
+
+        _events.AddRange(request.Events);
+        Position = request.Position;
+        return null;
     }
 }

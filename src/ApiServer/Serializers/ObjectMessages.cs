@@ -15,5 +15,6 @@ internal sealed class ObjectMessages : MessageSource
         _json.Clear();
         value.Kind.Codec.Serve(new JsonWriter(_json), value.Value.Span, value.Revision);
         ObjectProtobuf.Convert(message, value.Kind.Description, _json.Written);
+        _json.Release();
     }
 }

@@ -42,6 +42,8 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
     public override string StreamContentType => $"{MediaRange.Protobuf};stream=watch";
 
+    public override string? SharedFormat => source is ObjectMessages ? MediaRange.Protobuf : null;
+
     public override long BufferedBytes => _items.Length;
 
     public override bool IsStreamed => _mode == ListMode.Streaming;
@@ -166,6 +168,9 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
         BinaryPrimitives.WriteInt32BigEndian(output.GetSpan(sizeof(int)), _items.Length);
         output.Advance(sizeof(int));
         Copy(_items.Written, output);
+        // Most watches are idle most of the time.
+        _items.Release();
+        _document.Release();
     }
 
     private void Drain(PooledBuffer output)

@@ -14,6 +14,12 @@ internal abstract class Serializer
     /// <summary>Of a watch response.</summary>
     public virtual string StreamContentType => ContentType;
 
+    /// <summary>
+    /// Serializers with the same value write the same bytes for an event, and share them. Null if the bytes depend on
+    /// the request, or are only a copy of the stored value.
+    /// </summary>
+    public virtual string? SharedFormat => null;
+
     /// <summary>Parts of a list can be sent before the list is complete.</summary>
     public virtual bool IsStreamed => true;
 

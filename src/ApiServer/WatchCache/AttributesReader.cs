@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.WatchCache;
 /// <summary>
 /// Extracts labels and selectable fields from a stored object without decoding the rest. Not thread-safe.
 /// </summary>
-/// <param name="selection">Null for the headers that all requests share.</param>
+/// <param name="selection">Null for the attributes that all requests share.</param>
 internal sealed class AttributesReader(KindDescription kind, SelectionPredicate? selection = null)
 {
     private readonly SelectableField[] _fields =

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// Follows the store with a single watch for all clients. Keeps the latest events for watches, and headers for label
+/// Follows the store with a single watch for all clients. Keeps the latest events for watches, and attributes for label
 /// and field selectors, but no objects.
 /// </summary>
 /// <remarks>
@@ -46,13 +46,15 @@ internal sealed class Cacher : IAsyncDisposable
             new LateObjects(storage, _applyLock, (cache, storeEvent) => _listeners.Apply(cache.Kind, storeEvent), time);
         _caches = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
             group => group.Key,
-            group => new KindCache(group.First(), new EventLog(group.Key, default), storage));
+            group => new KindCache(group.First(), storage, default));
     }
 
     /// <summary>
     /// Memory for events. Watches that resume before the oldest one read the store's history instead.
     /// </summary>
     public required long WindowBytesMax { get; init; }
+
+    public FrameCache Frames { get; } = new();
 
     /// <summary>Every event up to this revision is in the logs.</summary>
     public Revision Reached => new(Volatile.Read(ref _reached));
@@ -67,7 +69,7 @@ internal sealed class Cacher : IAsyncDisposable
     public long Now => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>
-    /// The events of a kind. A kind that is new to the watch cache gets a feed that begins at the present revision.
+    /// The events of a kind. A kind that is new to the watch cache gets a log that begins at the present revision.
     /// </summary>
     public KindCache CacheOf(ServedKind kind)
     {
@@ -76,7 +78,7 @@ internal sealed class Cacher : IAsyncDisposable
     }
 
     /// <summary>
-    /// Drops the feeds of kinds that are not in the set, and wakes watches so that they check whether their kind is
+    /// Drops the caches of kinds that are not in the set, and wakes watches so that they check whether their kind is
     /// still served.
     /// </summary>
     public void Keep(ServedKinds kinds)
@@ -197,7 +199,7 @@ internal sealed class Cacher : IAsyncDisposable
 
     private KindCache AddCache(ServedKind kind, string prefix)
     {
-        // No batch is being distributed now, so the feed will get every event after the watch cache's revision.
+        // No batch is being distributed now, so the log will get every event after the watch cache's revision.
         lock (_applyLock)
         {
             if (_caches.TryGetValue(prefix, out KindCache? cache))
@@ -205,7 +207,7 @@ internal sealed class Cacher : IAsyncDisposable
                 return cache;
             }
 
-            cache = new KindCache(kind, new EventLog(prefix, Reached), _storage);
+            cache = new KindCache(kind, _storage, Reached);
             if (!kind.IsWithdrawn)
             {
                 _caches = new(_caches) { [prefix] = cache };
@@ -251,9 +253,9 @@ internal sealed class Cacher : IAsyncDisposable
         }
 
         Publish(batch.Events.Count == 0 ? batch.Header.Revision : batch.Events[^1].Current.ModRevision);
-        foreach ((KindCache cache, List<StoreEvent> events) in byCache)
+        foreach (KindCache cache in byCache.Keys)
         {
-            events.ForEach(cache.Log.Wake);
+            cache.Log.WakeConcerned();
         }
     }
 

@@ -1,74 +1,33 @@
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// The latest events below a key prefix, in order. Only the watch cache adds and removes events; any number of watches
-/// read.
+/// The latest events of a kind. Each watched scope has a ring with its share of them, so an event costs nothing for the
+/// watches of other scopes, and a watch stays current however many of their events are dropped.
 /// </summary>
-/// <remarks>
-/// Invariant: the log has every event after <see cref="CompleteAfter"/> up to the watch cache's revision.
-/// </remarks>
+/// <remarks>Only the watch cache adds and removes events; any number of watches read.</remarks>
 internal sealed class EventLog
 {
-    /// <summary>
-    /// A watch that fell behind reads its backlog in pieces of this size, so that it needs little memory.
-    /// </summary>
-    private const int PieceBytesMax = 64 << 10;
-
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, List<WatchSignal>> _byKey = [];
-    private StoreEvent[] _ring = new StoreEvent[16];
-    private WatchSignal[] _watchers = [];
-    private long _first;
-    private long _next;
+    private readonly SelectorIndex _index;
+    private readonly ScopeMap<EventRing> _rings;
+    private readonly EventRing _all;
+    private readonly HashSet<EventRing> _changed = [];
 
-    public EventLog(string prefix, Revision completeAfter)
+    public EventLog(SelectorIndex index, Revision completeAfter)
     {
-        Prefix = prefix;
-        CompleteAfter = completeAfter;
+        (_index, _rings, _all) = (index, new(index), new(completeAfter));
+        _rings.Add(new WatchScope(index.Prefix), _all);
     }
 
-    /// <summary>"/registry/pods/".</summary>
-    public string Prefix { get; }
+    /// <summary>The log has every event after this revision, up to the watch cache's.</summary>
+    public Revision CompleteAfter => _all.CompleteAfter;
 
-    public Revision CompleteAfter { get; private set; }
-
-    /// <summary>Reads the events after a revision, up to the size of one piece.</summary>
-    /// <param name="after">The last revision that the watch has.</param>
-    /// <param name="reached">The watch cache's revision, read before the call.</param>
-    /// <param name="into">Receives the events.</param>
-    /// <returns>The revision that the watch has then; null if events after its revision were already dropped.</returns>
-    public Revision? Collect(Revision after, Revision reached, List<StoreEvent> into)
+    /// <inheritdoc cref="EventRing.Collect"/>
+    public Revision? Collect(WatchScope scope, Revision after, Revision reached, List<StoreEvent> into)
     {
         lock (_lock)
         {
-            if (after < CompleteAfter)
-            {
-                return null;
-            }
-
-            int bytes = 0;
-            Revision last = after;
-            for (long index = FindAfter(after); index < _next; index++)
-            {
-                StoreEvent storeEvent = At(index);
-                // The watch cache may still be adding events of this revision.
-                if (storeEvent.Revision > reached)
-                {
-                    break;
-                }
-
-                // A watch resumes after a revision, so a piece never ends between two events of the same revision.
-                if (bytes >= PieceBytesMax && storeEvent.Revision > last)
-                {
-                    return last;
-                }
-
-                into.Add(storeEvent);
-                bytes += storeEvent.Bytes;
-                last = storeEvent.Revision;
-            }
-
-            return last > reached ? last : reached;
+            return _rings.Find(scope)!.Collect(after, reached, into);
         }
     }
 
@@ -76,53 +35,41 @@ internal sealed class EventLog
     {
         lock (_lock)
         {
-            if (_next - _first == _ring.Length)
+            foreach (EventRing ring in _rings.ConcernedBy(storeEvent))
             {
-                Grow();
+                ring.Add(storeEvent);
+                _changed.Add(ring);
             }
-
-            At(_next++) = storeEvent;
         }
     }
 
-    /// <summary>Drops the oldest event.</summary>
+    /// <inheritdoc cref="EventRing.RemoveFirst"/>
     public void RemoveFirst()
     {
         lock (_lock)
         {
-            CompleteAfter = At(_first).Revision;
-            At(_first++) = null!;
+            _rings.ConcernedBy(_all[0]).ForEach(static ring => ring.RemoveFirst());
         }
     }
 
-    /// <summary>Drops all events, because some after them were missed.</summary>
+    /// <inheritdoc cref="EventRing.Reset"/>
     public void Reset(Revision completeAfter)
     {
         lock (_lock)
         {
-            Array.Clear(_ring);
-            _first = _next;
-            CompleteAfter = completeAfter;
+            foreach (EventRing ring in _rings.Values)
+            {
+                ring.Reset(completeAfter);
+            }
         }
     }
 
-    /// <summary>Registers a watcher to be woken by events under its prefix.</summary>
+    /// <summary>From now on the watcher's scope can be read, and its events wake the watcher.</summary>
     public void Register(WatchSignal watcher)
     {
         lock (_lock)
         {
-            if (watcher.ExactKey is not { } key)
-            {
-                _watchers = [.. _watchers, watcher];
-                return;
-            }
-
-            if (!_byKey.TryGetValue(key, out List<WatchSignal>? sharing))
-            {
-                _byKey.Add(key, sharing = []);
-            }
-
-            sharing.Add(watcher);
+            (_rings.Find(watcher.Scope) ?? AddRing(watcher.Scope)).Watchers.Add(watcher);
         }
     }
 
@@ -130,78 +77,64 @@ internal sealed class EventLog
     {
         lock (_lock)
         {
-            if (watcher.ExactKey is not { } key)
+            EventRing ring = _rings.Find(watcher.Scope)!;
+            ring.Watchers.Remove(watcher);
+            if (ring.Watchers.Count == 0 && ring != _all)
             {
-                _watchers = Array.FindAll(_watchers, other => other != watcher);
-            }
-            else if (_byKey[key] is var sharing && sharing.Remove(watcher) && sharing.Count == 0)
-            {
-                _byKey.Remove(key);
+                _rings.Remove(watcher.Scope);
             }
         }
     }
 
-    /// <summary>Wakes the watchers that an event may concern.</summary>
-    public void Wake(StoreEvent storeEvent)
+    /// <summary>Wakes the watchers of the events that were added since the last call.</summary>
+    public void WakeConcerned()
     {
-        string key = storeEvent.KeyText;
         lock (_lock)
         {
-            foreach (WatchSignal watcher in _watchers)
-            {
-                if (key.StartsWith(watcher.Prefix, StringComparison.Ordinal))
-                {
-                    watcher.Wake();
-                }
-            }
-
-            if (_byKey.TryGetValue(key, out List<WatchSignal>? sharing))
-            {
-                sharing.ForEach(static watcher => watcher.Wake());
-            }
+            ForEach(_changed, static watcher => watcher.Wake());
+            _changed.Clear();
         }
     }
 
     /// <summary>Wakes the watchers whose deadline has passed.</summary>
-    public void WakeDue(long now) => ForEach(watcher => watcher.WakeIfDue(now));
+    public void WakeDue(long now) => ForEach(_rings.Values, watcher => watcher.WakeIfDue(now));
 
-    public void WakeAll() => ForEach(static watcher => watcher.Wake());
+    public void WakeAll() => ForEach(_rings.Values, static watcher => watcher.Wake());
 
-    private void ForEach(Action<WatchSignal> action)
+    private EventRing AddRing(WatchScope scope)
+    {
+        var ring = new EventRing(CompleteAfter);
+        var alone = new ScopeMap<EventRing>(_index);
+        alone.Add(scope, ring);
+        for (int index = 0; index < _all.Count; index++)
+        {
+            if (alone.ConcernedBy(_all[index]).Count > 0)
+            {
+                ring.Add(_all[index]);
+            }
+        }
+
+        _rings.Add(scope, ring);
+        // The watch cache may not have published the last of these events yet.
+        if (_changed.Count > 0)
+        {
+            _changed.Add(ring);
+        }
+
+        return ring;
+    }
+
+    private void ForEach(IEnumerable<EventRing> rings, Action<WatchSignal> action)
     {
         lock (_lock)
         {
-            Array.ForEach(_watchers, action);
-            foreach (List<WatchSignal> sharing in _byKey.Values)
+            foreach (EventRing ring in rings)
             {
-                sharing.ForEach(action);
+                foreach (WatchSignal watcher in ring.Watchers)
+                {
+                    action(watcher);
+                }
             }
         }
-    }
-
-    private ref StoreEvent At(long index) => ref _ring[index & (_ring.Length - 1)];
-
-    private long FindAfter(Revision revision)
-    {
-        long low = _first;
-        long high = _next;
-        while (low < high)
-        {
-            long middle = low + ((high - low) / 2);
-            (low, high) = At(middle).Revision > revision ? (low, middle) : (middle + 1, high);
-        }
-
-        return low;
-    }
-
-    private void Grow()
-    {
-        var larger = new StoreEvent[_ring.Length * 2];
-        for (long index = _first; index < _next; index++)
-        {
-            larger[index & (larger.Length - 1)] = At(index);
-        }
-
-        _ring = larger;
     }
 }

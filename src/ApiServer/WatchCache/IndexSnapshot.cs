@@ -1,8 +1,8 @@
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// The headers of a kind's objects as of one revision, sorted by key. Immutable: a change copies one leaf and the list
-/// of leaves.
+/// The attributes of a kind's objects as of one revision, sorted by key. Immutable: a change copies one leaf and the
+/// list of leaves.
 /// </summary>
 internal sealed class IndexSnapshot
 {
@@ -10,33 +10,40 @@ internal sealed class IndexSnapshot
 
     private readonly SelectorAttributes[][] _leaves;
 
-    private IndexSnapshot(Revision revision, SelectorAttributes[][] leaves)
+    private IndexSnapshot(Revision revision, SelectorAttributes[][] leaves, int count)
     {
         Revision = revision;
         _leaves = leaves;
+        Count = count;
     }
+
+    public static IndexSnapshot Empty { get; } = Of(default, []);
 
     /// <summary>All changes up to this revision are included.</summary>
     public Revision Revision { get; }
 
-    public int Count => _leaves.Sum(leaf => leaf.Length);
+    public int Count { get; }
 
-    /// <param name="revision">The revision of the headers.</param>
+    /// <param name="revision">The revision of the attributes.</param>
     /// <param name="entries">Sorted by key.</param>
     public static IndexSnapshot Of(Revision revision, IEnumerable<SelectorAttributes> entries)
     {
         SelectorAttributes[][] leaves = [.. entries.Chunk(LeafMax / 2)];
-        return new IndexSnapshot(revision, leaves.Length == 0 ? [[]] : leaves);
+        return new IndexSnapshot(revision, leaves.Length == 0 ? [[]] : leaves, leaves.Sum(static leaf => leaf.Length));
     }
 
-    /// <summary>The same headers at a later revision without changes.</summary>
-    public IndexSnapshot At(Revision revision) => revision > Revision ? new IndexSnapshot(revision, _leaves) : this;
+    /// <summary>The same attributes at a later revision without changes.</summary>
+    public IndexSnapshot At(Revision revision) =>
+        revision > Revision ? new IndexSnapshot(revision, _leaves, Count) : this;
+
+    public SelectorAttributes? Find(string key) =>
+        _leaves[FindLeaf(key)] is var leaf && Find(leaf, key) is >= 0 and var index ? leaf[index] : null;
 
     public IndexSnapshot With(SelectorAttributes attributes, Revision revision)
     {
         int leaf = FindLeaf(attributes.Key);
         int index = Find(_leaves[leaf], attributes.Key);
-        SelectorAttributes[] old = _leaves[leaf];
+        ReadOnlySpan<SelectorAttributes> old = _leaves[leaf];
         return Replace(revision, leaf, index >= 0
             ? [.. old[..index], attributes, .. old[(index + 1)..]]
             : [.. old[..~index], attributes, .. old[~index..]]);
@@ -51,7 +58,7 @@ internal sealed class IndexSnapshot
             : Replace(revision, leaf, [.. _leaves[leaf][..index], .. _leaves[leaf][(index + 1)..]]);
     }
 
-    /// <summary>Adds the headers that match a prefix and a selection.</summary>
+    /// <summary>Adds the attributes that match a prefix and a selection.</summary>
     public void Collect(string prefix, SelectionPredicate selection, List<SelectorAttributes> into)
     {
         for (int leaf = FindLeaf(prefix); leaf < _leaves.Length; leaf++)
@@ -122,6 +129,7 @@ internal sealed class IndexSnapshot
         SelectorAttributes[][] parts = changed.Length > LeafMax ? [changed[..(LeafMax / 2)], changed[(LeafMax / 2)..]]
             : changed.Length == 0 && _leaves.Length > 1 ? []
             : [changed];
-        return new IndexSnapshot(revision, [.. _leaves[..leaf], .. parts, .. _leaves[(leaf + 1)..]]);
+        int count = Count + changed.Length - _leaves[leaf].Length;
+        return new IndexSnapshot(revision, [.. _leaves.AsSpan(..leaf), .. parts, .. _leaves.AsSpan(leaf + 1)], count);
     }
 }

@@ -4,14 +4,24 @@ using Keelson.ApiServer.Storage;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>The watch cache's data for the objects below one prefix.</summary>
-internal sealed class KindCache(ServedKind kind, EventLog log, ObjectStorage storage)
+internal sealed class KindCache
 {
+    public KindCache(ServedKind kind, ObjectStorage storage, Revision completeAfter)
+    {
+        Kind = kind;
+        Index = new SelectorIndex(kind, storage);
+        Log = new EventLog(Index, completeAfter);
+        CatchUp = new WatchCatchUp(storage, Index, Log);
+    }
+
     /// <summary>One of the served kinds whose objects these are.</summary>
-    public ServedKind Kind { get; set; } = kind;
+    public ServedKind Kind { get; set; }
 
-    public EventLog Log => log;
+    public SelectorIndex Index { get; }
 
-    public SelectorIndex Index { get; } = new(kind, log, storage);
+    public EventLog Log { get; }
+
+    public WatchCatchUp CatchUp { get; }
 
     public void Reset(Revision completeAfter)
     {

@@ -23,14 +23,17 @@ internal sealed class SelectionPredicate
     public bool IsEmpty => _labels.Length + _fields.Length == 0;
 
     /// <summary>
-    /// It asks for fields of a custom kind. Those differ between versions, so the headers that all requests share do
+    /// It asks for fields of a custom kind. Those differ between versions, so the attributes that all requests share do
     /// not have them.
     /// </summary>
     public bool HasCustomFields { get; private init; }
 
     /// <summary>The name that the field selector requires; else null.</summary>
-    public string? Name => Array.Find(_fields, each => each is { Index: NameIndex, Requirement.IsEqual: true })
-        .Requirement?.Value;
+    public string? Name => ValueOf(NameIndex);
+
+    /// <summary>The value that the selector requires of a selectable field; else null.</summary>
+    public string? ValueOf(int? index) =>
+        Array.Find(_fields, selected => selected.Index == index && selected.Requirement.IsEqual).Requirement?.Value;
 
     /// <exception cref="FormatException">
     /// The selector is invalid, or uses a field that cannot be selected for this kind.

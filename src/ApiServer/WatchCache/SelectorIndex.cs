@@ -7,14 +7,16 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// Headers (key, labels, selectable fields) of all objects below a prefix. The first request with a selector starts
+/// Attributes (key, labels, selectable fields) of all objects below a prefix. The first request with a selector starts
 /// building them; until they are ready, selectors read the objects themselves. Afterwards the watch cache keeps them up
 /// to date.
 /// </summary>
-internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage storage)
+internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
 {
     private readonly Lock _lock = new();
     private readonly AttributesReader _reader = new(kind.Description);
+    private readonly int? _nodeField = WatchScope.NodeFieldOf(kind.Description);
+    private Dictionary<string, IndexSnapshot> _byNode = [];
     private volatile IndexSnapshot? _snapshot;
     private List<StoreEvent>? _pending;
     private Task _building = Task.CompletedTask;
@@ -22,8 +24,35 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
     /// <summary>Null until the index is built.</summary>
     public IndexSnapshot? Snapshot => _snapshot;
 
-    /// <summary>Starts building the index, unless that was done.</summary>
-    public void StartBuilding(CancellationToken cancellation)
+    /// <summary>"/registry/pods/".</summary>
+    public string Prefix { get; } = ObjectKeys.PrefixOf(kind.Description);
+
+    /// <summary>A snapshot with at least the objects of a scope; null until the index is built.</summary>
+    public IndexSnapshot? SnapshotOf(WatchScope scope)
+    {
+        lock (_lock)
+        {
+            return scope.IsNode && _snapshot is { } all ? OfNode(scope.Value).At(all.Revision) : _snapshot;
+        }
+    }
+
+    /// <summary>The node of an event's object before and after it; null if that cannot be told.</summary>
+    public (string Before, string After)? NodesOf(StoreEvent storeEvent)
+    {
+        if (storeEvent.IsEncrypted || storeEvent.WasEncrypted)
+        {
+            return null;
+        }
+
+        ReadAttributes(storeEvent);
+        SelectorAttributes? before = storeEvent.PreviousAttributes ?? storeEvent.Attributes;
+        return before is { IsUnreadable: false }
+            ? (NodeOf(before), NodeOf(storeEvent.IsDelete ? before : storeEvent.Attributes!))
+            : null;
+    }
+
+    /// <summary>Starts building the index, unless that was done. It may end without a snapshot.</summary>
+    public Task BuildOnceAsync(CancellationToken cancellation)
     {
         lock (_lock)
         {
@@ -32,10 +61,12 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
                 _pending = [];
                 _building = BuildAsync(cancellation);
             }
+
+            return _building;
         }
     }
 
-    /// <summary>Reads the headers of an event's object before and after the change.</summary>
+    /// <summary>Reads the attributes of an event's object before and after the change.</summary>
     public void ReadAttributes(StoreEvent storeEvent)
     {
         lock (_lock)
@@ -90,6 +121,11 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
         foreach (StoreEvent storeEvent in events.Where(storeEvent => storeEvent.Revision > known))
         {
             storeEvent.ReadAttributes(kind, _reader);
+            if (_nodeField is not null)
+            {
+                ApplyToNodes(snapshot.Find(storeEvent.KeyText), storeEvent);
+            }
+
             snapshot = storeEvent.Attributes is { } attributes
                 ? snapshot.With(attributes, storeEvent.Revision)
                 : snapshot.Without(storeEvent.KeyText, storeEvent.Revision);
@@ -97,6 +133,24 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
 
         return snapshot;
     }
+
+    private void ApplyToNodes(SelectorAttributes? before, StoreEvent storeEvent)
+    {
+        if (before is not null && _byNode.Remove(NodeOf(before), out IndexSnapshot? former)
+            && former.Without(before.Key, storeEvent.Revision) is { Count: > 0 } rest)
+        {
+            _byNode[NodeOf(before)] = rest;
+        }
+
+        if (storeEvent.Attributes is { } after)
+        {
+            _byNode[NodeOf(after)] = OfNode(NodeOf(after)).With(after, storeEvent.Revision);
+        }
+    }
+
+    private string NodeOf(SelectorAttributes attributes) => attributes.Fields[_nodeField!.Value];
+
+    private IndexSnapshot OfNode(string node) => _byNode.GetValueOrDefault(node) ?? IndexSnapshot.Empty;
 
     private async Task BuildAsync(CancellationToken cancellation)
     {
@@ -119,7 +173,7 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
     {
         var reader = new AttributesReader(kind.Description);
         List<SelectorAttributes> entries = [];
-        var pages = new ObjectPages(storage, log.Prefix) { Cancellation = cancellation };
+        var pages = new ObjectPages(storage, Prefix) { Cancellation = cancellation };
         while (pages.HasMore)
         {
             ApiResult<RangeReply> page = await pages.ReadNextAsync();
@@ -142,6 +196,8 @@ internal sealed class SelectorIndex(ServedKind kind, EventLog log, ObjectStorage
         {
             if (_pending is { } pending)
             {
+                _byNode = _nodeField is null ? [] : entries.GroupBy(NodeOf)
+                    .ToDictionary(static node => node.Key, node => IndexSnapshot.Of(pages.Revision, node));
                 _snapshot = Advance(IndexSnapshot.Of(pages.Revision, entries), pending);
             }
         }

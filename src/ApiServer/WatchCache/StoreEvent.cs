@@ -99,7 +99,7 @@ internal sealed class StoreEvent
                 before is null ? null : before with { Value = previous.Value }));
     }
 
-    /// <summary>Reads both headers. Safe for concurrent callers, which compute the same.</summary>
+    /// <summary>Reads the attributes before and after. Safe for concurrent callers, which compute the same.</summary>
     public void ReadAttributes(ServedKind kind, AttributesReader reader)
     {
         if (IsEncrypted || WasEncrypted)

@@ -5,9 +5,7 @@ namespace Keelson.ApiServer.WatchCache;
 /// <summary>
 /// The signal that a watch waits for. Several events before the watch reads cause one wake-up. Only one task may wait.
 /// </summary>
-/// <param name="prefix">Prefix of the keys that the watch covers.</param>
-/// <param name="exactKey">The only key that the watch covers; null for a collection.</param>
-internal sealed class WatchSignal(string prefix, string? exactKey) : IValueTaskSource
+internal sealed class WatchSignal(WatchScope scope) : IValueTaskSource
 {
     private readonly Lock _lock = new();
     private ManualResetValueTaskSourceCore<bool> _source = new() { RunContinuationsAsynchronously = true };
@@ -15,9 +13,7 @@ internal sealed class WatchSignal(string prefix, string? exactKey) : IValueTaskS
     private bool _isWoken;
     private long _due = long.MaxValue;
 
-    public string Prefix => prefix;
-
-    public string? ExactKey => exactKey;
+    public WatchScope Scope => scope;
 
     public void Wake()
     {

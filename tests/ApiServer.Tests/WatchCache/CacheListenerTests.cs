@@ -107,10 +107,10 @@ public sealed class CacheListenerTests
 
     // What the watch cache missed is in the store's history, and no event tells them so.
     [Test]
-    public async Task Watches_OfAHubThatBeginsAnew_AreWoken()
+    public async Task Watches_OfACacheThatBeginsAnew_AreWoken()
     {
         EventLog log = _cacher.CacheOf(_server.Kinds.Current.Find("", "v1", "pods")!).Log;
-        var watch = new WatchSignal(log.Prefix, exactKey: null);
+        var watch = new WatchSignal(new WatchScope("/registry/pods/"));
         log.Register(watch);
         Task woken = watch.WaitAsync(long.MaxValue).AsTask();
         _store.Interrupt(EtcdErrors.Compacted);
@@ -119,13 +119,13 @@ public sealed class CacheListenerTests
 
     // A lease deletes many objects in one revision.
     [Test]
-    public async Task Headers_OfObjectsDeletedAtOnce_AreDropped()
+    public async Task IndexEntries_OfObjectsDeletedAtOnce_AreDropped()
     {
         _store.Interrupt(EtcdErrors.ServerStopped);
         await PutAsync("/registry/events/a/1", "{}");
         await PutAsync("/registry/events/a/2", "{}");
         SelectorIndex index = _cacher.CacheOf(_server.Kinds.Current.Find("", "v1", "events")!).Index;
-        index.StartBuilding(CancellationToken.None);
+        await index.BuildOnceAsync(CancellationToken.None);
         Assert.That(SpinWait.SpinUntil(() => index.Snapshot?.Count == 2, TestTimeout), Is.True);
 
         RpcResult<DeleteRangeReply> deleted = await _server.Store.DeleteRangeAsync(

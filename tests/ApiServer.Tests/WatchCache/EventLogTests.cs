@@ -1,7 +1,9 @@
 using System.Text;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Tests.WatchCache;
 
@@ -11,6 +13,7 @@ public sealed class EventLogTests
     private const int ValueBytes = 10_000;
 
     private static readonly Revision Begin = new(10);
+    private static readonly WatchScope All = new("/registry/pods/");
 
     [Test]
     public void Collect_MuchAtOnce_ComesInPiecesThatLeaveNothingOut()
@@ -22,7 +25,7 @@ public sealed class EventLogTests
         while (position < new Revision(200))
         {
             List<StoreEvent> piece = [];
-            position = log.Collect(position, new Revision(200), piece)!.Value;
+            position = log.Collect(All, position, new Revision(200), piece)!.Value;
             Assert.That(piece, Has.Count.LessThanOrEqualTo(10));
             seen.AddRange(piece.Select(happened => happened.Revision.Value));
         }
@@ -35,7 +38,7 @@ public sealed class EventLogTests
     {
         EventLog log = Fill([11, .. Enumerable.Repeat(12L, 50), 13]);
         List<StoreEvent> piece = [];
-        Assert.That(log.Collect(Begin, new Revision(13), piece), Is.EqualTo(new Revision(12)));
+        Assert.That(log.Collect(All, Begin, new Revision(13), piece), Is.EqualTo(new Revision(12)));
         Assert.That(piece, Has.Count.EqualTo(51));
     }
 
@@ -45,9 +48,9 @@ public sealed class EventLogTests
     {
         EventLog log = Fill([11, 12]);
         List<StoreEvent> seen = [];
-        Revision position = log.Collect(Begin, new Revision(11), seen)!.Value;
+        Revision position = log.Collect(All, Begin, new Revision(11), seen)!.Value;
         log.Add(CreateEvent(12));
-        log.Collect(position, new Revision(12), seen);
+        log.Collect(All, position, new Revision(12), seen);
         Assert.That(seen.Select(happened => happened.Revision.Value), Is.EqualTo(new[] { 11, 12, 12 }));
     }
 
@@ -56,13 +59,50 @@ public sealed class EventLogTests
     {
         EventLog log = Fill([11, 12]);
         log.RemoveFirst();
-        Assert.That(log.Collect(Begin, new Revision(12), []), Is.Null);
-        Assert.That(log.Collect(new Revision(11), new Revision(12), []), Is.EqualTo(new Revision(12)));
+        Assert.That(log.Collect(All, Begin, new Revision(12), []), Is.Null);
+        Assert.That(log.Collect(All, new Revision(11), new Revision(12), []), Is.EqualTo(new Revision(12)));
+    }
+
+    [Test]
+    public void Event_WakesOnlyItsOwnWatchers_AndTheOthersStayCurrent([Values(20, 200)] int nodes)
+    {
+        EventLog log = Fill([]);
+        WatchSignal[] watchers =
+        [
+            .. from node in Enumerable.Range(0, nodes)
+               from scope in (WatchScope[])
+                   [new($"n{node}", IsNode: true), new($"/registry/pods/n/p{node}"), new($"/registry/pods/n{node}/")]
+               select new WatchSignal(scope),
+        ];
+        Array.ForEach(watchers, log.Register);
+        log.Add(CreateEvent(11));
+        log.WakeConcerned();
+        log.RemoveFirst();
+
+        string[] concerned = ["n11", "/registry/pods/n/p11"];
+        Assert.That(
+            from watcher in watchers where watcher.WaitAsync(0).AsTask().IsCompleted select watcher.Scope.Value,
+            Is.EqualTo(concerned));
+        Assert.That(
+            from watcher in watchers
+            where log.Collect(watcher.Scope, Begin, new Revision(11), []) is null
+            select watcher.Scope.Value,
+            Is.EqualTo(concerned));
+    }
+
+    [Test]
+    public void Watcher_RegisteredBeforeItsEventIsPublished_IsWoken()
+    {
+        EventLog log = Fill([11]);
+        var watcher = new WatchSignal(new WatchScope("n11", IsNode: true));
+        log.Register(watcher);
+        log.WakeConcerned();
+        Assert.That(watcher.WaitAsync(0).AsTask().IsCompleted, Is.True);
     }
 
     private static EventLog Fill(IEnumerable<long> revisions)
     {
-        var log = new EventLog("/registry/pods/", Begin);
+        var log = new EventLog(new SelectorIndex(new ServedKind(Pod.Definition, ObjectStrategy.Default), null!), Begin);
         foreach (long revision in revisions)
         {
             log.Add(CreateEvent(revision));
@@ -76,7 +116,7 @@ public sealed class EventLogTests
         var stored = new StoredValue
         {
             Key = Encoding.UTF8.GetBytes($"/registry/pods/n/p{revision}"),
-            Value = new byte[ValueBytes],
+            Value = Encoding.UTF8.GetBytes($$$"""{"spec":{"nodeName":"n{{{revision}}}"}}""".PadRight(ValueBytes)),
             ModRevision = new Revision(revision),
             Version = 1,
         };

@@ -14,6 +14,9 @@ public class InterruptedStore : DispatchProxy
     /// <summary>Called after a batch of a later watch was processed.</summary>
     public Action Taken { get; set; } = static () => { };
 
+    /// <summary>How many were started.</summary>
+    public int Watches { get; private set; }
+
     public static IKeyValueStore Over(IKeyValueStore store)
     {
         IKeyValueStore proxy = Create<IKeyValueStore, InterruptedStore>();
@@ -31,6 +34,7 @@ public class InterruptedStore : DispatchProxy
     private async IAsyncEnumerable<WatchReply> WatchAsync(
         WatchCommand query, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        Watches++;
         if (!_end.Task.IsCompleted)
         {
             yield return new WatchReply(default, []) { End = await _end.Task.WaitAsync(cancellation) };

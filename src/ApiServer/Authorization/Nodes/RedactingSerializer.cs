@@ -22,6 +22,9 @@ internal sealed class RedactingSerializer : Serializer
 
     public override string StreamContentType => _inner.StreamContentType;
 
+    public override string? SharedFormat =>
+        field ??= _reader is null && _inner.SharedFormat is { } format ? $"{format};redacted" : null;
+
     public override bool IsStreamed => _inner.IsStreamed;
 
     public override long BufferedBytes => _inner.BufferedBytes;

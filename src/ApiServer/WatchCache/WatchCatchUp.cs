@@ -1,0 +1,176 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>
+/// Reads a kind's history from the store for watches that are behind its log, as all are after a restart. Watches of
+/// one object or node need almost none of it, so all that wait share the next pass.
+/// </summary>
+internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log)
+{
+    /// <summary>Limit of concurrent passes, which are expensive.</summary>
+    private const int PassesMax = 32;
+
+    /// <summary>
+    /// Progress notifications are needed because no event may come to show that a pass has reached the log.
+    /// </summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
+
+    private static readonly SemaphoreSlim Passes = new(PassesMax);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<CatchUpRequest> _waiting = [];
+    private bool _isSharing;
+
+    /// <summary>Null on success. The request may then still be behind the log, and have no events.</summary>
+    /// <param name="cancellation">Of the watch.</param>
+    /// <param name="stopping">Of the server: a shared pass outlives the watch that began it.</param>
+    public async Task<StatusError?> ReadAsync(
+        CatchUpRequest request, CancellationToken cancellation, CancellationToken stopping)
+    {
+        if (!request.Scope.IsNarrow)
+        {
+            await RunPassAsync([request], cancellation);
+        }
+        else if (Enqueue(request))
+        {
+            _ = ShareAsync(stopping);
+        }
+
+        try
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return await request.Done.WaitAsync(cancellation);
+        }
+        finally
+        {
+            request.Complete(null);
+            lock (_lock)
+            {
+                _waiting.Remove(request);
+            }
+        }
+    }
+
+    /// <summary>True if no shared pass is running.</summary>
+    private bool Enqueue(CatchUpRequest request)
+    {
+        lock (_lock)
+        {
+            _waiting.Add(request);
+            bool isFirst = !_isSharing;
+            _isSharing = true;
+            return isFirst;
+        }
+    }
+
+    private List<CatchUpRequest> TakeWaiting()
+    {
+        lock (_lock)
+        {
+            List<CatchUpRequest> requests = [.. _waiting];
+            _waiting.Clear();
+            _isSharing = requests.Count > 0;
+            return requests;
+        }
+    }
+
+    private async Task ShareAsync(CancellationToken stopping)
+    {
+        while (TakeWaiting() is [_, ..] requests)
+        {
+            await RunPassAsync(requests, stopping);
+        }
+    }
+
+    /// <summary>Completes all requests, whatever happens.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "The watches that wait report the exception.")]
+    private async Task RunPassAsync(List<CatchUpRequest> requests, CancellationToken cancellation)
+    {
+        try
+        {
+            await ReadHistoryAsync(requests, cancellation);
+            requests.ForEach(static request => request.Complete(null));
+        }
+        catch (Exception exception)
+        {
+            requests.ForEach(request => request.Fail(exception));
+        }
+    }
+
+    private async Task ReadHistoryAsync(List<CatchUpRequest> requests, CancellationToken cancellation)
+    {
+        var scopes = new ScopeMap<CatchUpRequest[]>(index);
+        foreach (IGrouping<WatchScope, CatchUpRequest> group in requests.GroupBy(static request => request.Scope))
+        {
+            scopes.Add(group.Key, [.. group]);
+        }
+
+        var first = new Revision(requests.Min(static request => request.Position.Value));
+        Revision last = log.CompleteAfter;
+        await Passes.WaitAsync(cancellation);
+        try
+        {
+            bool isCreated = false;
+            await foreach (WatchReply batch in storage.WatchAsync(
+                Encoding.UTF8.GetBytes(index.Prefix), first, ProgressInterval, cancellation))
+            {
+                if (batch.End is not null)
+                {
+                    End(requests, batch);
+                    return;
+                }
+
+                // The first reply only confirms the watch. Later ones without events report its progress.
+                if ((isCreated || batch.Events.Count > 0) && !Distribute(batch, requests, scopes, last))
+                {
+                    return;
+                }
+
+                isCreated = true;
+            }
+        }
+        finally
+        {
+            Passes.Release();
+        }
+    }
+
+    /// <summary>False if the pass has reached the log, or the remaining requests are all further ahead.</summary>
+    private bool Distribute(
+        WatchReply batch, List<CatchUpRequest> requests, ScopeMap<CatchUpRequest[]> scopes, Revision last)
+    {
+        foreach (WatchEvent change in batch.Events)
+        {
+            StoreEvent storeEvent = new StoreEvent(change).DecryptNow(storage.Transformer);
+            foreach (CatchUpRequest[] sharing in scopes.ConcernedBy(storeEvent))
+            {
+                Array.ForEach(sharing, request => request.Add(storeEvent));
+            }
+        }
+
+        Revision reached = batch.Events.Count > 0 ? batch.Events[^1].Current.ModRevision : batch.Header.Revision;
+        requests.ForEach(request => request.Advance(reached));
+        requests.RemoveAll(static request => request.Done.IsCompleted);
+        return reached < last && requests.Exists(request => request.Position <= reached);
+    }
+
+    /// <summary>After a compaction, the requests that need only later events try again.</summary>
+    private static void End(List<CatchUpRequest> requests, WatchReply batch)
+    {
+        long compacted = batch.CompactRevision.Value;
+        long oldest = requests.Min(static request => request.Position.Value);
+        foreach (CatchUpRequest request in requests)
+        {
+            long position = request.Position.Value;
+            request.Complete(
+                batch.End != EtcdErrors.Compacted ? StorageErrors.Of(batch.End!.Value)
+                : position > oldest && position + 1 >= compacted ? null
+                : StatusErrors.Expired($"too old resource version: {position} ({compacted})"));
+        }
+    }
+}
