@@ -1,5 +1,4 @@
 using System.Net;
-using Keelson.Base.Codec;
 
 namespace Keelson.Client.Failover;
 
