@@ -85,8 +85,8 @@ internal sealed class StatsSummary(NodeUsage usage)
     private JsonObject Cpu(double cores, long ticks)
     {
         JsonObject json = Numbers(("usageNanoCores", (long)(cores * NanoCores)));
-        // On a large machine, a signed counter would overflow in a few years.
-        json["usageCoreNanoSeconds"] = (ulong)ticks * TimeSpan.NanosecondsPerTick;
+        // On a large machine, this wraps around in a few years, as the kernel's counter does.
+        json["usageCoreNanoSeconds"] = unchecked((ulong)ticks * TimeSpan.NanosecondsPerTick);
         return json;
     }
 
