@@ -177,7 +177,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
         }
         catch (ApiException refusal) when (refusal.IsNotFound || refusal.Reason == "MethodNotAllowed")
         {
-            await foreach (KubernetesObject item in ListAllAsync(target, cancellation))
+            await foreach (KubernetesObject item in ListPagesAsync(target, cancellation).SelectMany(page => page.Items))
             {
                 if (item.Metadata.DeletionTimestamp is null
                     && await SendAsync(new Write.Delete(item), cancellation) is { Outcome: not Outcome.Done } failure)
@@ -194,18 +194,20 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     {
         ObjectList<KubernetesObject> found =
             await ListOneAsync(target.Kind, target.Metadata.Namespace, cancellation);
-        return new WriteReply(found.Items.Count == 0 ? Outcome.Done : Outcome.Outdated, null, null);
+        return new WriteReply(found is { Items: [], Undecodable: [] } ? Outcome.Done : Outcome.Outdated, null, null);
     }
 
     private async Task<WriteReply> SearchAsync(
         KubernetesObject target, Func<KubernetesObject, bool> counts, CancellationToken cancellation)
     {
-        bool isFound = await ListAllAsync(target, cancellation).AnyAsync(counts, cancellation);
+        // An object that cannot be decoded may be the one, such as the pod that still uses a claim.
+        bool isFound = await ListPagesAsync(target, cancellation)
+            .AnyAsync(page => page.Undecodable.Count > 0 || page.Items.Any(counts), cancellation);
         return new WriteReply(isFound ? Outcome.Outdated : Outcome.Done, null, null);
     }
 
     /// <summary>The objects of the target's kind in its namespace.</summary>
-    private async IAsyncEnumerable<KubernetesObject> ListAllAsync(
+    private async IAsyncEnumerable<ObjectList<KubernetesObject>> ListPagesAsync(
         KubernetesObject target, [EnumeratorCancellation] CancellationToken cancellation)
     {
         string next = "";
@@ -215,11 +217,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
             ObjectList<KubernetesObject> page = await client.Connection.ListAsync(
                 new ListRequest(target.Kind) { Namespace = target.Metadata.Namespace, Options = options },
                 cancellation);
-            foreach (KubernetesObject item in page.Items)
-            {
-                yield return item;
-            }
-
+            yield return page;
             next = page.Metadata.Continue;
         }
         while (next.Length > 0);

@@ -1,3 +1,4 @@
+using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
@@ -128,7 +129,8 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         }
 
         var own = new ListOptions { FieldSelector = $"spec.nodeName={agent.NodeName}" };
-        IReadOnlyList<Pod> known = (await agent.Client.ListAsync<Pod>("", own, cancellation)).Items;
+        ObjectList<Pod> list = await agent.Client.ListAsync<Pod>("", own, cancellation);
+        Pod[] known = [.. list.Items, .. list.Undecodable.Select(static pod => new Pod { Metadata = pod.Metadata })];
         foreach (PodIdentity left in sandboxes.Select(static sandbox => sandbox.Pod)
             .Concat(folders.Select(static folder => new PodIdentity("", "", folder.Uid)))
             .DistinctBy(static identity => identity.Uid))

@@ -64,6 +64,14 @@ public sealed class PlanExecutorTests
         Assert.That((outcome, written), Is.EqualTo((Outcome.Outdated, 500)));
     }
 
+    [Test]
+    public async Task ConfirmNone_CountsObjectsThatCannotBeDecoded([Values] bool hasFilter)
+    {
+        var server = new RefusingServer(static _ => false) { Undecodable = [new(Target.Metadata, "bad field")] };
+        var plan = new Plan { Writes = [new Write.ConfirmNone(Target) { Where = hasFilter ? _ => false : null }] };
+        Assert.That(await RefusingServer.RunAsync(new ApiClient(server), plan), Is.EqualTo(Outcome.Outdated));
+    }
+
     private static async Task<(Outcome Outcome, int Written)> RunAsync(LateServer server, Plan plan)
     {
         var client = new ApiClient(server);

@@ -13,6 +13,8 @@ internal sealed class RefusingServer(Func<string, bool> refuses) : IApiConnectio
 {
     private readonly List<string> _requests = [];
 
+    public IReadOnlyList<UndecodableObject> Undecodable { get; init; } = [];
+
     /// <summary>The requests that a plan leads to if those that begin with one of some texts are refused.</summary>
     public static async Task<IReadOnlyList<string>> RequestsOfAsync(Plan plan, params string[] refused)
     {
@@ -49,7 +51,7 @@ internal sealed class RefusingServer(Func<string, bool> refuses) : IApiConnectio
     }
 
     public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>
-        Task.FromResult(new ObjectList<KubernetesObject>(new ListMeta(), []));
+        Task.FromResult(new ObjectList<KubernetesObject>(new ListMeta(), []) { Undecodable = Undecodable });
 
     public IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
         ListRequest request, CancellationToken cancellation) => throw new NotSupportedException();

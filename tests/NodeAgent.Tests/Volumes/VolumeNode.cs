@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Client;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Simulated;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,6 +26,9 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
     /// <summary>For the next agent.</summary>
     public string DataName { get; set; } = "node";
 
+    /// <summary>For the next agent.</summary>
+    public ApiClient? Client { get; set; }
+
     public string Data => Path.Combine(Folder, DataName);
 
     public SimulatedRuntime Runtime => _runtime;
@@ -47,7 +51,7 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
     public async Task StartAgentAsync() => _host = await NodeAgentHost.StartAsync(new NodeAgentOptions
     {
         NodeName = Name,
-        Client = cluster.ClientOf(Name),
+        Client = Client ?? cluster.ClientOf(Name),
         Pods = cluster.Pods,
         Runtime = _runtime,
         Prober = _runtime,

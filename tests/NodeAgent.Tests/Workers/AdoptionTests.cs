@@ -9,6 +9,27 @@ namespace Keelson.NodeAgent.Tests.Workers;
 public sealed class AdoptionTests
 {
     [Test]
+    public async Task Pod_ThatCannotBeDecoded_KeepsItsFiles()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        Pod created = await node.RunWithAsync("app", "'emptyDir':{}");
+        await node.RunningAsync("app");
+        string file = Path.Combine(node.FolderOf(created).VolumeOf("v"), "data");
+        await File.WriteAllTextAsync(file, "");
+        await node.StopAgentAsync();
+        node.Client = new(new InterceptedConnection(node.Cluster.Client.Connection, static _ => Task.CompletedTask)
+        {
+            ChangeList = list => list with { Items = [], Undecodable = [new(created.Metadata, "bad field")] },
+        });
+        await node.StartAgentAsync();
+
+        Pod other = await node.RunWithAsync("other", "'emptyDir':{}");
+        await node.RunningAsync("other");
+        await node.DeleteAsync(other);
+        Assert.That(file, Does.Exist);
+    }
+
+    [Test]
     public async Task Pod_FromAnotherDataDirectory_IsRestartedWithTheNewFiles()
     {
         await using VolumeNode node = await VolumeNode.StartAsync();
