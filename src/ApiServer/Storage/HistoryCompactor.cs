@@ -26,6 +26,9 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
     /// <summary>The shortest period that a timer accepts.</summary>
     private static readonly TimeSpan PeriodMin = TimeSpan.FromMilliseconds(1);
 
+    /// <summary><see cref="BytesMax"/> must hold however long the interval is.</summary>
+    private static readonly TimeSpan PeriodMax = TimeSpan.FromSeconds(10);
+
     private static readonly byte[] Key = "compact_rev_key"u8.ToArray();
 
     private long _steppedAt = time.GetTimestamp();
@@ -49,8 +52,8 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
             return;
         }
 
-        TimeSpan period = Interval / ChecksPerInterval;
-        using var timer = new PeriodicTimer(period > PeriodMin ? period : PeriodMin, time);
+        long period = Math.Clamp(Interval.Ticks / ChecksPerInterval, PeriodMin.Ticks, PeriodMax.Ticks);
+        using var timer = new PeriodicTimer(TimeSpan.FromTicks(period), time);
         while (await timer.WaitForNextTickAsync(cancellation))
         {
             await CheckAsync(cancellation);

@@ -163,11 +163,11 @@ public sealed class HistoryCompactorTests
     }
 
     [Test]
-    public async Task Run_WithAVeryShortInterval_WorksUntilItIsCancelled()
+    public async Task Run_WithAnExtremeInterval_WorksUntilItIsCancelled([Values(0.01, 1e9)] double seconds)
     {
         var compactor = new HistoryCompactor(_server.Store, _time, NullLogger.Instance)
         {
-            Interval = TimeSpan.FromMilliseconds(10),
+            Interval = TimeSpan.FromSeconds(seconds),
             Written = static () => 0,
         };
         await Assert.ThatAsync(

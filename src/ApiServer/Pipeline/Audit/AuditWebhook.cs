@@ -19,6 +19,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimerMax = TimeSpan.FromDays(49);
 
     private readonly Channel<byte[]> _waiting = Channel.CreateBounded<byte[]>(EventsMax);
     private long _bytes;
@@ -74,7 +75,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     private async Task<List<byte[]>> GatherAsync()
     {
         List<byte[]> batch = [];
-        using var due = new CancellationTokenSource(WaitMax, time);
+        using var due = new CancellationTokenSource(WaitMax < TimerMax ? WaitMax : TimerMax, time);
         try
         {
             int bytes = 0;
