@@ -131,7 +131,7 @@ internal sealed class LoopThread : ILoop, IThreadPoolWorkItem
     /// <summary>Runs a step, and more while there is work.</summary>
     private void Step(bool isBorrowed)
     {
-        for (int steps = 1; ; steps++)
+        for (long steps = 1; ; steps++)
         {
             // A full fence. Work added before it is seen by this step; a later wake-up sets Woken, checked below.
             Interlocked.Exchange(ref _state, Running);
