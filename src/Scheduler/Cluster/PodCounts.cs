@@ -81,7 +81,12 @@ internal sealed class PodCounts
         labels ??= new Dictionary<string, string>();
         IReadOnlyDictionary<string, string> before =
             _namespaces.GetValueOrDefault(name, new Dictionary<string, string>());
-        _namespaces[name] = labels;
+        _namespaces.Remove(name);
+        if (labels.Count > 0)
+        {
+            _namespaces[name] = labels;
+        }
+
         if (before.Count == labels.Count && before.All(label => labels.GetValueOrDefault(label.Key) == label.Value))
         {
             return false;
