@@ -58,12 +58,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     public ObjectWriter Writer => _admission.Writer;
 
-    /// <summary>Answers requests, whichever way they come.</summary>
+    /// <summary>Handles requests, whichever way they come.</summary>
     public ApiApplication Application { get; }
 
     /// <param name="options">Those about sockets are ignored.</param>
     /// <param name="store">Holds all of the server's state.</param>
-    /// <param name="server">Says when to stop, and how much memory answers may take.</param>
+    /// <param name="server">Says when to stop, and how much memory responses may take.</param>
     /// <exception cref="IOException">The store does not respond.</exception>
     /// <exception cref="FormatException">A file that the options name is invalid.</exception>
     public static async Task<ApiServerCore> StartAsync(

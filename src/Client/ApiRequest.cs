@@ -36,7 +36,7 @@ public sealed record ApiRequest(ApiVerb Verb, KindDescription Kind)
     /// <summary>The kind of the response, if it is not that of the path: a Scale, for example.</summary>
     public KindDescription? Answer { get; init; }
 
-    /// <summary>The server checks the write and answers, but stores nothing.</summary>
+    /// <summary>The server checks the write and responds, but stores nothing.</summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>The server refuses the write if the term has ended; null if it does not matter.</summary>

@@ -31,7 +31,7 @@ public static class PodObjects
         : SecretsOf(pod.Spec).Any() ? "secrets"
         : ConfigMapsOf(pod.Spec).Any() ? "configmaps"
         : pod.Spec.ResourceClaims is { Count: > 0 } ? "resourceclaims"
-        : pod.Spec.Volumes?.Select(ResourceOf).FirstOrDefault(static item => item is not null) ?? "";
+        : pod.Spec.Volumes?.Select(ResourceOf).FirstOrDefault(static resource => resource is not null) ?? "";
 
     private static string? ResourceOf(Volume volume) => volume switch
     {
@@ -39,7 +39,7 @@ public static class PodObjects
         { Glusterfs: not null } => "endpoints (via glusterFS volumes)",
         { PersistentVolumeClaim: not null } => "persistentvolumeclaims",
         { Ephemeral: not null } => "persistentvolumeclaims (via ephemeral volumes)",
-        _ => volume.Projected?.Sources?.Select(ResourceOf).FirstOrDefault(static item => item is not null),
+        _ => volume.Projected?.Sources?.Select(ResourceOf).FirstOrDefault(static resource => resource is not null),
     };
 
     private static string? ResourceOf(VolumeProjection source) => source switch

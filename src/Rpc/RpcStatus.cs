@@ -12,21 +12,21 @@ public readonly record struct RpcStatus(StatusCode Code, string? Message = null)
         new(StatusCode.DeadlineExceeded, "context deadline exceeded");
 
     /// <summary>
-    /// The request is not a valid protobuf message. Code and text are those that grpc-go answers with
+    /// The request is not a valid protobuf message. Code and text are those that grpc-go responds with
     /// google.golang.org/protobuf underneath.
     /// </summary>
     public static readonly RpcStatus MalformedRequest = new(
         StatusCode.Internal,
         "grpc: error unmarshalling request: proto: cannot parse invalid wire-format data");
 
-    /// <summary>What grpc-go answers when a message passes the server's limit; etcd sets it to MaxInt32.</summary>
+    /// <summary>grpc-go's response when a message passes the server's limit; etcd sets it to MaxInt32.</summary>
     public static RpcStatus MessageTooLarge(long bytes) => new(
         StatusCode.ResourceExhausted,
         string.Create(
             CultureInfo.InvariantCulture,
             $"grpc: trying to send message larger than max ({bytes} vs. {int.MaxValue})"));
 
-    /// <summary>What grpc-go answers to a request above the server's limit.</summary>
+    /// <summary>grpc-go's response to a request above the server's limit.</summary>
     public static RpcStatus RequestTooLarge(long bytes, int bytesMax) => new(
         StatusCode.ResourceExhausted,
         string.Create(

@@ -77,7 +77,7 @@ public static partial class KeelsonStoreExtensions
     /// </summary>
     public static KeyValue? GetLockHolder(this IKeelsonStore store, Bytes name) =>
         LockQueue.Candidates(store.Range(LockQueue.Below(name)).KeyValues, name)
-            .MinBy(static candidate => candidate.CreateRevision);
+            .MinBy(static entry => entry.CreateRevision);
 
     /// <summary>
     /// Runs work on one leader among all who call this with the same name. When the leadership is lost, the work is

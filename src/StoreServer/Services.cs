@@ -8,7 +8,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer;
 
-/// <summary>Which handler answers which method. What is not here is answered with Unimplemented.</summary>
+/// <summary>Maps methods to handlers. All other methods return Unimplemented.</summary>
 internal static class Services
 {
     private const string KeyValues = "etcdserverpb.KV";
@@ -106,7 +106,7 @@ internal static class Services
                 : result.Status with { Code = StatusCode.Unknown };
         }));
 
-    /// <summary>Adds a handler that answers at once, whatever the request says.</summary>
+    /// <summary>Adds a handler that responds at once, whatever the request says.</summary>
     private static void Add<TRequest, TResponse>(
         VoterRoutes router,
         string service,

@@ -121,7 +121,7 @@ public static class KindRules
         return errors.All;
     }
 
-    [Obsolete("names may have several faults: give a function that says all")]
+    [Obsolete("names may have several errors: pass a function that returns all")]
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, Func<string, string?> faultOfName) =>
         Check(value, before, Names.AllOf(faultOfName));

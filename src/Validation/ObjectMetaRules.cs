@@ -47,7 +47,7 @@ public static class ObjectMetaRules
         CheckContent(metadata, faults);
     }
 
-    [Obsolete("names may have several faults: give a function that says all")]
+    [Obsolete("names may have several errors: pass a function that returns all")]
     public static void Check(ObjectMeta metadata, Func<string, string?> faultOfName, FieldFaults faults) =>
         Check(metadata, Names.AllOf(faultOfName), faults);
 

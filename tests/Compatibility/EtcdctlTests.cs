@@ -49,7 +49,7 @@ public sealed class EtcdctlTests
         Assert.That(ScriptRun.Play("history-zero.txt", other), Is.Not.EqualTo(ScriptFile.Read("history-zero.txt")));
     }
 
-    // Goal: etcdctl of Debian 12 works. It sends its whole endpoint as the request's CA.
+    // Goal: etcdctl of Debian 12 works. It sends its whole endpoint as the request's :authority.
     [Test]
     public void OldEtcdctl_WithAUrlAsEndpoint_IsServed()
     {

@@ -34,7 +34,7 @@ internal interface IWorkload
     /// <summary>Writes the slot's next request; returns its method.</summary>
     RpcMethod Next(int slot, Span<byte> message, out int length);
 
-    /// <summary>False when the reply is not what a correct server responds.</summary>
+    /// <summary>False when the reply is not what a correct server returns.</summary>
     bool Accept(int slot, ReadOnlySpan<byte> reply);
 
     /// <summary>Writes the request that opens a watch stream, and returns its length.</summary>

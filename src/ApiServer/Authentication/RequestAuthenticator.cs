@@ -97,9 +97,9 @@ internal sealed class RequestAuthenticator(
         }
 
         ILookup<bool, string> isToken = WebSocketHandshake.ProtocolsOf(http)
-            .ToLookup(static item => item.StartsWith(TokenProtocol, StringComparison.Ordinal));
+            .ToLookup(static protocol => protocol.StartsWith(TokenProtocol, StringComparison.Ordinal));
         http.Request.Headers.SecWebSocketProtocol = isToken.Contains(false) ? string.Join(", ", isToken[false]) : null;
-        return isToken[true].Select(static item => item[TokenProtocol.Length..]).ToArray() switch
+        return isToken[true].Select(static protocol => protocol[TokenProtocol.Length..]).ToArray() switch
         {
             [] => null,
             [var text] when Base64Url.IsValid(text) => Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)),

@@ -61,7 +61,7 @@ internal sealed class RequestHeaders
     }
 
     private static string FirstOf(IHeaderDictionary headers, IReadOnlyList<string> names) =>
-        names.Select(name => headers[name].FirstOrDefault()).FirstOrDefault(static item => item is { Length: > 0 })
+        names.Select(name => headers[name].FirstOrDefault()).FirstOrDefault(static value => value is { Length: > 0 })
         ?? "";
 
     private IEnumerable<string> ExtrasOf(IHeaderDictionary headers) =>

@@ -4,14 +4,14 @@ using System.Security.Cryptography;
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>
-/// Caches expensive answers by the hash of the question, which may be a token. Concurrent requests with the same
-/// question share one lookup (apiserver, pkg/authentication/token/cache).
+/// Caches expensive responses by the hash of the request, which may be a token. Concurrent requests with the same
+/// key share one lookup (apiserver, pkg/authentication/token/cache).
 /// </summary>
-/// <param name="classify">Whether a response is a yes, and how long it holds.</param>
+/// <param name="classify">Whether a response is positive, and how long it holds.</param>
 internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> classify)
 {
     /// <summary>
-    /// Upstream's size, for each of the two caches. Anyone can cause refusals, so they must not evict accepted answers.
+    /// Upstream's size, for each of the two caches. Anyone can cause refusals, so they must not evict accepted reviews.
     /// </summary>
     public const int ResponsesMax = 8192;
 

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.ApiServer.Handlers;
 
-/// <summary>A parsed and authorized request, with the form of its response.</summary>
+/// <summary>A parsed and authorized request, with the format of its response.</summary>
 internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User, Serializer Serializer)
 {
     /// <summary>A larger body takes a millisecond and more to decode, check and store.</summary>

@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>
-/// Requests that a node responds: logs, exec, attach and port forwarding of its pods (kubernetes,
+/// Requests that a node serves: logs, exec, attach and port forwarding of its pods (kubernetes,
 /// pkg/registry/core/pod/strategy.go: LogLocation, and others).
 /// </summary>
 internal sealed class ConnectHandler(ObjectStorage storage, StorageCodec nodeCodec, NodeClient nodes) : IResourceHandler

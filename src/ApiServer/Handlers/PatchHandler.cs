@@ -15,7 +15,7 @@ internal sealed class PatchHandler(ObjectWriter writer) : IResourceHandler
         // Custom kinds do not say how their lists are patched.
         IEnumerable<string> formats = kind.Description.Custom is null
             ? PatchFormat.All
-            : PatchFormat.All.Where(static item => item != PatchFormat.Strategic);
+            : PatchFormat.All.Where(static format => format != PatchFormat.Strategic);
         if (!formats.Contains(format))
         {
             return StatusErrors.UnsupportedMediaType(formats);

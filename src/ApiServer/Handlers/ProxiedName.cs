@@ -33,7 +33,7 @@ internal sealed record ProxiedName(string Scheme, string Name, string Port)
         return address.AddressFamily == AddressFamily.InterNetwork
             ? address.GetAddressBytes()
                 is not ([0 or 127 or (>= 224 and < 240), ..] or [169, 254, ..] or [255, 255, 255, 255])
-            : !(IPAddress.IsLoopback(address) || address.GetAddressBytes().All(static item => item == 0)
+            : !(IPAddress.IsLoopback(address) || address.GetAddressBytes().All(static octet => octet == 0)
                 || address.IsIPv6LinkLocal || address.IsIPv6Multicast);
     }
 }

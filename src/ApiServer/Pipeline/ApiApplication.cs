@@ -166,7 +166,7 @@ internal sealed class ApiApplication(
             : Response.OfError(refusal).SendAsync(context, cancellation));
     }
 
-    /// <summary>Answers a request and records its metrics.</summary>
+    /// <summary>Handles a request and records its metrics.</summary>
     /// <param name="retryAfter">In seconds; 0 unless the request is refused for overload.</param>
     private async Task HandleAsync(Arrival arrival, int retryAfter, CancellationToken cancellation)
     {
@@ -234,7 +234,7 @@ internal sealed class ApiApplication(
 
         await dispatcher.CatchUpAsync(info, cancellation);
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
-        // happened. Behind a proxy, the other server chooses the form.
+        // happened. Behind a proxy, the other server chooses the format.
         ApiResult<Serializer> serializer = info is { IsResource: true, Subresource: not "proxy" }
             ? dispatcher.Negotiation.Choose(
                 request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))

@@ -6,8 +6,8 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>
-/// Builds the object that a client asks for, in the form that the client uses: with its defaults and its owners. Then
-/// it is converted to the stored form.
+/// Builds the object that a client asks for, in the form that the client uses: with its defaults and managedFields.
+/// Then it is converted to the stored form.
 /// </summary>
 internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateTimeOffset now)
 {

@@ -11,8 +11,8 @@ using Keelson.Objects.Rules;
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>
-/// Turns the object that a client asks for into the one to store, in upstream's order: defaults, owners, mutating
-/// plugins, what the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers:
+/// Turns the object that a client asks for into the one to store, in upstream's order: defaults, managedFields,
+/// mutating plugins, what the server decides, the kind's rules, validating plugins (apiserver, pkg/endpoints/handlers:
 /// create.go, update.go, patch.go, delete.go; pkg/registry/generic/registry/store.go).
 /// </summary>
 internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain admission)

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Requests;
 /// </summary>
 internal static class HealthPaths
 {
-    /// <summary>Passes while the process answers.</summary>
+    /// <summary>Passes while the process responds.</summary>
     public const string Ping = "ping";
 
     /// <summary>Passes while the store responds.</summary>

@@ -185,7 +185,7 @@ internal static class StatusErrors
 
     public static StatusError Timeout(string message) => new(504, "Timeout", message);
 
-    /// <summary>The store does not answer at the moment.</summary>
+    /// <summary>The store does not respond at the moment.</summary>
     public static StatusError Unavailable(string message) =>
         new(503, "ServiceUnavailable", message) { RetryAfterSeconds = 1 };
 

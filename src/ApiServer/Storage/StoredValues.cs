@@ -94,8 +94,8 @@ internal static class StoredValues
         }
 
         ApiResult<ObjectWrite>[] extra = [.. write.ExtraWrites.Select(transformer.Encrypt)];
-        return Array.Find(extra, static item => !item.IsOK).Error is { } error
+        return Array.Find(extra, static result => !result.IsOK).Error is { } error
             ? error
-            : write with { ExtraWrites = [.. extra.Select(static item => item.Value!)] };
+            : write with { ExtraWrites = [.. extra.Select(static result => result.Value!)] };
     }
 }

@@ -4,7 +4,7 @@ namespace Keelson.Cel.Costs;
 /// <param name="Estimate">Before it is evaluated: its cost and, if known, the size of its result.</param>
 /// <param name="Charge">When it is evaluated. An operand can be an error, or of another type than declared.</param>
 /// <param name="HoldsForDyn">
-/// The price also applies if the overload is only chosen at run time. True for Kubernetes' prices, which go by function
+/// The cost also applies if the overload is only chosen at run time. True for Kubernetes' costs, which go by function
 /// name; cel-go's go by overload, and such a call costs 1.
 /// </param>
 internal sealed record CallCost(

@@ -1,7 +1,7 @@
 namespace Keelson.Cel.Costs;
 
 /// <summary>
-/// The prices of CEL's own functions and extensions (cel-go: checker/cost.go, interpreter/runtimecost.go).
+/// The costs of CEL's own functions and extensions (cel-go: checker/cost.go, interpreter/runtimecost.go).
 /// </summary>
 internal static class CallCosts
 {
@@ -69,14 +69,14 @@ internal static class CallCosts
     public static long Match(long size, long patternSize) =>
         Pass(size + 1) * (long)Math.Ceiling(patternSize * PerPatternCharacter);
 
-    /// <summary>The price of reading the first operand once.</summary>
+    /// <summary>The cost of reading the first operand once.</summary>
     public static CallCost Reading(Func<Estimate, Estimate?> resultSize) =>
         new(x => (x[0].Size * PerCharacter, resultSize(x[0].Size)), static (x, _) => Pass(x[0].Size));
 
     public static CallCost Sets(int passes) => new(
         x => (x[0].Size * x[1].Size * passes + Estimate.One, null), (x, _) => 1 + x[0].Size * x[1].Size * passes);
 
-    /// <summary>The price of comparing all pairs of items of the last operand.</summary>
+    /// <summary>The cost of comparing all pairs of items of the last operand.</summary>
     public static CallCost Pairs(bool ofTexts) => new(
         x => NewList(x[^1].Size * x[^1].Size, ofTexts ? 2 + PerCharacter : 2),
         static (x, _) => NewList(x[^1].Size * x[^1].Size

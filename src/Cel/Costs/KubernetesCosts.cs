@@ -4,7 +4,7 @@ using static Keelson.Cel.Costs.CallCosts;
 namespace Keelson.Cel.Costs;
 
 /// <summary>
-/// The prices that Kubernetes sets for its own libraries and for the functions of strings (apiserver,
+/// The costs that Kubernetes sets for its own libraries and for the functions of strings (apiserver,
 /// pkg/cel/library/cost.go).
 /// </summary>
 internal static class KubernetesCosts
@@ -44,7 +44,7 @@ internal static class KubernetesCosts
         static x => (x[1].Size * PerCharacter * (FormatPatternSizeMax * PerPatternCharacter), null),
         static (x, _) => x[0] is IPattern format ? Match(x[1].Size, format.PatternSize) : 1);
 
-    /// <summary>Values of Kubernetes' libraries are compared at a fixed price.</summary>
+    /// <summary>Values of Kubernetes' libraries are compared at a fixed cost.</summary>
     public static readonly CallCost Equality = Of(
         static x => (x[0].Type.Name != x[1].Type.Name ? Shorter(x) : x[0].Type.Name switch
         {
@@ -56,14 +56,14 @@ internal static class KubernetesCosts
             ? 1
             : Comparison.Charge(x, tracker));
 
-    /// <summary>A format, which is priced like a regular expression.</summary>
+    /// <summary>A format, which costs as much as a regular expression.</summary>
     public interface IPattern
     {
         int PatternSize { get; }
     }
 
     /// <summary>
-    /// The price of checking whether a range contains an address or a range, which may have to be parsed first.
+    /// The cost of checking whether a range contains an address or a range, which may have to be parsed first.
     /// </summary>
     public static CallCost Containment(bool ofRange, bool parses) => Of(
         x => (new Estimate(8, 32) * PerCharacter + (parses ? x[1].Size * PerCharacter : default)

@@ -3,7 +3,7 @@ namespace Keelson.Cel.Values;
 /// <summary>The variable authorizer, or a partly built authorization check.</summary>
 /// <param name="type">The stage that the check has reached.</param>
 /// <param name="query">The attributes set so far.</param>
-/// <param name="responses">Gives null for a question whose response is not known yet.</param>
+/// <param name="responses">Gives null for a query whose response is not known yet.</param>
 internal sealed class CelAuthorizer(
     CelType type, AuthorizationQuery query, Func<AuthorizationQuery, CelDecision?> responses)
     : CelValue

@@ -120,7 +120,7 @@ internal static class InstallCommand
         string name = UnitPlan.NameOf(role);
         await Console.Out.WriteLineAsync($"""
             {(wasThere ? "replaced" : "wrote")} {folder.PathOf(role)}, which
-            {string.Join('\n', UnitFile.Explain(plan).Select(static item => $"  - {item}"))}
+            {string.Join('\n', UnitFile.Explain(plan).Select(static line => $"  - {line}"))}
 
             To start it, now and at every boot:
               systemctl daemon-reload && systemctl enable {name} && systemctl {(wasThere ? "restart" : "start")} {name}

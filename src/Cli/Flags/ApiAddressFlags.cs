@@ -52,7 +52,7 @@ internal static class ApiAddressFlags
         option.Validators.Add(result =>
         {
             if (result.Tokens.SelectMany(static token => Split(token.Value))
-                .FirstOrDefault(item => !IsName(item)) is { } bad)
+                .FirstOrDefault(name => !IsName(name)) is { } bad)
             {
                 result.AddError($"{option.Name} takes DNS names and IP addresses, not \"{bad}\"");
             }

@@ -31,7 +31,7 @@ internal sealed class NetworkFlags
 
     private readonly Option<string> _servers = Define.Text(
         "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
-        .Accepting(static text => Split(text).All(static item => IPText.TryParse(item, out _)), "IP addresses")
+        .Accepting(static text => Split(text).All(static address => IPText.TryParse(address, out _)), "IP addresses")
         .Shared(FlagSharing.AllMachines);
 
     private readonly Option<string> _domain = Define.Text(

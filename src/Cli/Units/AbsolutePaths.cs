@@ -36,7 +36,8 @@ internal static partial class AbsolutePaths
     private static string Resolve(string name, string value, string from) => value.Length == 0 ? value : name switch
     {
         "log-outputs" => string.Join(
-            ',', value.Split(',').Select(item => LogTargets.IsFile(item) ? Path.GetFullPath(item, from) : item)),
+            ',',
+            value.Split(',').Select(target => LogTargets.IsFile(target) ? Path.GetFullPath(target, from) : target)),
         "audit-log-path" when value == "-" => value,
         "container-runtime-endpoint" => Path.GetFullPath(ContainerRuntimes.PathOf(value), from),
         _ => Path.GetFullPath(value, from),

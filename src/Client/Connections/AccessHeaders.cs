@@ -22,7 +22,7 @@ internal sealed class AccessHeaders(ServerAccess access, HttpMessageHandler inne
                 request.Version = HttpVersion.Version11;
             }
 
-            HeaderValue.Set(request.Headers, name, [.. values.Select(static item => HeaderValue.Of(item.Trim(' ')))]);
+            HeaderValue.Set(request.Headers, name, [.. values.Select(static value => HeaderValue.Of(value.Trim(' ')))]);
         }
 
         return base.SendAsync(request, cancellationToken);

@@ -56,7 +56,8 @@ internal static class ClusterEntry
             json.WriteBase64String("certificate-authority-data", Encoding.UTF8.GetBytes(access.CABundle.Text));
         }
 
-        if (cluster["extensions"].Items.FirstOrDefault(static item => item["name"].Text == PluginExtension) is { } own)
+        if (cluster["extensions"].Items.FirstOrDefault(static extension => extension["name"].Text == PluginExtension)
+            is { } own)
         {
             json.WritePropertyName("config");
             own["extension"].WriteTo(json);

@@ -30,7 +30,7 @@ internal sealed class HeaderValue
         if (values.Count > 0)
         {
             headers.TryAddWithoutValidation(
-                name, string.Join($"\r\n{name}: ", values.Select(static candidate => candidate._text)));
+                name, string.Join($"\r\n{name}: ", values.Select(static value => value._text)));
         }
     }
 }

@@ -66,7 +66,7 @@ internal sealed class Kubeconfig
     {
         foreach ((string folder, ConfigNode root) in _files)
         {
-            List<ConfigNode> found = [.. root[list].Items.Where(item => item["name"].Text == name)];
+            List<ConfigNode> found = [.. root[list].Items.Where(entry => entry["name"].Text == name)];
             if (found.Count > 1)
             {
                 throw new FormatException($"duplicate name \"{name}\" in the list \"{list}\": remove all but one");

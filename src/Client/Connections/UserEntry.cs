@@ -79,7 +79,8 @@ internal static class UserEntry
         var plugin = new CredentialPlugin(program, node["apiVersion"].Text)
         {
             Arguments = TextsOf(node["args"]),
-            Environment = [.. node["env"].Items.Select(static item => (item["name"].Text, item["value"].Text))],
+            Environment =
+                [.. node["env"].Items.Select(static variable => (variable["name"].Text, variable["value"].Text))],
             InstallHint = node["installHint"].Text,
             InteractiveMode = node["interactiveMode"].Text is { Length: > 0 } mode ? mode : "IfAvailable",
             Cluster = node["provideClusterInfo"].IsTrue ? ClusterEntry.Describe(cluster, access) : "",

@@ -122,7 +122,7 @@ public sealed class LeaderElector
     }
 
     /// <summary>Takes or renews the lease.</summary>
-    /// <returns>False if somebody else has it, or if the server does not answer as it should.</returns>
+    /// <returns>False if somebody else has it, or if the server does not respond as it should.</returns>
     private async Task<bool> TryHoldAsync(CancellationToken cancellation)
     {
         try

@@ -57,7 +57,7 @@ internal sealed class ServerLink(
         _left.Cancel();
     }
 
-    /// <summary>A server that refuses this user counts as ready: no other would answer differently.</summary>
+    /// <summary>A server that refuses this user counts as ready: no other would respond differently.</summary>
     private static async Task<bool> IsReadyAsync(HttpMessageInvoker http, Uri page, CancellationToken timeout)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, page) { Version = HttpVersion.Version20 };

@@ -63,11 +63,11 @@ internal static class AttachPlan
         PlannedEvent[] all = [.. events.DistinctBy(static report => report.Subject.Metadata.Uid)];
         PlannedEvent[] unreported =
             Array.FindAll(
-                all, candidate => reported.GetValueOrDefault(candidate.Subject.Metadata.Uid) != candidate.Message);
+                all, planned => reported.GetValueOrDefault(planned.Subject.Metadata.Uid) != planned.Message);
         return (
             new Plan { Writes = writes, Events = unreported, RequeueAfter = again },
             all.ToDictionary(
-                static candidate => candidate.Subject.Metadata.Uid, static candidate => candidate.Message));
+                static planned => planned.Subject.Metadata.Uid, static planned => planned.Message));
     }
 
     private static bool IsForManyNodes(PersistentVolume volume) =>

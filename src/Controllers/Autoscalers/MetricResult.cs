@@ -9,7 +9,7 @@ namespace Keelson.Controllers.Autoscalers;
 /// </summary>
 /// <param name="Proposal">Its number of pods, or its error.</param>
 /// <param name="Name">For conditions and events.</param>
-/// <param name="Subject">Its name in the sum of all errors.</param>
+/// <param name="Subject">Its name in the summary of errors.</param>
 /// <param name="Status">For the autoscaler's status; empty after an error.</param>
 internal sealed record MetricResult(ReplicaProposal Proposal, string Name, string Subject, MetricStatus Status)
 {

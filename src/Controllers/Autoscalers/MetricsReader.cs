@@ -161,9 +161,9 @@ internal sealed class MetricsReader(
         return all is not [var first, ..] ? Empty("custom") : new()
         {
             Milli = first.Value.MilliValue,
-            Pods = all.DistinctBy(static candidate => candidate.DescribedObject.Name).ToDictionary(
-                static candidate => candidate.DescribedObject.Name,
-                static candidate => new PodSample(candidate.Value.MilliValue)),
+            Pods = all.DistinctBy(static metricValue => metricValue.DescribedObject.Name).ToDictionary(
+                static metricValue => metricValue.DescribedObject.Name,
+                static metricValue => new PodSample(metricValue.Value.MilliValue)),
         };
     }
 
@@ -186,7 +186,7 @@ internal sealed class MetricsReader(
         string path = $"/apis/external.metrics.k8s.io/v1beta1/namespaces/{ns}/{Escape(metric.Name)}"
             + $"?labelSelector={TextOf(metric.Selector)}";
         return (await GetAsync<ExternalMetricValueList>(path, cancellation)).Items is { Count: > 0 } all
-            ? new() { Milli = all.Select(static candidate => candidate.Value).Aggregate(Quantity.Add).MilliValue }
+            ? new() { Milli = all.Select(static metricValue => metricValue.Value).Aggregate(Quantity.Add).MilliValue }
             : Empty("external");
     }
 

@@ -59,7 +59,7 @@ public sealed class BalancerAddresses
         };
         string[] special =
             ["0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/64", "fe80::/10", "ff00::/8"];
-        return Array.Find(special, item => part.Overlaps(AllOf(IPText.ParseNetwork(item)))) is { } found
+        return Array.Find(special, network => part.Overlaps(AllOf(IPText.ParseNetwork(network)))) is { } found
             ? throw new FormatException($"\"{text}\" has addresses of {found}, at which no service can be reached")
             : part;
     }

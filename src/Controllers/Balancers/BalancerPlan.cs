@@ -71,7 +71,7 @@ internal sealed class BalancerPlan
     }
 
     private static IEnumerable<AddressFamily> FamiliesOf(Service service) => (service.Spec.IpFamilies ?? ["IPv4"])
-        .Select(static item => item == "IPv6" ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
+        .Select(static family => family == "IPv6" ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
 
     private static string NameOf(AddressFamily family) => family == AddressFamily.InterNetwork ? "IPv4" : "IPv6";
 

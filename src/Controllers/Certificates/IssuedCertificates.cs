@@ -5,7 +5,7 @@ using Keelson.Objects.Credentials;
 
 namespace Keelson.Controllers.Certificates;
 
-/// <summary>Makes certificates (kubernetes, pkg/controller/certificates/CA).</summary>
+/// <summary>Makes certificates (kubernetes, pkg/controller/certificates/authority).</summary>
 internal static class IssuedCertificates
 {
     private const string Purpose = "1.3.6.1.5.5.7.3.";

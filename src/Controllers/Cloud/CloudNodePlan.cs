@@ -69,7 +69,8 @@ internal static class CloudNodePlan
             return null;
         }
 
-        if (Array.Find(own, address => machine.Addresses.All(candidate => candidate.Address != address)) is { } foreign)
+        if (Array.Find(own, address => machine.Addresses.All(nodeAddress => nodeAddress.Address != address))
+            is { } foreign)
         {
             return $"provided node ip for node \"{node.Metadata.Name}\" is not valid: the cloud has no {foreign}";
         }

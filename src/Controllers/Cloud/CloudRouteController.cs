@@ -43,7 +43,7 @@ internal sealed class CloudRouteController : IController
         }
     }
 
-    /// <summary>A cloud that does not answer still has its routes, so no node is marked for that.</summary>
+    /// <summary>A cloud that does not respond still has its routes, so no node is marked for that.</summary>
     public Plan PlanFor(ObjectKey key, Moment now)
     {
         (CloudRoute[] routes, _, var result) = _last!.Value;

@@ -44,7 +44,7 @@ internal static class CloudRoutePlan
     private static CloudRoute? RouteOf(Node node, string range) =>
         !IPText.TryParseNetwork(range, out IPNetwork pods) ? null
         : (node.Status.Addresses ?? []).Where(static address => address.Type == "InternalIP")
-            .Select(static candidate => IPText.TryParse(candidate.Address, out IPAddress? address) ? address : null)
+            .Select(static nodeAddress => IPText.TryParse(nodeAddress.Address, out IPAddress? address) ? address : null)
             .Where(address => address?.AddressFamily == pods.BaseAddress.AddressFamily)
             .Select(address => new CloudRoute(node.Metadata.Name, pods, address!)).FirstOrDefault();
 

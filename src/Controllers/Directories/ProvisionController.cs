@@ -24,7 +24,8 @@ internal sealed class ProvisionController : IController
             RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
                 ? [new ObjectKey(claim.Namespace, claim.Name)]
                 : []);
-        _classes = watches.Follow<StorageClass>(candidate => !ProvisionPlan.Serves(candidate.Provisioner) ? [] : _claims
+        _classes = watches
+            .Follow<StorageClass>(storageClass => !ProvisionPlan.Serves(storageClass.Provisioner) ? [] : _claims
             .List().Where(static claim => claim.Spec.VolumeName.Length == 0).Select(ObjectKey.Of));
         _nodes = watches.Read<Node>().Lister;
     }

@@ -20,7 +20,7 @@ internal sealed class RemovalController : IController
         _nodes = watches.Follow<Node>();
         _claims = watches.Read<PersistentVolumeClaim>().Lister;
         watches.Follow<PersistentVolume>(
-            static volume => NodesOf(volume).Select(static item => new ObjectKey("", item)));
+            static volume => NodesOf(volume).Select(static nodeName => new ObjectKey("", nodeName)));
     }
 
     public string EventSource => NodeDirectories.Provisioner;

@@ -57,7 +57,7 @@ internal sealed class StandardClassController : IController
             Metadata = { Namespace = Record.Namespace, Name = Record.Name },
             Data = new() { ["purpose"] = "While this exists, the storage class standard is not made again." },
         });
-        return classes.Any(static candidate => candidate.Metadata.Name == NodeDirectories.ClassName)
+        return classes.Any(static storageClass => storageClass.Metadata.Name == NodeDirectories.ClassName)
             ? new Plan { Writes = [record] }
             : new Plan { Writes = [new Write.Create(standard), record] };
     }

@@ -27,7 +27,7 @@ internal interface IController
     string? EventSource => null;
 
     /// <summary>
-    /// Runs before each plan, for a controller that needs answers that no cache has: metrics, or what a cloud says.
+    /// Runs before each plan, for a controller that needs data that no cache has: metrics, or what a cloud says.
     /// Nothing else is done for the same key until the plan is carried out.
     /// </summary>
     ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation) => default;

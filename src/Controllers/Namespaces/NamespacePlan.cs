@@ -14,7 +14,6 @@ internal static class NamespacePlan
 {
     private const string Finalizer = "kubernetes";
 
-    /// <param name="ns">The namespace.</param>
     /// <param name="content">What the caches have in it, without events.</param>
     /// <param name="kinds">All that may be in it.</param>
     public static Plan Of(

@@ -51,9 +51,9 @@ internal static class ServiceRangePlan
         IPNetwork[] own = [.. NetworksOf(range)];
         IPNetwork[] staying =
             [.. all.Where(static cidr => cidr.Metadata.DeletionTimestamp is null).SelectMany(NetworksOf)];
-        return addresses.Any(candidate =>
-            candidate.Metadata.Labels?.GetValueOrDefault("ipaddress.kubernetes.io/managed-by") == "ipallocator.k8s.io"
-            && NetAddress.TryParse(candidate.Metadata.Name, out NetAddress? address)
+        return addresses.Any(ipAddress =>
+            ipAddress.Metadata.Labels?.GetValueOrDefault("ipaddress.kubernetes.io/managed-by") == "ipallocator.k8s.io"
+            && NetAddress.TryParse(ipAddress.Metadata.Name, out NetAddress? address)
             && Array.Exists(own, network => CanAllocate(network, address))
             && !Array.Exists(staying, network => CanAllocate(network, address)));
     }

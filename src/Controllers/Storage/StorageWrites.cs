@@ -33,7 +33,7 @@ internal static class StorageWrites
         value.Metadata.Finalizers?.Contains(finalizer) == true;
 
     public static Write.Update RemoveFinalizer(KubernetesObject value, string finalizer) =>
-        Change(value, copy => copy.Metadata.Finalizers!.RemoveAll(item => item == finalizer));
+        Change(value, copy => copy.Metadata.Finalizers!.RemoveAll(name => name == finalizer));
 
     private static T Copy<T>(T value, Action<T> change)
         where T : KubernetesObject

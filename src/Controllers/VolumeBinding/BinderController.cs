@@ -32,7 +32,8 @@ internal sealed class BinderController : IController
             _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()).Select(ObjectKey.Of).Append(ObjectKey.Of(claim)));
         watches.Follow<PersistentVolume>(volume => RelatedClaims(volume).Append(ObjectKey.Of(volume)));
         watches.Follow<StorageClass>(
-            candidate => UnboundClaimsOf(candidate.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
+            storageClass =>
+                UnboundClaimsOf(storageClass.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
         // Only for the event that names the pods which a claim waits for.
         watches.Follow<Pod>(static pod =>
             pod is { Spec.NodeName: "", Status.Conditions.Count: > 0 } ? PodsByClaim.ClaimsOf(pod) : []);

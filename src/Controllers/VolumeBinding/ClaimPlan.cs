@@ -83,7 +83,7 @@ internal static class ClaimPlan
     private static Plan Search(PersistentVolumeClaim claim, ClaimContext context, Moment now)
     {
         string? name = VolumeMatching.ClassOf(claim);
-        StorageClass? found = context.Classes.FirstOrDefault(candidate => candidate.Metadata.Name == name);
+        StorageClass? found = context.Classes.FirstOrDefault(storageClass => storageClass.Metadata.Name == name);
         bool awaitsPod = found?.VolumeBindingMode == "WaitForFirstConsumer";
         // For such a claim it is the scheduler that chooses among free volumes.
         if (Choose(claim, context.Volumes.Where(volume => !awaitsPod || volume.Spec.ClaimRef is not null))

@@ -18,7 +18,7 @@ internal static class ChangePlan
         var batch = new ChangeBatch(operationsMax);
         Revision complete = default;
         foreach (IGrouping<Revision, WatchEvent> revision in events.GroupBy(
-            static candidate => candidate.Current.ModRevision))
+            static change => change.Current.ModRevision))
         {
             TxnOperation[] changes = [.. ToChanges(revision, keys)];
             bool begins = keepsRevisions || !batch.HasCapacityFor(changes.Length, changes.Sum(ChangeBatch.SizeOf));
@@ -53,7 +53,7 @@ internal static class ChangePlan
         new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(targetKey)));
 
     private static IEnumerable<TxnOperation> ToChanges(IEnumerable<WatchEvent> events, MirrorKeys keys) => events
-        .Where(static candidate => !MirrorPosition.IsKey(candidate.Current.Key))
-        .Select(candidate =>
-            candidate.IsDelete ? Delete(keys.ToTarget(candidate.Current.Key)) : Put(candidate.Current, keys));
+        .Where(static change => !MirrorPosition.IsKey(change.Current.Key))
+        .Select(change =>
+            change.IsDelete ? Delete(keys.ToTarget(change.Current.Key)) : Put(change.Current, keys));
 }

@@ -32,7 +32,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     {
         BackupArchive.RequireArchive(file);
         RequireEmptyOrOfMachine(directory);
-        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static item => !Directory.Exists(item))];
+        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static path => !Directory.Exists(path))];
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
         await using FileStream held = MachineDirectory.Hold(directory);
@@ -47,7 +47,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
             Remove(work);
             Array.ForEach(
-                [directory, .. made.Select(static item => Path.GetDirectoryName(item)!)], SnapshotRestore.Sync);
+                [directory, .. made.Select(static path => Path.GetDirectoryName(path)!)], SnapshotRestore.Sync);
             return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);
         }
         catch

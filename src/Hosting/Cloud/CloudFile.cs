@@ -27,7 +27,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
                 FieldsOf(document.RootElement, "machines", "routes", "balancerAddress");
             return new CloudFile(
                 all.TryGetValue("machines", out JsonElement machines)
-                    ? machines.EnumerateObject().ToDictionary(static item => item.Name, MachineOf)
+                    ? machines.EnumerateObject().ToDictionary(static property => property.Name, MachineOf)
                     : throw new FormatException("\"machines\" is missing; {} stands for none"),
                 all.TryGetValue("routes", out JsonElement routes) && routes.GetBoolean(),
                 all.TryGetValue("balancerAddress", out JsonElement address) ? AddressOf(address) : null);
@@ -70,7 +70,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
 
     private static Dictionary<string, JsonElement> FieldsOf(JsonElement value, params string[] known) =>
         value.EnumerateObject().ToDictionary(
-            item => known.Contains(item.Name) ? item.Name
-                : throw new FormatException($"\"{item.Name}\" is not known; there are {string.Join(", ", known)}"),
-            static item => item.Value);
+            property => known.Contains(property.Name) ? property.Name
+                : throw new FormatException($"\"{property.Name}\" is not known; there are {string.Join(", ", known)}"),
+            static property => property.Value);
 }

@@ -64,7 +64,8 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
         {
             foreach ((int port, (Service owner, TcpGateway gateway)) in _ports.ToArray())
             {
-                if (owner.Metadata.Uid == service.Metadata.Uid && !ports.Exists(candidate => candidate.Port == port))
+                if (owner.Metadata.Uid == service.Metadata.Uid
+                    && !ports.Exists(servicePort => servicePort.Port == port))
                 {
                     _ports.Remove(port);
                     await gateway.DisposeAsync();

@@ -114,7 +114,7 @@ internal sealed class RuleComparison : IAsyncDisposable
 
         using RangeReply all = read.Value;
         Dictionary<string, string> masters =
-            Read(all.Values.Select(static candidate => (candidate.Key, candidate.Value)));
+            Read(all.Values.Select(static entry => (entry.Key, entry.Value)));
         string own = Describe();
         if ((!isAlive || masters.GetValueOrDefault(master) != own)
             && await store.LeaseGrantAsync(default, TtlSeconds, _stop.Token) is { IsOK: true } granted)

@@ -32,7 +32,7 @@ internal static class MachineDiagnosis
     /// <summary>Whether load alone could explain an error: a timeout, or an election.</summary>
     public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
         && (facts.Store is { Leader: null or "" }
-            || facts.Servers.Any(facts => facts is { IsReady: false, Error: null, Reason: null })
+            || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
             || Of(facts).Any(static finding => finding.Text.Contains("no response within", StringComparison.Ordinal)));
 
@@ -88,13 +88,14 @@ internal static class MachineDiagnosis
     private static IEnumerable<Finding> OfServers(MachineFacts facts)
     {
         const string Topic = "API servers";
-        string[] ready = [.. facts.Servers.Where(static facts => facts.IsReady).Select(static facts => facts.Address)];
+        string[] ready =
+            [.. facts.Servers.Where(static server => server.IsReady).Select(static server => server.Address)];
         if (ready.Length > 0)
         {
             yield return Finding.Ok(Topic, $"{ready.Length} of {facts.Servers.Count} ready: {Finding.List(ready)}");
         }
 
-        foreach (ServerFacts server in facts.Servers.Where(static facts => !facts.IsReady))
+        foreach (ServerFacts server in facts.Servers.Where(static server => !server.IsReady))
         {
             yield return server switch
             {
@@ -111,7 +112,7 @@ internal static class MachineDiagnosis
     }
 
     private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
-        facts.IsNode && !facts.Servers.Any(static facts => facts.Error is null)
+        facts.IsNode && !facts.Servers.Any(static server => server.Error is null)
             ? "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved"
         : !server.IsOwn ? "`keelson status` on that master shows why"
         : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
@@ -131,9 +132,9 @@ internal static class MachineDiagnosis
     private static IEnumerable<Finding> OfNodes(MachineFacts facts)
     {
         const string Topic = "nodes";
-        NodeFacts[] ready = [.. facts.Nodes.Where(static facts => facts.Error is null)];
+        NodeFacts[] ready = [.. facts.Nodes.Where(static node => node.Error is null)];
         string cordoned =
-            Finding.List(ready.Where(static facts => facts.IsCordoned).Select(static facts => facts.Name));
+            Finding.List(ready.Where(static node => node.IsCordoned).Select(static node => node.Name));
         if (facts.IsNode && facts.Nodes.Count == 0)
         {
             yield return Finding.Error(
@@ -150,14 +151,14 @@ internal static class MachineDiagnosis
         }
 
         // Many nodes fail for one reason, and then share a line.
-        foreach (IGrouping<string?, NodeFacts> same in facts.Nodes.Except(ready).GroupBy(static facts => facts.Error))
+        foreach (IGrouping<string?, NodeFacts> same in facts.Nodes.Except(ready).GroupBy(static node => node.Error))
         {
             yield return Finding.Error(
                 Topic,
-                $"not ready: {Finding.List(same.Select(static facts => facts.Name))} ({same.Key})",
-                same.All(candidate => candidate.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
+                $"not ready: {Finding.List(same.Select(static node => node.Name))} ({same.Key})",
+                same.All(node => node.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
                     : $"`keelson status` there shows why{facts.Reconnect()}; if it is lost, "
-                        + facts.Command("leave", same.First(candidate => candidate.Name != facts.Machine.Name).Name));
+                        + facts.Command("leave", same.First(node => node.Name != facts.Machine.Name).Name));
         }
 
         foreach (IGrouping<string, string> same in
@@ -176,8 +177,8 @@ internal static class MachineDiagnosis
         const string Topic = "versions";
         IGrouping<string, string>[] all =
         [
-            .. facts.Servers.Select(static facts => (facts.Version, Name: facts.Address))
-                .Concat(facts.Nodes.Select(static facts => (facts.Version, facts.Name)))
+            .. facts.Servers.Select(static server => (server.Version, Name: server.Address))
+                .Concat(facts.Nodes.Select(static node => (node.Version, node.Name)))
                 .Where(static entry => entry.Version.Length > 0)
                 .GroupBy(static entry => entry.Version, static entry => entry.Name),
         ];
@@ -194,7 +195,7 @@ internal static class MachineDiagnosis
     {
         Finding[] bad =
             [.. facts.Certificates.Select(certificate => OfCertificate(certificate, facts.Now)).OfType<Finding>()];
-        return bad.Length == 0 && facts.Certificates.MinBy(static facts => facts.End) is { } first
+        return bad.Length == 0 && facts.Certificates.MinBy(static certificate => certificate.End) is { } first
             ? [Finding.Ok("certificates", $"the first expires on {first.End:yyyy-MM-dd}")]
             : bad;
     }

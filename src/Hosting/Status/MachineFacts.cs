@@ -51,7 +51,7 @@ internal sealed record MachineFacts
     public bool IsNode => Machine is { IsMaster: false };
 
     /// <summary>From inside a container the process may not be visible.</summary>
-    public bool Runs => Process is not null || Servers.Any(static facts => facts is { IsOwn: true, Error: null });
+    public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null });
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>

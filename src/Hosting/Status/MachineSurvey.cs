@@ -45,7 +45,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
             : await QueryAsMasterAsync(facts, flags);
-        if (facts.Servers.OrderBy(static facts => !facts.IsReady).FirstOrDefault(MayServe) is not { } ready)
+        if (facts.Servers.OrderBy(static server => !server.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
         }
@@ -90,7 +90,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     {
         Endpoints? endpoints = await client.FindAsync<Endpoints>("default", "kubernetes", deadline);
         string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static endpoint => $"{endpoint}")];
-        return [.. servers.Where(facts => facts.Error is null || live.Contains(facts.Address))];
+        return [.. servers.Where(server => server.Error is null || live.Contains(server.Address))];
     }
 
     private static async Task<LeaseFacts> ReadLeaseAsync(

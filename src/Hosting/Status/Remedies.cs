@@ -25,7 +25,7 @@ internal static class Remedies
     /// <summary>For a master's advice about other machines; empty if they cannot reach it.</summary>
     public static string Reconnect(this MachineFacts facts) =>
         facts is { Machine: { IsMaster: true } machine }
-        && facts.Servers.FirstOrDefault(facts => facts.IsOwn) is { } own
+        && facts.Servers.FirstOrDefault(server => server.IsOwn) is { } own
             ? "; if all masters have new addresses, run "
                 + $"{Quote(["keelson", "reconnect", WithHost(own.Address, facts.NewAddress ?? machine.Address)])} there"
             : "";

@@ -23,12 +23,12 @@ internal static class StoreDiagnosis
     private static IEnumerable<Finding> OfEndpoints(StoreFacts store)
     {
         const string Advice = "this store is not run by the masters: look at its members and their logs";
-        int up = store.Members.Count(static facts => facts.Error is null);
+        int up = store.Members.Count(static member => member.Error is null);
         string text = $"elsewhere; {up} of {Finding.Count(store.Members.Count, "endpoint")} responding";
         yield return up == 0 ? Finding.Error(Topic, text, Advice)
             : store.Leader is "" ? Finding.Error(Topic, $"{text}, and no leader: nothing can be written", Advice)
             : Finding.Ok(Topic, $"{text}, {store.Leader} leads");
-        foreach (MemberFacts down in store.Members.Where(static facts => facts.Error is not null))
+        foreach (MemberFacts down in store.Members.Where(static member => member.Error is not null))
         {
             yield return Finding.Error(
                 Topic, $"{down.Name} does not respond: {down.Error}", "start it, or correct --store-endpoints");
@@ -37,8 +37,8 @@ internal static class StoreDiagnosis
 
     private static IEnumerable<Finding> OfMembers(StoreFacts store, MachineFacts facts)
     {
-        MemberFacts[] voters = [.. store.Members.Where(static facts => !facts.IsLearner)];
-        int up = voters.Count(static facts => facts.Error is null);
+        MemberFacts[] voters = [.. store.Members.Where(static member => !member.IsLearner)];
+        int up = voters.Count(static member => member.Error is null);
         int spare = up - ((voters.Length / 2) + 1);
         // A member that has a leader has a quorum, whichever members are reachable from here.
         bool hasMajority = spare >= 0 || store.Leader is { Length: > 0 };

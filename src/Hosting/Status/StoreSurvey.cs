@@ -102,7 +102,7 @@ internal sealed class StoreSurvey(
             member.IsLearner)
         { Id = member.ID }));
         return FactsOf(
-            [.. members.OrderBy(static facts => facts.Name, StringComparer.Ordinal)],
+            [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)],
             status,
             list.Members.Where(member => member.ID == status?.Leader).Select(NameOf).FirstOrDefault());
     }

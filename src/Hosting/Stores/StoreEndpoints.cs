@@ -12,7 +12,7 @@ internal static class StoreEndpoints
 
     /// <summary>Null for each invalid URL.</summary>
     public static IReadOnlyList<Uri?> Read(string text) =>
-        [.. text.Split(',').Select(static item => ReadOne(IPText.Expand(item.Trim())))];
+        [.. text.Split(',').Select(static url => ReadOne(IPText.Expand(url.Trim())))];
 
     private static Uri? ReadOne(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
         && (uri.Scheme is "http" or "https" ? uri.Host.Length > 0 && uri.PathAndQuery == "/"

@@ -73,6 +73,6 @@ internal sealed partial record NftFirewall(string Family, string Name, bool IsOf
             ? $"insert {rule} position {next.Id}"
             : $"add {rule}";
         return plan.Missing.Select(opening => $"{insert} {opening.Nft} accept comment \"{opening.Comment}\"")
-            .Concat(plan.Stale.Select(candidate => $"delete {rule} handle {candidate.Id}"));
+            .Concat(plan.Stale.Select(stale => $"delete {rule} handle {stale.Id}"));
     }
 }

@@ -125,7 +125,7 @@ internal sealed class RoutePlan
     /// </summary>
     private string? AddRoute(RoutedNode node, IPNetwork range)
     {
-        if (node.Addresses.Any(address => _machine.Any(candidate => candidate.Address.Equals(address))))
+        if (node.Addresses.Any(address => _machine.Any(local => local.Address.Equals(address))))
         {
             return "belongs to a node with an address of this machine";
         }
@@ -157,7 +157,7 @@ internal sealed class RoutePlan
 
     private MachineAddress? LinkOf(IPFamily family) =>
         _own.AddressOf(family) is { } address
-            ? _machine.FirstOrDefault(candidate => candidate.Address.Equals(address))
+            ? _machine.FirstOrDefault(local => local.Address.Equals(address))
             : null;
 
     private int MtuOf(IPFamily family)

@@ -31,7 +31,7 @@ internal sealed record DnsPeers(IPAddress Own, IReadOnlyList<IPAddress> Others)
         [
             .. nodes.Where(node => !IsOwn(node) && RoutedNode.IsReady(node))
                 .OrderBy(static node => node.Spec.Unschedulable)
-                .ThenBy(candidate => Hash64.Compute(Encoding.UTF8.GetBytes($"{node.Name} {candidate.Metadata.Name}")))
+                .ThenBy(peer => Hash64.Compute(Encoding.UTF8.GetBytes($"{node.Name} {peer.Metadata.Name}")))
                 .SelectMany(AddressOf).Except([own]).Take(CountMax),
         ]);
     }

@@ -20,22 +20,22 @@ internal sealed class PortEndpoints
         Candidate[] candidates =
         [
             .. all.Select(static entry => new Candidate(entry.Address, entry.Endpoint))
-                .OrderBy(static candidate => candidate.Address.ToString(), StringComparer.Ordinal)
-                .ThenByDescending(static candidate => candidate.IsReady)
-                .ThenByDescending(static candidate => candidate.IsTerminating)
-                .DistinctBy(static candidate => candidate.Address),
+                .OrderBy(static endpoint => endpoint.Address.ToString(), StringComparer.Ordinal)
+                .ThenByDescending(static endpoint => endpoint.IsReady)
+                .ThenByDescending(static endpoint => endpoint.IsTerminating)
+                .DistinctBy(static endpoint => endpoint.Address),
         ];
-        _ready = [.. candidates.Where(static candidate => candidate.IsReady)];
-        _terminating = [.. candidates.Where(static candidate => !candidate.IsReady && candidate.IsTerminating)];
+        _ready = [.. candidates.Where(static endpoint => endpoint.IsReady)];
+        _terminating = [.. candidates.Where(static endpoint => !endpoint.IsReady && endpoint.IsTerminating)];
     }
 
     public bool HasAny => _ready.Count + _terminating.Count > 0;
 
     /// <summary>All that still answer, whether they get new connections or not.</summary>
-    public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static candidate => candidate.Address);
+    public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static endpoint => endpoint.Address);
 
     public IEnumerable<IPAddress> ReadyOnNode =>
-        _ready.Where(IsLocal).Select(static candidate => candidate.Address.Address);
+        _ready.Where(IsLocal).Select(static endpoint => endpoint.Address.Address);
 
     /// <summary>For the traffic policy Cluster.</summary>
     public IReadOnlyList<ServiceBackend> InCluster() => ToBackends(
@@ -54,15 +54,15 @@ internal sealed class PortEndpoints
     {
         IEnumerable<string> HintsOf(Candidate one) => (one.Endpoint.Hints is { } hints ? hintsOf(hints) : null) ?? [];
 
-        return _ready.TrueForAll(candidate => HintsOf(candidate).Any())
-            && _ready.FindAll(candidate => HintsOf(candidate).Contains(location)) is { Count: > 0 } hinted
+        return _ready.TrueForAll(endpoint => HintsOf(endpoint).Any())
+            && _ready.FindAll(endpoint => HintsOf(endpoint).Contains(location)) is { Count: > 0 } hinted
             ? hinted
             : null;
     }
 
     private ServiceBackend[] ToBackends(IEnumerable<Candidate> chosen) =>
-        [.. chosen.Select(candidate =>
-            new ServiceBackend(candidate.Address, IsLocal(candidate) || candidate.Endpoint.NodeName is null))];
+        [.. chosen.Select(endpoint =>
+            new ServiceBackend(endpoint.Address, IsLocal(endpoint) || endpoint.Endpoint.NodeName is null))];
 
     private sealed record Candidate(IPEndPoint Address, Endpoint Endpoint)
     {

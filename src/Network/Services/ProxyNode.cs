@@ -6,7 +6,7 @@ internal sealed record ProxyNode(string Name, IPFamily Family)
 {
     public string Zone { get; init; } = "";
 
-    /// <summary>Where the node itself answers DNS; null if it does not.</summary>
+    /// <summary>Where the node itself serves DNS; null if it does not.</summary>
     public IPAddress? NameServer { get; init; }
 
     public IPAddress Loopback => Family == IPFamily.IPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;

@@ -56,7 +56,7 @@ internal static class DnsSettings
             .ToLookup(static words => words[0], static words => words[1..]);
         return new DnsConfig(
             [.. all["nameserver"].Select(static words => words[0])],
-            [.. all["search"].LastOrDefault([]).Select(static item => item.TrimEnd('.')).Except([""])],
+            [.. all["search"].LastOrDefault([]).Select(static domain => domain.TrimEnd('.')).Except([""])],
             [.. all["options"].SelectMany(static words => words)]);
     }
 

@@ -6,7 +6,6 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.NodeAgent.Credentials;
 
 /// <summary>What a node has to know of its certificate.</summary>
-/// <param name="End">When it expires.</param>
 /// <param name="Renewal">When to request the next one.</param>
 internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTimeOffset Renewal)
 {

@@ -99,8 +99,8 @@ internal static class CriResponses
         JsonNode? settings = status.Info.TryGetValue("cniconfig", out string? text) ? JsonNode.Parse(text) : null;
         return new CniFolders(
             $"{settings?["PluginConfDir"]}" is [_, ..] folder ? folder : CniFolders.Default.Configuration,
-            (settings?["PluginDirs"] as JsonArray)?.Select(static item => $"{item}")
-                .FirstOrDefault(static item => item.Length > 0) ?? CniFolders.Default.Programs);
+            (settings?["PluginDirs"] as JsonArray)?.Select(static directory => $"{directory}")
+                .FirstOrDefault(static directory => directory.Length > 0) ?? CniFolders.Default.Programs);
     }
 
     /// <param name="listed">The same container from a list, which alone names the sandbox.</param>

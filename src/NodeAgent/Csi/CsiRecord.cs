@@ -61,7 +61,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
     private string Plugins => Path.Combine(Folder.Data, PluginsFolder);
 
     public static IEnumerable<CsiRecord> AllOf(PodFolder folder) =>
-        folder.VolumesOf(Type).Select(item => Read(folder, Path.Combine(item, FileName))).OfType<CsiRecord>();
+        folder.VolumesOf(Type).Select(path => Read(folder, Path.Combine(path, FileName))).OfType<CsiRecord>();
 
     /// <summary>The records of all pods of a node.</summary>
     public static IEnumerable<CsiRecord> AllOf(string data) => PodFolder.All(data).SelectMany(AllOf);

@@ -123,7 +123,7 @@ internal static class MountPoints
     /// are the administrator's, such as a disk for claims.
     /// </summary>
     private static IEnumerable<string> MountsBelow(string folder) => MountEntry.ReadAll()
-        .Select(static entry => entry.MountPoint).OrderBy(static item => item.Length)
-        .Where(item => item.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
-            || item.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
+        .Select(static entry => entry.MountPoint).OrderBy(static path => path.Length)
+        .Where(path => path.StartsWith($"{folder}/pods/", StringComparison.Ordinal)
+            || path.StartsWith($"{folder}/plugins/", StringComparison.Ordinal));
 }

@@ -29,7 +29,7 @@ internal sealed class PodFolder(string data, string uid)
 
     public static IEnumerable<PodFolder> All(string data) => Path.Combine(data, "pods") is var pods
         && Directory.Exists(pods)
-            ? Directory.GetDirectories(pods).Select(item => new PodFolder(data, Path.GetFileName(item))) : [];
+            ? Directory.GetDirectories(pods).Select(path => new PodFolder(data, Path.GetFileName(path))) : [];
 
     /// <summary>
     /// Volumes are open to any user in a container, so this folder's mode keeps the host's users out.

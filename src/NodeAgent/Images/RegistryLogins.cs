@@ -81,7 +81,8 @@ internal static class RegistryLogins
             using var document = JsonDocument.Parse(content);
             JsonElement root = document.RootElement;
             return (secret.Type == "kubernetes.io/dockerconfigjson" ? PropertyOf(root, "auths") : root) is { } all
-                ? [.. all.EnumerateObject().Select(static item => (PatternOf(item.Name), LoginOf(item.Value)))] : [];
+                ? [.. all.EnumerateObject()
+                    .Select(static property => (PatternOf(property.Name), LoginOf(property.Value)))] : [];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {
@@ -113,8 +114,8 @@ internal static class RegistryLogins
 
     /// <summary>Go's decoder of JSON ignores the case of names.</summary>
     private static JsonElement? PropertyOf(JsonElement owner, string name) => owner.EnumerateObject()
-        .Where(item => item.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        .Select(static item => (JsonElement?)item.Value).LastOrDefault();
+        .Where(property => property.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        .Select(static property => (JsonElement?)property.Value).LastOrDefault();
 
     /// <summary>Base64, whose padding some tools leave out.</summary>
     private static byte[] Decode(string text)

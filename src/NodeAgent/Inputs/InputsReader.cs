@@ -6,7 +6,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Inputs;
 
 /// <summary>
-/// Reads the objects that one pod refers to. While the API server is away, it responds with what it read last, so that
+/// Reads the objects that one pod refers to. While the API server is away, it returns what it read last, so that
 /// containers can be restarted. The kubelet's caches have the same effect.
 /// </summary>
 internal sealed class InputsReader(AgentContext agent)
@@ -60,10 +60,10 @@ internal sealed class InputsReader(AgentContext agent)
         {
             await ReadAsync<ConfigMap>(
                 pod,
-                PodReferences.ConfigMapsOf(pod.Spec).Where(item => IsDue(ConfigMap.Definition, item)),
+                PodReferences.ConfigMapsOf(pod.Spec).Where(name => IsDue(ConfigMap.Definition, name)),
                 cancellation);
             await ReadAsync<Secret>(
-                pod, PodReferences.SecretsOf(pod.Spec).Where(item => IsDue(Secret.Definition, item)), cancellation);
+                pod, PodReferences.SecretsOf(pod.Spec).Where(name => IsDue(Secret.Definition, name)), cancellation);
         }
         catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {

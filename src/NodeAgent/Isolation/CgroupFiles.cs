@@ -20,7 +20,7 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
 
     /// <summary>The names of the groups in it.</summary>
     public IEnumerable<string> ChildrenOf(string group) =>
-        FoldersOf(group).SelectMany(Directory.GetDirectories).Select(static item => Path.GetFileName(item)).Distinct();
+        FoldersOf(group).SelectMany(Directory.GetDirectories).Select(static path => Path.GetFileName(path)).Distinct();
 
     /// <summary>Zero for a group that has just gone, or has no CPU controller.</summary>
     public long ReadWeight(string group)

@@ -49,7 +49,7 @@ internal sealed class LogFiles(NodeSettings settings)
     public void Remove(string podUid)
     {
         string[] all = Directory.Exists(settings.LogDirectory) ? Directory.GetDirectories(settings.LogDirectory) : [];
-        string[] folders = Array.FindAll(all, item => item.EndsWith($"_{podUid}", StringComparison.Ordinal));
+        string[] folders = Array.FindAll(all, path => path.EndsWith($"_{podUid}", StringComparison.Ordinal));
         string[] links = Directory.Exists(settings.LogLinkDirectory)
             ? Directory.GetFiles(settings.LogLinkDirectory) : [];
         foreach (string link in links.Where(link =>

@@ -61,7 +61,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 
-    /// <summary>Where it answers DNS; null if it does not.</summary>
+    /// <summary>Where it serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
 
     /// <summary>Returns at once; the work begins when the caller starts the informers.</summary>

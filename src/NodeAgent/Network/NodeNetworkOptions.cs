@@ -34,7 +34,7 @@ public sealed record NodeNetworkOptions
     /// <summary>Network policies are enforced.</summary>
     public bool HasPolicies { get; init; } = true;
 
-    /// <summary>Where the node answers DNS, which becomes one of its addresses; null for nowhere.</summary>
+    /// <summary>Where the node serves DNS, which becomes one of its addresses; null for nowhere.</summary>
     public IPAddress? NameServer { get; init; }
 
     public string ClusterDomain { get; init; } = "cluster.local";

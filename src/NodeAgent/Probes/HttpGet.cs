@@ -23,7 +23,7 @@ internal sealed class HttpGet : IDisposable
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ActivityHeadersPropagator = null,
         MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
-        // Each probe connects anew: that the server accepts connections is part of the response.
+        // Each probe connects anew: that the server accepts connections is part of the check.
         PooledConnectionLifetime = TimeSpan.Zero,
         SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
     });
@@ -70,7 +70,7 @@ internal sealed class HttpGet : IDisposable
         $"{(get.Scheme == "HTTPS" ? "https" : "http")}://{ProbeErrors.AddressOf(target, get.Host, get.Port)}"
         + $"/{get.Path.TrimStart('/')}";
 
-    /// <summary>Follows redirects within the host. One to another host is a response: the container works.</summary>
+    /// <summary>Follows redirects within the host. One to another host is a success: the container works.</summary>
     private async Task<ProbeAnswer> FollowAsync(Uri uri, HTTPGetAction get, CancellationToken cancellation)
     {
         for (int redirects = 0; redirects < RedirectsMax; redirects++)

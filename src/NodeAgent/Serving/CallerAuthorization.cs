@@ -74,7 +74,7 @@ internal sealed class CallerAuthorization(AgentContext agent, Func<X509Certifica
         // Length prefixes keep the concatenated fields unambiguous.
         string key = string.Concat(
             ((string[])[caller.Name, verb, subresource, .. caller.Groups])
-                .Select(static item => $"{item.Length} {item}"));
+                .Select(static part => $"{part.Length} {part}"));
         return _permissions.GetAsync(
             key,
             () => CheckAccessAsync(caller, verb, subresource, cancellation),

@@ -30,7 +30,7 @@ internal sealed record PodSituation
     /// <summary>The node's addresses, the main one first.</summary>
     public IReadOnlyList<string> HostAddresses { get; init; } = [];
 
-    /// <summary>By the monotonic clock, as all times of plans and of the memory are.</summary>
+    /// <summary>By the monotonic clock, as all times of plans and of the worker's state are.</summary>
     public required DateTimeOffset Now { get; init; }
 
     /// <summary>By the wall clock, as all times of the status and of the runtime are.</summary>

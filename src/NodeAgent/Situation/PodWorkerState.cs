@@ -49,7 +49,7 @@ internal sealed record PodWorkerState
     public PodWorkerState With(string container, Func<ContainerWorkerState, ContainerWorkerState> change) =>
         this with { Containers = Containers.SetItem(container, change(this[container])) };
 
-    /// <summary>Takes the probes' verdicts from a later memory. Returns this instance if they are the same.</summary>
+    /// <summary>Takes the probes' verdicts from a later state. Returns this instance if they are the same.</summary>
     public PodWorkerState WithProbesOf(PodWorkerState later) => later.Containers
         .Where(pair => pair.Value.Probes != this[pair.Key].Probes)
         .Aggregate(this, static (all, one) => all.With(one.Key, old => old with { Probes = one.Value.Probes }));

@@ -74,7 +74,7 @@ internal sealed class StatsSummary(NodeUsage usage)
 
     private JsonObject OfAll(IReadOnlyList<ContainerUsage> all) => new()
     {
-        ["cpu"] = Cpu(all.Sum(candidate => usage.Cores[candidate.Id]), all.Sum(static usage => usage.CpuTime.Ticks)),
+        ["cpu"] = Cpu(all.Sum(container => usage.Cores[container.Id]), all.Sum(static usage => usage.CpuTime.Ticks)),
         ["memory"] = Numbers(
             ("usageBytes", all.Sum(static usage => usage.MemoryWithCaches)),
             ("workingSetBytes", all.Sum(static usage => usage.Memory)),

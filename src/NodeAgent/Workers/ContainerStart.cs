@@ -130,7 +130,7 @@ internal sealed class ContainerStart(
 
     /// <summary>The container whose processes a debugger sees; empty for none.</summary>
     private static string TargetOf(PodSituation now, Container container) =>
-        now.Spec.EphemeralContainers?.Find(candidate => candidate.Name == container.Name)?.TargetContainerName
+        now.Spec.EphemeralContainers?.Find(ephemeral => ephemeral.Name == container.Name)?.TargetContainerName
             is not { Length: > 0 } name ? ""
         : now.Runtime.Latest(name)?.Id ?? throw new ConfigException($"unable to find target container {name}");
 

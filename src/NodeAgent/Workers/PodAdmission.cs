@@ -78,7 +78,7 @@ internal sealed class PodAdmission(AgentContext agent)
     /// pkg/kubelet/kubelet_pods.go: GetActivePods).
     /// </summary>
     private Pod[] OthersThan(PodWorker worker) =>
-        [.. Running().Where(candidate => candidate != worker && !candidate.IsDeleted)
+        [.. Running().Where(other => other != worker && !other.IsDeleted)
             .Select(static worker => worker.AllocatedPod)];
 
     private IReadOnlyList<Rejection> Take(PodWorker worker, Node node)

@@ -60,7 +60,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
             return new JSONSchemaProps
             {
                 Type = type ?? "string",
-                Enum = [.. values.Select(static item => RawJson.Parse(Encoding.UTF8.GetBytes(item.ToJsonString()))!)],
+                Enum = [.. values.Select(static value => RawJson.Parse(Encoding.UTF8.GetBytes(value.ToJsonString()))!)],
             };
         }
 

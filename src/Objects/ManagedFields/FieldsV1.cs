@@ -46,7 +46,7 @@ internal static class FieldsV1
 
     /// <summary>
     /// False if the text certainly has none of the paths, because a name of each is missing from it. Most writes
-    /// concern one owner, and this avoids parsing the fields of the others.
+    /// concern one manager, and this avoids parsing the fields of the others.
     /// </summary>
     public static bool MayHaveAny(RawJson text, FieldSet paths) => MayHaveAny(text.Utf8.Span, paths, depth: 0);
 

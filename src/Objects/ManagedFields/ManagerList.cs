@@ -5,7 +5,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Objects.ManagedFields;
 
 /// <summary>
-/// The owners of an object's fields while a write changes them (structured-merge-diff, merge/update.go; apimachinery,
+/// The managers of an object's fields while a write changes them (structured-merge-diff, merge/update.go; apimachinery,
 /// util/managedfields/internal). Methods throw <see cref="ObjectFormatException"/> when they come upon fields that
 /// cannot be read.
 /// </summary>
@@ -81,7 +81,7 @@ internal sealed class ManagerList
 
     public void Put(ManagerEntry manager) => _managers[manager.Name] = manager;
 
-    /// <summary>Forgets the owners of a version that the kind no longer has.</summary>
+    /// <summary>Forgets the managers of a version that the kind no longer has.</summary>
     public void Forget(IReadOnlySet<string> versions)
     {
         foreach (ManagerEntry manager in All.Where(manager => versions.Contains(manager.ApiVersion)))
@@ -90,15 +90,15 @@ internal sealed class ManagerList
         }
     }
 
-    /// <summary>The paths of one version that have an owner.</summary>
+    /// <summary>The paths of one version that have a manager.</summary>
     public FieldSet OwnedIn(string apiVersion) => FieldSet.Union(
         [.. All.Where(manager => manager.ApiVersion == apiVersion).Select(static manager => manager.Fields)]);
 
-    /// <summary>Removes the fields that a write changed from the other owners of one version.</summary>
+    /// <summary>Removes the fields that a write changed from the other managers of one version.</summary>
     /// <param name="apiVersion">In which the changes are named.</param>
     /// <param name="type">Of objects in that version.</param>
     /// <param name="writer">Keeps its fields.</param>
-    /// <returns>The owners whose fields got another value, with those fields.</returns>
+    /// <returns>The managers whose fields got another value, with those fields.</returns>
     public List<(ManagerId Manager, FieldSet Fields)> RemoveChanged(
         string apiVersion, FieldChanges changes, MergeType type, ManagerId writer)
     {

@@ -42,7 +42,7 @@ internal readonly record struct MergeType
     public MergeType Member(string name) => !IsImplicit(name) ? Below(Schema?.Member(name))
         : new MergeType { Schema = name == "metadata" ? TableSchemas.Metadata : Text, Depth = Depth + 1 };
 
-    /// <summary>Whether the fields or items of a value have owners of their own.</summary>
+    /// <summary>Whether the fields or items of a value have managers of their own.</summary>
     public bool IsGranular(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => !IsAtomicObject,

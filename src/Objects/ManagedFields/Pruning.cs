@@ -5,10 +5,10 @@ namespace Keelson.Objects.ManagedFields;
 
 /// <summary>
 /// Removes what a manager applied last time and nobody owns any more, in three steps, between which the values can be
-/// converted to the versions that owners use (structured-merge-diff, merge/update.go: prune; typed/remove.go).
+/// converted to the versions that managers use (structured-merge-diff, merge/update.go: prune; typed/remove.go).
 /// </summary>
 /// <param name="keepsEmptied">
-/// An object or list that loses its last part, but still has an owner, stays empty instead of becoming null. Custom
+/// An object or list that loses its last part, but still has a manager, stays empty instead of becoming null. Custom
 /// objects need that: Kubernetes 1.34 refuses the null, and dropping it would change their meaning.
 /// </param>
 internal sealed class Pruning(bool keepsEmptied)

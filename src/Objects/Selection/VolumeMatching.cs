@@ -38,12 +38,13 @@ public static class VolumeMatching
     /// is no other.
     /// </summary>
     public static StorageClass? DefaultOf(IEnumerable<StorageClass> classes) => classes
-        .Where(static candidate => candidate.Metadata.Annotations?.GetValueOrDefault(DefaultClassAnnotation) == "true"
-            || candidate.Metadata.Annotations?.GetValueOrDefault(OldDefaultClassAnnotation) == "true")
-        .OrderBy(static candidate =>
-            candidate is { Metadata.Name: NodeDirectories.ClassName, Provisioner: NodeDirectories.Provisioner })
-        .ThenByDescending(static candidate => candidate.Metadata.CreationTimestamp)
-        .ThenBy(static candidate => candidate.Metadata.Name, StringComparer.Ordinal)
+        .Where(static storageClass => storageClass.Metadata.Annotations?.GetValueOrDefault(DefaultClassAnnotation)
+            == "true"
+            || storageClass.Metadata.Annotations?.GetValueOrDefault(OldDefaultClassAnnotation) == "true")
+        .OrderBy(static storageClass =>
+            storageClass is { Metadata.Name: NodeDirectories.ClassName, Provisioner: NodeDirectories.Provisioner })
+        .ThenByDescending(static storageClass => storageClass.Metadata.CreationTimestamp)
+        .ThenBy(static storageClass => storageClass.Metadata.Name, StringComparer.Ordinal)
         .FirstOrDefault();
 
     /// <summary>Whether the class may make volumes for a node.</summary>

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>
-/// A CA. Servers and clients have different ones, so that a client's certificate never passes for a
+/// A certificate authority. Servers and clients have different ones, so that a client's certificate never passes for a
 /// server's.
 /// </summary>
 public sealed class Authority : IDisposable

@@ -19,7 +19,7 @@ public static class ProcessFiles
 
     private static long ReadLimit(string name)
     {
-        string? line = File.ReadLines(Limits).FirstOrDefault(item => item.StartsWith(name, StringComparison.Ordinal));
+        string? line = File.ReadLines(Limits).FirstOrDefault(text => text.StartsWith(name, StringComparison.Ordinal));
         string[] parts = line?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
         return parts.Length > 3 && long.TryParse(parts[3], NumberStyles.None, null, out long limit) ? limit : 0;
     }

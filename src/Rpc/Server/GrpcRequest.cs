@@ -13,7 +13,7 @@ internal static class GrpcRequest
         request.Protocol == "HTTP/2" && request.Method == "POST" && HasContentType(request);
 
     /// <summary>
-    /// The HTTP status for a request that neither gRPC nor the fallback can respond; null if one of them can.
+    /// The HTTP status for a request that neither gRPC nor the fallback can handle; null if one of them can.
     /// </summary>
     public static int? Refusal(IHttpRequestFeature request, Router router, bool hasFallback)
     {

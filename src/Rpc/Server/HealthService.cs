@@ -3,7 +3,7 @@ using Keelson.Rpc.Health;
 namespace Keelson.Rpc.Server;
 
 /// <summary>
-/// The gRPC health service. The empty service name stands for the whole server. For an unknown name, Check answers
+/// The gRPC health service. The empty service name stands for the whole server. For an unknown name, Check returns
 /// NotFound, while Watch reports it and continues (gRPC health checking protocol).
 /// </summary>
 public sealed class HealthService

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.Rpc.Server;
 
-/// <summary>Answers requests that are not gRPC: health, metrics, the JSON gateway.</summary>
+/// <summary>Handles requests that are not gRPC: health, metrics, the JSON gateway.</summary>
 public interface IHttpFallback
 {
     Task HandleAsync(HttpContext context);

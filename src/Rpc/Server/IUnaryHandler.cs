@@ -4,7 +4,7 @@ namespace Keelson.Rpc.Server;
 public interface IUnaryHandler
 {
     /// <summary>
-    /// Answers one request. The request's bytes are valid until the task completes. The response is written directly
+    /// Handles one request. The request's bytes are valid until the task completes. The response is written directly
     /// after its frame header. A handler that fails must do so before it writes: a response that has outgrown its first
     /// block cannot be withdrawn, and the call then breaks off without a status.
     /// </summary>

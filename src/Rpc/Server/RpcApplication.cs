@@ -9,7 +9,7 @@ namespace Keelson.Rpc.Server;
 
 /// <summary>
 /// Runs calls. A unary call completes without an allocation or a task if its request has arrived and its handler
-/// answers at once.
+/// responds at once.
 /// </summary>
 internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefApplication
 {

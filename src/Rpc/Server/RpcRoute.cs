@@ -1,6 +1,6 @@
 namespace Keelson.Rpc.Server;
 
-/// <summary>A method that the server responds; exactly one of the handlers is set.</summary>
+/// <summary>A method that the server implements; exactly one of the handlers is set.</summary>
 public sealed record RpcRoute
 {
     internal RpcRoute(string service, string method)

@@ -9,7 +9,7 @@ public sealed record RpcServerOptions : HttpServerOptions
     /// </summary>
     public int ReceiveMessageBytesMax { get; init; } = 1_572_864 + (512 * 1024);
 
-    /// <summary>Answers requests that are not gRPC; null refuses them.</summary>
+    /// <summary>Handles requests that are not gRPC; null refuses them.</summary>
     public IHttpFallback? Fallback { get; init; }
 
     public IRpcObserver? Observer { get; init; }

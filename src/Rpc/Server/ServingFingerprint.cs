@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Keelson.Rpc.Server;
 
 /// <summary>
-/// How the API server recognises a node whose certificate no shared authority has signed: the node writes the hash of
+/// How the API server recognises a node whose certificate no shared CA has signed: the node writes the hash of
 /// its certificate into its own object.
 /// </summary>
 public static class ServingFingerprint

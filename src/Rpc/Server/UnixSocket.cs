@@ -51,7 +51,7 @@ internal static class UnixSocket
     }
 
     /// <summary>
-    /// Deletes the file before closing the socket: once nothing answers on it, a successor may put its own file there.
+    /// Deletes the file before closing the socket: once nothing listens on it, a successor may put its own file there.
     /// The timestamp is checked because a successor may also have done so after the directory was cleared.
     /// </summary>
     private static void Close(Socket socket, string path, DateTime mark)
@@ -71,7 +71,7 @@ internal static class UnixSocket
         socket.Dispose();
     }
 
-    /// <summary>A killed process leaves its socket file behind. It is removed if nothing answers on it.</summary>
+    /// <summary>A killed process leaves its socket file behind. It is removed if nothing listens on it.</summary>
     private static void RemoveStale(string path, EndPoint endPoint)
     {
         if (!File.Exists(path) || IsOrdinaryFile(path))

@@ -17,7 +17,8 @@ internal sealed class PodClaims
         ];
         // Missing non-ephemeral claims come first: upstream's VolumeRestrictions runs first and reports those.
         Problem = all.OrderByDescending(static entry => entry is { Claim: null, Source.Ephemeral: null })
-            .Select(entry => Validate(pod, entry.Source, entry.Claim)).FirstOrDefault(static item => item is not null);
+            .Select(entry => Validate(pod, entry.Source, entry.Claim))
+            .FirstOrDefault(static error => error is not null);
         All = [.. all.Select(static entry => entry.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
         foreach (PersistentVolumeClaim claim in All.OrderBy(VolumeMatching.IsBound))
         {

@@ -33,7 +33,7 @@ internal sealed class Reservation
     /// <summary>The objects whose changes may end the wait.</summary>
     public IEnumerable<ObjectKey> Keys => _claims.Select(static claim => ObjectKey.Of(claim.Claim))
         .Concat(_claims.Select(static claim => claim.Volume).OfType<string>()
-        .Select(static item => new ObjectKey("", item)));
+        .Select(static name => new ObjectKey("", name)));
 
     /// <summary>Why the pod has to be placed anew (scheduler, plugins/volumebinding: checkBindings).</summary>
     /// <param name="storage">With what was written and has not arrived.</param>

@@ -158,7 +158,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         HistorySegment segment, SparseIndexView index, (int First, int Last) entries, int end, byte[] run)
     {
         int start = StartOf(index, entries.First);
-        // Pre-errors memory that the allocator then reuses for the blocks.
+        // Pre-faults memory that the allocator then reuses for the blocks.
         NativeBlock.AllocateMapped(EndOf(index, entries.Last, end) - start).Free();
         for (int at = entries.First; at <= entries.Last; at++)
         {

@@ -3,7 +3,7 @@ namespace Keelson.Store.Requests;
 /// <summary>The kind of operation in an etcdserverpb.RequestOp: the field number in its oneof.</summary>
 internal enum OperationKind
 {
-    /// <summary>The oneof is not set. etcd answers "key not found".</summary>
+    /// <summary>The oneof is not set. etcd returns "key not found".</summary>
     None = 0,
     Range = 1,
     Put = 2,

@@ -199,7 +199,7 @@ internal sealed class StateReceiver : IDisposable
             else
             {
                 _build?.Dispose();
-                // Do not resume from this member's own state: it may be part of the error.
+                // Do not resume from this member's own state: it may be the cause of the error.
                 (_build, _own) = (null, null);
             }
         }

@@ -32,7 +32,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
     /// <summary>Called when this member cannot read its state, and so cannot send it to any member.</summary>
     public Action CannotRead { get; init; } = static () => { };
 
-    /// <summary>Answers a request for a piece, and reads the disk while doing so.</summary>
+    /// <summary>Handles a request for a piece, and reads the disk while doing so.</summary>
     /// <exception cref="StoreDamageException">The state is damaged.</exception>
     /// <exception cref="DiskException">The disk failed.</exception>
     public void Take(StateMessage request)

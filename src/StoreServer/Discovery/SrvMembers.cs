@@ -17,7 +17,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
 
     /// <summary>The text of --initial-cluster.</summary>
     /// <exception cref="IOException">
-    /// The DNS does not respond, or its response does not include this member.
+    /// The DNS server does not respond, or its response does not include this member.
     /// </exception>
     public async Task<string> FindAsync(CancellationToken cancellationToken)
     {

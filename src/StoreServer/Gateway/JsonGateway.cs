@@ -22,7 +22,7 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
     private static readonly RpcStatus MethodNotAllowed = new(StatusCode.Unimplemented, "Method Not Allowed");
     private static readonly RpcStatus HandlerError = new(StatusCode.Internal, "internal error");
 
-    /// <summary>Answers a request whose path is the gateway's; null for other paths.</summary>
+    /// <summary>Handles a request whose path is the gateway's; null for other paths.</summary>
     public Task? TryHandle(HttpContext context)
     {
         string path = context.Request.Path.Value ?? "";

@@ -25,9 +25,9 @@ internal sealed class HealthCheckMetrics
         }
     }
 
-    public void HealthAnswered(bool isHealthy) => (isHealthy ? _successes : _failures).Add(1);
+    public void RecordHealth(bool isHealthy) => (isHealthy ? _successes : _failures).Add(1);
 
-    public void CheckAnswered(string type, HealthCheck check, bool isHealthy) =>
+    public void RecordCheck(string type, HealthCheck check, bool isHealthy) =>
         _entries[(type, check)].Answered(isHealthy);
 
     private sealed class CheckCounters

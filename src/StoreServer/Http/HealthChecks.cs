@@ -40,7 +40,7 @@ internal sealed class HealthChecks
         _metrics = new HealthCheckMetrics(meter, (Livez, _live), (Readyz, _ready));
     }
 
-    /// <summary>What answers a request; null when its path is not one of these.</summary>
+    /// <summary>The handler of a request; null when its path is not one of these.</summary>
     public Func<Task>? Find(HttpContext context)
     {
         string path = context.Request.Path.Value ?? "";
@@ -76,7 +76,7 @@ internal sealed class HealthChecks
         string reason = AlarmReason(excluded);
         reason = reason.Length > 0 ? reason : await ServiceReasonAsync(isSerializable);
         bool isHealthy = reason.Length == 0;
-        _metrics.HealthAnswered(isHealthy);
+        _metrics.RecordHealth(isHealthy);
         if (!isHealthy)
         {
             _logger.Unhealthy("health", reason);
@@ -107,7 +107,7 @@ internal sealed class HealthChecks
         foreach (HealthCheck check in checks.Where(check => !excluded.Contains(check.Name)))
         {
             string? error = await check.FindError();
-            _metrics.CheckAnswered(type, check, error is null);
+            _metrics.RecordCheck(type, check, error is null);
             isHealthy &= error is null;
             text.Append(error is null ? $"[+]{check.Name} ok\n" : $"[-]{check.Name} failed: {error}\n");
             if (error is not null)

@@ -60,7 +60,7 @@ internal sealed class KeysService : IDisposable
         _waits.Dispose();
     }
 
-    /// <summary>Answers a request whose path belongs to the v2 API; null for other paths.</summary>
+    /// <summary>Handles a request whose path belongs to the v2 API; null for other paths.</summary>
     public Task? TryHandle(HttpContext context)
     {
         if (!context.Request.Path.StartsWithSegments("/v2", StringComparison.Ordinal))
@@ -100,7 +100,7 @@ internal sealed class KeysService : IDisposable
             RpcStatus? error = _store.Errors.Explain(exception);
             if (error is null)
             {
-                _logger.HandlerFaulted(target.Path, exception);
+                _logger.HandlerFailed(target.Path, exception);
             }
 
             if (!context.Response.HasStarted)

@@ -40,7 +40,7 @@ internal static partial class LogMessages
     public static partial void CannotStart(this ILogger logger, string reason);
 
     [LoggerMessage(11, LogLevel.Error, "a handler failed: this is a bug")]
-    public static partial void HandlerFaulted(this ILogger logger, string method, Exception exception);
+    public static partial void HandlerFailed(this ILogger logger, string method, Exception exception);
 
     [LoggerMessage(12, LogLevel.Warning, "request took too long")]
     public static partial void SlowRequest(this ILogger logger, string method, string code, TimeSpan took);

@@ -16,7 +16,7 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network, MemberId self)
 {
-    /// <summary>The reports of this member and of all others that answer, this one's first.</summary>
+    /// <summary>The reports of this member and of all others that respond, this one's first.</summary>
     /// <param name="revision">0 for this member's newest.</param>
     /// <param name="cancellationToken">Ends the wait for the others.</param>
     /// <exception cref="StoreException">The revision is compacted, or the store stops.</exception>

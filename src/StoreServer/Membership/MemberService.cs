@@ -17,7 +17,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
 {
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>Answers requests for this member's history hash.</summary>
+    /// <summary>Handles requests for this member's history hash.</summary>
     public required HistoryComparison History { get; init; }
 
     /// <inheritdoc cref="MemberUrlChange.MayShareUrls"/>

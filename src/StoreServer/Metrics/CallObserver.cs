@@ -79,5 +79,5 @@ internal sealed class CallObserver : IRpcObserver
         }
     }
 
-    public void Faulted(RpcRoute route, Exception exception) => _logger.HandlerFaulted(route.Path, exception);
+    public void Faulted(RpcRoute route, Exception exception) => _logger.HandlerFailed(route.Path, exception);
 }

@@ -29,7 +29,6 @@ internal sealed class EngineMetrics : IStoreObserver
         new Histogram<double>?[2 * ((int)RequestKind.Conditional + 1)];
     private long _lastTrimmed;
 
-    /// <param name="meter">Where the instruments are made.</param>
     /// <param name="slowApply">What takes longer is logged (etcd's --warning-apply-duration); zero for nothing.</param>
     /// <param name="logger">Gets the lines by which people notice slow disks and compactions, in etcd's words.</param>
     public EngineMetrics(Meter meter, TimeSpan slowApply, ILogger logger)

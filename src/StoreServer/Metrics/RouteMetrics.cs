@@ -29,7 +29,6 @@ internal sealed class RouteMetrics
     private Histogram<double>? _succeededSeconds;
     private Histogram<double>? _failedSeconds;
 
-    /// <param name="meter">Where the instruments are made.</param>
     /// <param name="isExtensive">Whether durations are kept too (etcd's --metrics=extensive).</param>
     public RouteMetrics(Meter meter, RpcRoute route, bool isExtensive)
     {

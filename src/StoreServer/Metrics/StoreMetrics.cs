@@ -19,7 +19,6 @@ internal sealed class StoreMetrics
     private long _rangesRead;
     private long _transactionsRead;
 
-    /// <param name="meter">Where the instruments are made.</param>
     /// <param name="isExtensive">See <see cref="WatchMetrics"/>.</param>
     public StoreMetrics(Meter meter, bool isExtensive = false)
     {

@@ -21,8 +21,8 @@ internal sealed record TraceParent(ByteString Trace, ByteString Span, bool IsSam
         // Later versions may have more parts; the first has four.
         bool isKnown = parts.Length > 4 ? parts[0] is not ("00" or "ff") : parts.Length == 4 && parts[0] != "ff";
         return isKnown && Read(parts[0], 2) is not null && Read(parts[3], 2) is { } flags
-            && Read(parts[1], TraceCharacters) is { } trace && trace.Any(static item => item != 0)
-            && Read(parts[2], SpanCharacters) is { } span && span.Any(static item => item != 0)
+            && Read(parts[1], TraceCharacters) is { } trace && trace.Any(static octet => octet != 0)
+            && Read(parts[2], SpanCharacters) is { } span && span.Any(static octet => octet != 0)
             ? new TraceParent(ByteString.CopyFrom(trace), ByteString.CopyFrom(span), (flags[0] & 1) != 0)
             : null;
     }

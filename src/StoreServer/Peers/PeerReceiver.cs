@@ -89,7 +89,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
         }
     }
 
-    /// <summary>Answers the one request of a connection that was made for it.</summary>
+    /// <summary>Handles the one request of a connection that was made for it.</summary>
     public async Task RespondAsync(CancellationToken cancellationToken)
     {
         PeerRequest request = default;

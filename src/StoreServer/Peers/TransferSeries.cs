@@ -25,7 +25,6 @@ internal sealed class TransferSeries
     private long _last;
     private bool _isOpen;
 
-    /// <param name="meter">Where the instruments are made.</param>
     /// <param name="direction">send or receive.</param>
     /// <param name="member">The label with the other member.</param>
     /// <param name="time">The clock that times transfers.</param>

@@ -9,7 +9,7 @@ internal sealed class TargetSelector(IReadOnlyList<ProxyTarget> targets, TimeSpa
     private long _turn;
 
     /// <summary>
-    /// By priority, then in weighted round robin. Failed targets are tried when no other answers, since they may be
+    /// By priority, then in weighted round robin. Failed targets are tried when no other responds, since they may be
     /// back.
     /// </summary>
     public IReadOnlyList<ProxyTarget> Order()

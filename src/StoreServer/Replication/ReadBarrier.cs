@@ -57,7 +57,7 @@ internal sealed class ReadBarrier
     /// <summary>How long a read waits at most.</summary>
     public required long TimeoutMilliseconds { get; init; }
 
-    /// <summary>Read index requests that the leader did not respond in time.</summary>
+    /// <summary>Read index requests that the leader did not respond to in time.</summary>
     public long Failed => Volatile.Read(ref _failed);
 
     /// <summary>Read index requests that were repeated because no response came.</summary>

@@ -72,7 +72,7 @@ internal sealed class LoopbackMachines : IDisposable
         return (await process.WaitForExitAsync(), process.Text);
     }
 
-    /// <summary>Asks until the response is yes; servers may fail meanwhile.</summary>
+    /// <summary>Asks until the condition holds; servers may fail meanwhile.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> ask)
     {
         string error = "";

@@ -59,7 +59,7 @@ internal sealed class TestCluster : IAsyncDisposable
         TimeProvider? time = null, ICloudProvider? cloud = null, Interference? interference = null) =>
         new(await TestServer.StartAsync(), time ?? TimeProvider.System, cloud, interference ?? new());
 
-    /// <summary>Asks again until the response is yes.</summary>
+    /// <summary>Asks again until the condition holds.</summary>
     /// <param name="expected">For the message if it never is.</param>
     public static async Task UntilAsync(string expected, Func<Task<bool>> isSo)
     {

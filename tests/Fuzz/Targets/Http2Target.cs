@@ -65,7 +65,7 @@ internal sealed class Http2Target : FuzzTarget
         new FuzzInput([.. Head(1, 4), .. Frame(8, 0, 1, [0, 0, 1, 0]), .. Frame(8, 0, 0, [0, 0, 1, 0])]),
     ];
 
-    /// <summary>POST / with a known CA.</summary>
+    /// <summary>POST / with a known :authority.</summary>
     private static byte[] Head(int stream, byte flags) =>
         Frame(1, flags, stream, [0x83, 0x86, 0x84, 0x41, 0x8c, .. Convert.FromHexString("f1e3c2e5f23a6ba0ab90f4ff")]);
 

@@ -42,7 +42,7 @@ internal sealed class JsonLineLoggerTests
     [Test]
     public void Line_WithException_IncludesIt()
     {
-        JsonElement line = Log(logger => logger.HandlerFaulted("/a/B", new InvalidOperationException("why"))).Single();
+        JsonElement line = Log(logger => logger.HandlerFailed("/a/B", new InvalidOperationException("why"))).Single();
         Assert.Multiple(() =>
         {
             Assert.That(line.GetProperty("error").GetString(), Is.EqualTo("why"));

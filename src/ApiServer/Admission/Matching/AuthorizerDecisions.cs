@@ -13,7 +13,7 @@ internal sealed class AuthorizerDecisions(Authorizer authorizer, WriteRequest wr
 {
     private Dictionary<AuthorizationQuery, CelDecision>? _known;
 
-    /// <summary>Null if the response needs a call to a webhook.</summary>
+    /// <summary>Null if the decision needs a call to a webhook.</summary>
     public CelDecision? Find(AuthorizationQuery attributes)
     {
         AccessRequest request = RequestOf(attributes);

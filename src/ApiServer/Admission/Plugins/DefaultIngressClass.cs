@@ -35,7 +35,7 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
         // They are sorted by name, which breaks ties between classes of the same age.
         using RangeReply found = read.Value;
         ingress.Spec.IngressClassName = Codec.DecodeReadable<IngressClass>(found.Values)
-            .Select(static candidate => candidate.Metadata)
+            .Select(static ingressClass => ingressClass.Metadata)
             .Where(static metadata => metadata.Annotations?.GetValueOrDefault(DefaultAnnotation) == "true")
             .MaxBy(static metadata => metadata.CreationTimestamp)?.Name;
         return null;

@@ -140,6 +140,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time)
 
         using RangeReply found = read.Value;
         return Codec.DecodeReadable<PriorityClass>(found.Values)
-            .Where(static candidate => candidate.GlobalDefault).MinBy(static candidate => candidate.Value) ?? None;
+            .Where(static priorityClass => priorityClass.GlobalDefault)
+            .MinBy(static priorityClass => priorityClass.Value) ?? None;
     }
 }

@@ -35,7 +35,7 @@ internal static class QuotaCharge
             [.. concerned.Select(quota => (quota, Add(quota, value, request.Before)))];
         string? error = concerned.Select(quota => FindUncountable(quota, value))
             .Concat(charges.Select(static charge => FindExcess(charge.Quota, charge.Added)))
-            .FirstOrDefault(static item => item is not null);
+            .FirstOrDefault(static error => error is not null);
         return canRefuse && error is not null
             ? request.Forbid(error)
             : charges.Where(static charge => charge.Added.Count > 0)

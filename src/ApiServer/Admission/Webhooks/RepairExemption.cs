@@ -7,8 +7,8 @@ namespace Keelson.ApiServer.Admission.Webhooks;
 
 /// <summary>
 /// The writes that are admitted if a webhook cannot be called, whatever its failure policy: those that the cluster's
-/// own components need to stay alive and to bring the webhook's pods back. A webhook that answers decides on them as on
-/// all others.
+/// own components need to stay alive and to bring the webhook's pods back. A webhook that responds decides on them as
+/// on all others.
 /// </summary>
 internal sealed class RepairExemption(ObjectReader objects)
 {

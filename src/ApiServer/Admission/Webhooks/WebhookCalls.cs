@@ -21,10 +21,10 @@ internal sealed class WebhookCalls(
 
     /// <summary>
     /// The verdict never has a failure: the failure policy has turned it into a denial, or ignored it. If a write is
-    /// retried and the webhook would get the same request, its earlier answer is reused.
+    /// retried and the webhook would get the same request, its earlier response is reused.
     /// </summary>
     /// <param name="hook">It matches the request.</param>
-    /// <param name="shown">In the webhook's form.</param>
+    /// <param name="shown">In the webhook's version.</param>
     /// <param name="round">1 for a reinvocation.</param>
     public Task<WebhookVerdict> InvokeAsync(Webhook hook, VersionedRequest shown, int round)
     {

@@ -23,6 +23,7 @@ internal sealed class WebhookList<T>
     private void Follow()
     {
         ILookup<KubernetesObject, Webhook> known = _all.ToLookup(static hook => hook.Configuration);
-        _all = [.. Cache.In("").SelectMany(item => known.Contains(item) ? known[item] : Webhook.In(item))];
+        _all = [.. Cache.In("").SelectMany(
+            configuration => known.Contains(configuration) ? known[configuration] : Webhook.In(configuration))];
     }
 }

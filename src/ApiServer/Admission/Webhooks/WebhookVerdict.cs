@@ -19,7 +19,7 @@ internal sealed record WebhookVerdict
     private const int RefusedCodeMin = 400;
     private const int CodeMax = 599;
 
-    /// <summary>Why there is no valid answer; the failure policy decides then.</summary>
+    /// <summary>Why there is no valid response; the failure policy decides then.</summary>
     public string? Failure { get; init; }
 
     public StatusError? Denial { get; init; }

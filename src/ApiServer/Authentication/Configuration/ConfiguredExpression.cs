@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Authentication.Configuration;
 /// <summary>An expression of a configuration, compiled.</summary>
 internal sealed record ConfiguredExpression(string Source, CelProgram Program)
 {
-    /// <summary>Null if the expression is invalid; the error is added to the errors.</summary>
+    /// <summary>Null if the expression is invalid; the reason is added to the errors.</summary>
     /// <param name="source">As the file has it.</param>
     /// <param name="field">Where the file has it.</param>
     /// <param name="isCondition">It must be true or false.</param>

@@ -114,7 +114,7 @@ internal sealed class JwtRules
         FieldPath all = field.Child("audiences");
         Require(issuer.Audiences.Count > 0, all, $"at least one {all} is required");
         Require(!issuer.Audiences.Contains(""), all.At(Math.Max(0, issuer.Audiences.IndexOf(""))));
-        CheckDistinct(issuer.Audiences, all, child: null, static item => item);
+        CheckDistinct(issuer.Audiences, all, child: null, static audience => audience);
         _errors.InvalidIf(
             field.Child("audienceMatchPolicy"),
             issuer.AudienceMatchPolicy,

@@ -20,7 +20,7 @@ internal static class RemoteCheck
 
     private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
 
-    /// <param name="route">Has all endpoints that might answer.</param>
+    /// <param name="route">Has all endpoints that might respond.</param>
     /// <returns>The route without the endpoints that failed, and the condition.</returns>
     public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
         APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)
@@ -28,7 +28,8 @@ internal static class RemoteCheck
         using var limit = new CancellationTokenSource(ResponseTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         Reply[] replies =
-            await Task.WhenAll(route.Authorities.Take(PodsMax).Select(item => ProbeAsync(route, item, linked.Token)));
+            await Task.WhenAll(
+                route.Authorities.Take(PodsMax).Select(authority => ProbeAsync(route, authority, linked.Token)));
         stop.ThrowIfCancellationRequested();
         if (Array.Find(replies, static reply => reply.List is not null) is not { } good)
         {

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Extensions.Aggregation;
 /// <param name="Version">For discovery.</param>
 /// <param name="Client">Trusts the server as its APIService says.</param>
 /// <param name="Host">The name that the server's certificate has to have.</param>
-/// <param name="Authorities">Host and port of each of its pods that answered; empty if it is not available.</param>
+/// <param name="Authorities">Host and port of each of its pods that responded; empty if it is not available.</param>
 internal sealed record RemoteRoute(
     ServedGroupVersion Version, HttpMessageInvoker Client, string Host, IReadOnlyList<string> Authorities)
 {

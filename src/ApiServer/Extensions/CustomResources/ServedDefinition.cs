@@ -9,7 +9,7 @@ using Keelson.Validation.Apiextensions;
 namespace Keelson.ApiServer.Extensions.CustomResources;
 
 /// <summary>What the server keeps of a definition.</summary>
-/// <param name="Outline">The definition without what is large: schemas, annotations and owners of fields.</param>
+/// <param name="Outline">The definition without what is large: schemas, annotations and managedFields.</param>
 /// <param name="Revision">Of its last change.</param>
 internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revision Revision)
 {

@@ -27,8 +27,8 @@ internal sealed record NodeSample(
         {
             List<ContainerMetrics> containers =
             [
-                .. ElementsOf(Find(pod, "containers")).Select(static item =>
-                    new ContainerMetrics { Name = TextOf(Find(item, "name")), Usage = UsageOf(item) }),
+                .. ElementsOf(Find(pod, "containers")).Select(static container =>
+                    new ContainerMetrics { Name = TextOf(Find(container, "name")), Usage = UsageOf(container) }),
             ];
             // Skip a partly measured pod: an autoscaler would take it for the whole.
             if (containers.Count > 0 && containers.TrueForAll(static metrics => metrics.Usage is not null))

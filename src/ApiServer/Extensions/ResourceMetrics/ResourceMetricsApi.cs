@@ -81,7 +81,7 @@ internal sealed class ResourceMetricsApi(HandlerServices services, ServedKinds k
             new ComputedObjects(await MeasureAsync(read.Value, call.Cancellation)));
     }
 
-    /// <summary>A list of all pods keeps only what is needed of each while the nodes answer.</summary>
+    /// <summary>A list of all pods keeps only what is needed of each while the nodes respond.</summary>
     private static KubernetesObject Slim(KubernetesObject value)
     {
         value.Metadata.ManagedFields = null;

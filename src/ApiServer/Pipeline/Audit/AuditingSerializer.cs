@@ -5,7 +5,7 @@ using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Pipeline.Audit;
 
-/// <summary>Writes a response in the client's form, and once more as JSON for its audit event.</summary>
+/// <summary>Writes a response in the client's format, and once more as JSON for its audit event.</summary>
 internal sealed class AuditingSerializer : Serializer
 {
     private readonly Serializer _client;

@@ -28,7 +28,7 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
     public KubernetesObject Blank() => (KubernetesObject)ObjectJson.Read(Kind, "{}"u8);
 
     /// <summary>
-    /// The other versions that owners use. Owners in a version that the kind no longer has are dropped.
+    /// The other versions that managers use. Managers in a version that the kind no longer has are dropped.
     /// </summary>
     public IReadOnlyList<KindDescription> OtherVersionsOf(ManagerList managers)
     {

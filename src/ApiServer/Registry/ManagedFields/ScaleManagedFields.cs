@@ -7,7 +7,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
 /// <summary>
-/// The owners of an object's replicas own those of its Scale, and the reverse (apimachinery,
+/// The managers of an object's replicas own those of its Scale, and the reverse (apimachinery,
 /// util/managedfields/scalehandler.go).
 /// </summary>
 internal static class ScaleManagedFields

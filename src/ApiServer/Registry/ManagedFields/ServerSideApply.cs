@@ -122,7 +122,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         return conflicts.Count == 0 ? null : ApplyConflicts.Refuse(conflicts);
     }
 
-    /// <summary>Each owner's fields are looked for in the version in which they are named.</summary>
+    /// <summary>Each manager's fields are looked for in the version in which they are named.</summary>
     private async ValueTask<ApiResult<JsonElement>> PruneAsync(
         JsonElement merged, ManagerEntry last, ManagerList managers, KindDescription[] versions)
     {

@@ -1,7 +1,7 @@
 namespace Keelson.ApiServer.Registry.Resources;
 
 /// <summary>
-/// The kinds that are served now: one immutable set, replaced as a whole while requests go on. Documents, feeds and
+/// The kinds that are served now: one immutable set, replaced as a whole while requests go on. Documents, caches and
 /// metrics are computed from the set that a request took, so no response mixes old and new.
 /// </summary>
 internal sealed class KindCatalog(ServedKinds first)

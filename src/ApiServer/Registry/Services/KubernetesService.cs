@@ -58,7 +58,7 @@ internal sealed class KubernetesService(
     };
 
     private static ServicePort? FindStalePort(Service service, int port) =>
-        service.Spec.Ports?.Find(candidate => candidate.Name == PortName && candidate.TargetPort.Number != port);
+        service.Spec.Ports?.Find(servicePort => servicePort.Name == PortName && servicePort.TargetPort.Number != port);
 
     private static Service Retarget(Service service, int port)
     {

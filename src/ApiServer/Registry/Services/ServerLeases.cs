@@ -60,9 +60,9 @@ internal sealed class ServerLeases(IKeyValueStore store)
         }
 
         using RangeReply all = read.Value;
-        return all.Values.OrderByDescending(static candidate => candidate.ModRevision.Value)
-            .Select(static candidate =>
-                IPText.TryParseEndPoint(ObjectKeys.NameIn(candidate.Key.Span), out IPEndPoint? at) ? at : null)
+        return all.Values.OrderByDescending(static entry => entry.ModRevision.Value)
+            .Select(static entry =>
+                IPText.TryParseEndPoint(ObjectKeys.NameIn(entry.Key.Span), out IPEndPoint? at) ? at : null)
             .OfType<IPEndPoint>().ToList();
     }
 }

@@ -64,7 +64,6 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
     }
 
     /// <summary>Creates or corrects an object; writes nothing if it is right, or another write comes first.</summary>
-    /// <param name="ns">Its namespace.</param>
     /// <param name="correct">Changes the stored object, or an empty one.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
     public async ValueTask<StatusError?> EnsureAsync(

@@ -18,7 +18,7 @@ internal sealed class ProviderChoice
 
     /// <param name="plugins">The names of earlier plugins; gets this one's.</param>
     public IEnumerable<string> FindErrors(HashSet<string> plugins) =>
-        new object?[] { Aesgcm, Aescbc, Secretbox, Identity, Kms }.Count(static item => item is not null) switch
+        new object?[] { Aesgcm, Aescbc, Secretbox, Identity, Kms }.Count(static provider => provider is not null) switch
         {
             0 => [": expected one of aesgcm, aescbc, secretbox, kms and `identity: {}`"],
             1 => Aesgcm?.FindErrors(".aesgcm", AesBytes) ?? Aescbc?.FindErrors(".aescbc", AesBytes)

@@ -42,7 +42,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <summary>Never throws: a cancellation is an error too.</summary>
     /// <param name="review">JSON.</param>
     /// <param name="timeout">For everything, from looking for the service to the response's last byte.</param>
-    /// <param name="bytesMax">A longer answer is an error.</param>
+    /// <param name="bytesMax">A longer response is an error.</param>
     /// <param name="cancellation">Of the client's request.</param>
     public async Task<WebhookReply> PostAsync(
         WebhookAddress address,

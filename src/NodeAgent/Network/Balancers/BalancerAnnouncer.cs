@@ -101,7 +101,7 @@ internal sealed class BalancerAnnouncer
         {
             if (Interlocked.Exchange(ref _failure, exception.Message) != exception.Message)
             {
-                _options.Logger.AddressesNotAnswered(exception.Message);
+                _options.Logger.AddressesNotAnnounced(exception.Message);
             }
         }
     }

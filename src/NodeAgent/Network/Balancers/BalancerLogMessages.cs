@@ -13,5 +13,5 @@ internal static partial class BalancerLogMessages
 
     [LoggerMessage(4403, LogLevel.Warning, "this node cannot announce the addresses of load balancers, which needs "
         + "root; retrying. With the label node.kubernetes.io/exclude-from-external-load-balancers, others do")]
-    public static partial void AddressesNotAnswered(this ILogger logger, string reason);
+    public static partial void AddressesNotAnnounced(this ILogger logger, string reason);
 }

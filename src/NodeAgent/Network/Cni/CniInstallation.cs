@@ -65,7 +65,8 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         {
             ["cniVersion"] = "1.0.0",
             ["name"] = CniSettings.Type,
-            ["plugins"] = new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static item => item?.DeepClone())]),
+            ["plugins"] =
+                new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static plugin => plugin?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
         Replace(ChoosePath(), path => File.WriteAllText(path, $"{list}\n"));

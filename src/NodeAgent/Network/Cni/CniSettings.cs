@@ -20,7 +20,7 @@ internal sealed record CniSettings(IReadOnlyList<IPNetwork> Ranges, int Mtu, str
         JsonArray given = configuration["ranges"] as JsonArray ?? [];
         IPNetwork[] parsed =
         [
-            .. Addresses.ParseNetworks(given.Select(static item => $"{item}"))
+            .. Addresses.ParseNetworks(given.Select(static network => $"{network}"))
                 .DistinctBy(static range => range.BaseAddress.Family),
         ];
         int mtu = 1500;

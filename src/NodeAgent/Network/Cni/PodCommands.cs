@@ -113,7 +113,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         const string field = "cni.dev/valid-attachments";
         // Go writes an empty list as null. Without the field, nothing says that the pods are gone.
         if (!call.Configuration.TryGetPropertyValue(field, out JsonNode? given) || given is not (null or JsonArray)
-            || given?.AsArray().Any(static item => item is not JsonObject) == true)
+            || given?.AsArray().Any(static attachment => attachment is not JsonObject) == true)
         {
             throw CniSettings.Invalid(call.Configuration, field, "a list of containerID and ifname");
         }
@@ -121,7 +121,8 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         HashSet<string> valid =
         [
             .. (given?.AsArray() ?? [])
-                .Select(static item => PodInterfaces.NameOf($"{item!["containerID"]}", $"{item["ifname"]}")),
+                .Select(static attachment =>
+                    PodInterfaces.NameOf($"{attachment!["containerID"]}", $"{attachment["ifname"]}")),
         ];
         PodInterfaces.RemoveAll(node, CniSettings.DataDirectoryOf(call.Configuration), link => !valid.Contains(link));
     }

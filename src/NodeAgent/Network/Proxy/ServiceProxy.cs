@@ -38,7 +38,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private long? _firewallCheckedAt;
     private bool _isFailing;
 
-    /// <param name="nameServer">Where the node answers DNS; null for nowhere.</param>
+    /// <param name="nameServer">Where the node serves DNS; null for nowhere.</param>
     /// <param name="hasPodNetwork">Whether our plugin gives pods their interfaces now.</param>
     /// <param name="metrics">Records the writes.</param>
     public ServiceProxy(

@@ -33,7 +33,7 @@ internal sealed class CsiRelease(AgentContext agent, CsiRecord record)
         }
 
         if (!CsiRecord.AllOf(record.Folder.Data)
-            .Any(candidate => candidate.Staging == record.Staging && candidate.RecordFolder != record.RecordFolder))
+            .Any(other => other.Staging == record.Staging && other.RecordFolder != record.RecordFolder))
         {
             LeaveToNode();
         }

@@ -44,7 +44,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
             "None" => false,
             "File" => true,
             _ => Spec.FsType.Length > 0 && (Volume.Persistent?.Spec.AccessModes ?? ["ReadWriteOnce"])
-                .Exists(static item => item is "ReadWriteOnce" or "ReadWriteOncePod"),
+                .Exists(static mode => mode is "ReadWriteOnce" or "ReadWriteOncePod"),
         };
 
     public VolumeCapability CapabilityOf(IReadOnlySet<NodeCall> capabilities)

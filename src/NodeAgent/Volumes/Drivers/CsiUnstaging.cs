@@ -61,7 +61,7 @@ internal sealed class CsiUnstaging(AgentContext agent)
     private async Task UnstageAsync(CsiRecord record, CancellationToken stop)
     {
         if (record.MayBeStaged
-            && !CsiRecord.AllOf(record.Folder.Data).Any(candidate => candidate.Staging == record.Staging))
+            && !CsiRecord.AllOf(record.Folder.Data).Any(other => other.Staging == record.Staging))
         {
             DriverClient driver = agent.Drivers.Get(record.Driver);
             var request = new NodeUnstageVolumeRequest
