@@ -85,26 +85,26 @@ internal static class AttachPlan
     };
 
     /// <summary>Running pods have already had their event, possibly from an earlier controller.</summary>
-    private static PlannedEvent[] ProgressOf(
-        VolumeUse use, VolumeAttachment attachment, bool isLate) => attachment switch
-    {
-        _ when use.Pod.Status.Phase == "Running" => [],
-        { Metadata.DeletionTimestamp: not null } => [Failure(use, "volume attachment is being deleted")],
-        { Status.Attached: true } =>
-        [
-            PlannedEvent.Normal(
-                use.Pod,
-                "SuccessfulAttachVolume",
-                $"AttachVolume.Attach succeeded for volume \"{use.Volume.Metadata.Name}\" "),
-        ],
-        { Status.AttachError: { } error } => [Failure(use, error.Message)],
-        _ when isLate =>
-        [
-            Failure(use, $"timed out waiting for external-attacher of {attachment.Spec.Attacher} CSI driver to "
-                + $"attach volume {use.Volume.Spec.Csi!.VolumeHandle}"),
-        ],
-        _ => [],
-    };
+    private static PlannedEvent[] ProgressOf(VolumeUse use, VolumeAttachment attachment, bool isLate) =>
+        attachment switch
+        {
+            _ when use.Pod.Status.Phase == "Running" => [],
+            { Metadata.DeletionTimestamp: not null } => [Failure(use, "volume attachment is being deleted")],
+            { Status.Attached: true } =>
+            [
+                PlannedEvent.Normal(
+                    use.Pod,
+                    "SuccessfulAttachVolume",
+                    $"AttachVolume.Attach succeeded for volume \"{use.Volume.Metadata.Name}\" "),
+            ],
+            { Status.AttachError: { } error } => [Failure(use, error.Message)],
+            _ when isLate =>
+            [
+                Failure(use, $"timed out waiting for external-attacher of {attachment.Spec.Attacher} CSI driver to "
+                    + $"attach volume {use.Volume.Spec.Csi!.VolumeHandle}"),
+            ],
+            _ => [],
+        };
 
     private static PlannedEvent Failure(VolumeUse use, string why) => PlannedEvent.Warning(
         use.Pod, Failed, $"AttachVolume.Attach failed for volume \"{use.Volume.Metadata.Name}\" : {why}");

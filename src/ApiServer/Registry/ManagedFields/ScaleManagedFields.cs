@@ -21,8 +21,11 @@ internal static class ScaleManagedFields
         var shown = new ManagerList();
         foreach ((ManagerEntry manager, _) in OfReplicas(before, codec, out _))
         {
-            shown.Put(new ManagerEntry(In(ScaleVersion, manager.Name), ScaleVersion) { Fields =
-                Replicas, Time = manager.Time });
+            shown.Put(new ManagerEntry(In(ScaleVersion, manager.Name), ScaleVersion)
+            {
+                Fields = Replicas,
+                Time = manager.Time,
+            });
         }
 
         return shown.ToEntries();
