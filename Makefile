@@ -3,7 +3,7 @@
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-sets bench-masters bench-definitions
+.PHONY: bench-sets bench-masters bench-definitions bench-scale profile
 
 ##@ Build and run
 
@@ -124,6 +124,16 @@ bench-api: ## Measure the cost of API requests
 ## ROUNDS=1 CASE=name (or all) STORE=etcd KUBE_APISERVER=path
 ## OWNERS=no (without managedFields)
 	@STORE="$(STORE)" ROUNDS="$(or $(ROUNDS),1)" eng/bench-api.sh $(CASE)
+
+bench-scale: ## Measure a whole control plane under many nodes and pods
+## NODES=100,1000 PODS=3000 MODE=kubelet,agent KUBERNETES=folder
+## IDLE=20 STEADY=20 CHURN=0 RESTART=1 DEADLINE=1800
+## SERVER=path RESULTS=folder
+	@eng/bench-scale.sh
+
+profile: ## Profile the native executable under that load (needs perf)
+## NODES=1000 PHASE=start, and the variables of bench-scale
+	@eng/profile.sh
 
 bench-scheduler: ## Measure scheduling throughput
 ## NODES=5000 CASE=name

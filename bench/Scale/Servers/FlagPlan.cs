@@ -1,0 +1,12 @@
+using System.Net;
+using Keelson.Bench.Load.Servers;
+
+namespace Keelson.Bench.Scale.Servers;
+
+/// <summary>A server whose flags name files relative to its folder, which is its working directory.</summary>
+internal sealed record FlagPlan(IPEndPoint Client, IReadOnlyList<string> Flags) : IServerPlan
+{
+    public string? ReadyLine { get; init; }
+
+    public IEnumerable<string> Arguments(string folder) => Flags;
+}
