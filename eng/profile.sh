@@ -16,7 +16,10 @@ build_with_symbols() (
     cp --remove-destination out/keelson/keelson "$folder/keelson"
 )
 
-report() { perf report --input "$folder/perf.data" --stdio --quiet --call-graph none --percent-limit 0.1 "$@"; }
+report() {
+    perf report --input "$folder/perf.data" --stdio --quiet --call-graph none --percent-limit 0.1 "$@" |
+        sed 's/[ -]*$//'
+}
 
 command -v perf >/dev/null || fail "perf is not installed; Debian has it in linux-perf"
 [[ ${NODES:-}${MODE:-} != *[,\ ]* ]] || fail "a profile is of one run: name one node count and one mode"
@@ -27,7 +30,7 @@ grep -q Keelson_ <(nm "$SERVER" 2>/dev/null) || warn "$SERVER has no symbols, so
 
 rm -f "$folder"/{perf.data,self.txt,total.txt}
 eng/bench-scale.sh --perf "$folder/perf.data" --perf-phase "${PHASE:-start}" "$@"
-report --no-children --sort dso,symbol | sed 's/ *$//' >"$folder/self.txt"
-report --children --sort symbol | sed 's/ *$//' >"$folder/total.txt"
+report --no-children --sort dso,symbol >"$folder/self.txt"
+report --children --sort symbol >"$folder/total.txt"
 head -n 25 "$folder/self.txt" | cut -c 1-160
 say "$folder has self.txt, total.txt (with callees) and perf.data (for perf report)"

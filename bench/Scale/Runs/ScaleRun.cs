@@ -37,10 +37,11 @@ internal sealed class ScaleRun : IAsyncDisposable
     private NodeProfile Profile => _options.Mode == NodeProfile.Agent.Name ? NodeProfile.Agent : NodeProfile.Kubelet;
 
     private string State =>
-        $"{_phase}: {_joined.Value:N0} nodes ({_traffic.NotReady.Count:N0} turned NotReady), "
-        + $"{_pods.Started.Value:N0} pods started, {_pods.Pending.Value:N0} pending, "
-        + $"{_traffic.OpenWatches.Value:N0} of {_traffic.WantedWatches.Value:N0} watches"
-        + (_traffic.Errors.Value > 0 ? $", {_traffic.Errors.Value:N0} errors, last {_traffic.LastError}" : "");
+        $"{_phase}: {_joined.Value} nodes, {_traffic.NotReady.Count} NotReady, "
+        + $"{_pods.Started.Value}/{_pods.Started.Value + _pods.Pending.Value} pods, "
+        + $"{_traffic.OpenWatches.Value}/{_traffic.WantedWatches.Value} watches";
+
+    private string Errors => $"{_traffic.Errors.Value} errors, last {_traffic.LastError}";
 
     public static async Task<RunResult> MeasureAsync(
         string server, Func<ControlPlane> create, ScaleOptions options, Action<string> progress)
@@ -84,7 +85,7 @@ internal sealed class ScaleRun : IAsyncDisposable
             string reason = _scope.Error?.Message ?? (_scope.Stop.IsCancellationRequested
                 ? $"not finished within the deadline of {_options.DeadlineSeconds} s"
                 : error.Message);
-            return $"{reason}; in phase {State}";
+            return $"{reason}\nin phase {State}" + (_traffic.Errors.Value > 0 ? $"; {Errors}" : "");
         }
     }
 
@@ -175,15 +176,27 @@ internal sealed class ScaleRun : IAsyncDisposable
     private async Task MonitorAsync()
     {
         long began = Stopwatch.GetTimestamp();
+        long errorsShown = 0;
         for (int tick = 1; ; tick++)
         {
             await PauseAsync(1);
             (double cpu, long bytes) = _meter.Sample();
-            if (tick % ProgressSeconds == 0)
+            if (tick % ProgressSeconds != 0)
             {
-                double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-                _progress($"  {seconds:N0} s, {cpu:N0} CPU s, {bytes / 1e6:N0} MB; {State}");
+                continue;
             }
+
+            _progress(
+                $"{Stopwatch.GetElapsedTime(began).TotalSeconds,5:F0} s {State}; "
+                + $"servers {cpu:F0} CPU s, {bytes / 1e6:F0} MB; generator "
+                + $"{Environment.CpuUsage.TotalTime.TotalSeconds:F0} CPU s, {Environment.WorkingSet / 1e6:F0} MB");
+            long errors = _traffic.Errors.Value;
+            if (errors > 0 && errors != errorsShown)
+            {
+                _progress($"        {Errors}");
+            }
+
+            errorsShown = errors;
         }
     }
 }

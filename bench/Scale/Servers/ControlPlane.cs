@@ -21,7 +21,7 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
 
     private readonly ServerProcess[] _all = etcd is null ? [api, .. components] : [etcd, api, .. components];
     private readonly Lock _lock = new();
-    private bool _isUp;
+    private readonly List<ServerProcess> _started = [];
     private double _cpuSecondsOfKilled;
 
     public IPEndPoint Address => api.Client;
@@ -61,11 +61,7 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
 
         using ApiSession probe = new(Address, pki.TlsFor(Administrator), new Traffic());
         await StartAsync(api, async () => (await probe.OpenAsync("/readyz", stop)).Dispose(), stop);
-        lock (_lock)
-        {
-            Array.ForEach(components, static component => component.Launch());
-            _isUp = true;
-        }
+        Array.ForEach(components, Launch);
     }
 
     public void Kill()
@@ -73,25 +69,22 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
         lock (_lock)
         {
             _cpuSecondsOfKilled = Sample().CpuSeconds;
-            _isUp = false;
+            _started.Clear();
             Array.ForEach(_all, static process => process.Kill());
         }
     }
 
-    /// <summary>CPU time since the first start, and resident memory; no memory during a start.</summary>
+    /// <summary>CPU time since the first start, and resident memory.</summary>
     /// <exception cref="IOException">A process has exited.</exception>
     public (double CpuSeconds, long Bytes) Sample()
     {
         lock (_lock)
         {
-            if (!_isUp)
-            {
-                return (_cpuSecondsOfKilled, 0);
-            }
-
-            RequireRunning(_all);
-            ProcessSample sum = ProcessSample.Sum([.. _all.Select(static process => process.Sample())]);
-            return (_cpuSecondsOfKilled + sum.CpuSeconds, sum.ResidentBytes);
+            RequireRunning();
+            ProcessSample[] samples = [.. _started.Select(static process => process.Sample())];
+            return (
+                _cpuSecondsOfKilled + samples.Sum(static sample => sample.CpuSeconds),
+                samples.Sum(static sample => sample.ResidentBytes));
         }
     }
 
@@ -101,21 +94,30 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
         pki.Dispose();
     }
 
-    private static void RequireRunning(ServerProcess[] processes)
+    private void RequireRunning()
     {
-        if (Array.Find(processes, static process => !process.IsRunning) is { } exited)
+        if (_started.Find(static process => !process.IsRunning) is { } exited)
         {
             throw new IOException($"{exited.Name} has exited:\n{exited.LastLines()}");
         }
     }
 
-    private static async Task StartAsync(ServerProcess server, Func<Task> probe, CancellationToken stop)
+    private void Launch(ServerProcess process)
     {
-        if (!server.IsRunning)
+        lock (_lock)
         {
-            server.Launch();
-        }
+            if (!process.IsRunning)
+            {
+                process.Launch();
+            }
 
+            _started.Add(process);
+        }
+    }
+
+    private async Task StartAsync(ServerProcess server, Func<Task> probe, CancellationToken stop)
+    {
+        Launch(server);
         while (true)
         {
             try
@@ -125,7 +127,7 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
             }
             catch (Exception error) when (ApiSession.IsTransient(error))
             {
-                RequireRunning([server]);
+                RequireRunning();
                 await Task.Delay(ProbePeriod, stop);
             }
         }
