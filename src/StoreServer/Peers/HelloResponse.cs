@@ -11,10 +11,10 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
     public byte[] Encode()
     {
         var payload = new byte[PeerFrameLayout.ReplyBytes];
-        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseVersionOffset), Version);
-        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseReasonOffset), (ushort)Refusal);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseClusterOffset), Cluster.Value);
-        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ResponseMemberOffset), Member.Value);
+        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyVersionOffset), Version);
+        BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyReasonOffset), (ushort)Refusal);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyClusterOffset), Cluster.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyMemberOffset), Member.Value);
         return PeerFrame.Encode(
             Refusal == PeerRefusal.None ? PeerFrameKind.Welcome : PeerFrameKind.Refusal, payload);
     }
@@ -31,10 +31,10 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
         }
 
         response = new HelloResponse(
-            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ResponseVersionOffset..]),
-            (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ResponseReasonOffset..]),
-            new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ResponseClusterOffset..])),
-            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ResponseMemberOffset..])));
+            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyVersionOffset..]),
+            (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyReasonOffset..]),
+            new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyClusterOffset..])),
+            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyMemberOffset..])));
         return (frame.Kind == PeerFrameKind.Welcome) == (response.Refusal == PeerRefusal.None);
     }
 }

@@ -25,11 +25,11 @@ internal static class PeerFrameLayout
     public const int HelloUrlsLengthOffset = 32;
     public const int HelloBytes = 34;
 
-    public const int ResponseVersionOffset = 0;
-    public const int ResponseReasonOffset = 2;
-    public const int ResponseReservedOffset = 4;
-    public const int ResponseClusterOffset = 8;
-    public const int ResponseMemberOffset = 16;
+    public const int ReplyVersionOffset = 0;
+    public const int ReplyReasonOffset = 2;
+    public const int ReplyReservedOffset = 4;
+    public const int ReplyClusterOffset = 8;
+    public const int ReplyMemberOffset = 16;
     public const int ReplyBytes = 24;
 
     public const int PingStampOffset = 0;

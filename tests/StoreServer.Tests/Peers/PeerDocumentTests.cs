@@ -11,13 +11,13 @@ public sealed class PeerDocumentTests
 {
     private static readonly (string Table, string Prefix)[] Tables =
     [
-        ("frame", ""), ("hello", "Hello"), ("answer", "Answer"), ("ping", "Ping"), ("request", "Request"),
+        ("frame", ""), ("hello", "Hello"), ("reply", "Reply"), ("ping", "Ping"), ("request", "Request"),
         ("response", "Response"),
     ];
 
     [TestCase("frame", "", PeerFrameLayout.HeaderBytes)]
     [TestCase("hello", "Hello", PeerFrameLayout.HelloBytes)]
-    [TestCase("answer", "Answer", PeerFrameLayout.ReplyBytes)]
+    [TestCase("reply", "Reply", PeerFrameLayout.ReplyBytes)]
     [TestCase("ping", "Ping", PeerFrameLayout.PingBytes)]
     [TestCase("request", "Request", PeerFrameLayout.RequestBytes)]
     [TestCase("response", "Response", PeerFrameLayout.ResponseBytes)]
@@ -60,7 +60,7 @@ public sealed class PeerDocumentTests
             ", ", Enum.GetValues<PeerLane>().Select(lane => $"{(int)lane} {lane.ToString().ToLowerInvariant()}"))));
         Assert.That(Rows("request").Single(row => row[3] == "Kind")[4], Is.EqualTo(string.Join(
             ", ", Enum.GetValues<PeerRequestKind>().Select(kind => $"{(int)kind} {kind}"))));
-        string reasons = Rows("answer").Single(row => row[3] == "Reason")[4];
+        string reasons = Rows("reply").Single(row => row[3] == "Reason")[4];
         foreach (PeerRefusal refusal in Enum.GetValues<PeerRefusal>())
         {
             Assert.That(reasons, Does.Contain($" {(int)refusal}"), refusal.ToString());

@@ -36,8 +36,10 @@ internal sealed class KindIndex
         ? []
         : from version in custom.Versions.All.Values
           where Array.TrueForAll(served, kind => kind.Description.Version != version.Version)
-          select new ServedKind(version, served[0].Strategy) { Codec =
-              new CustomStorageCodec(version, custom.Versions) };
+          select new ServedKind(version, served[0].Strategy)
+          {
+              Codec = new CustomStorageCodec(version, custom.Versions),
+          };
 
     private static (string Group, string Plural) ResourceOf(ServedKind kind)
     {
