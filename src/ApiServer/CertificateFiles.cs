@@ -214,7 +214,7 @@ public sealed class CertificateFiles : IDisposable
                     kept.Reload();
                     if (!HasTimeLeft(kept.Current))
                     {
-                        errors.Add($"{file} ends with its authority, at {kept.Current.NotAfter.ToUniversalTime():u}");
+                        errors.Add($"{file} expires with its CA, at {kept.Current.NotAfter.ToUniversalTime():u}");
                     }
                 }
                 catch (Exception exception)

@@ -4,7 +4,7 @@ namespace Keelson.Client;
 
 /// <summary>The API server refused a request.</summary>
 public sealed class ApiException(Status status)
-    : Exception(status.Message.Length > 0 ? status.Message : $"the API server answered with status {status.Code}")
+    : Exception(status.Message.Length > 0 ? status.Message : $"the API server responded with status {status.Code}")
 {
     public Status Status { get; } = status;
 

@@ -5,25 +5,25 @@ namespace Keelson.Client;
 /// <summary>All log messages of the client; templates contain no values.</summary>
 internal static partial class ClientLogMessages
 {
-    [LoggerMessage(2001, LogLevel.Warning, "a cache could not be filled or kept up to date; trying again")]
+    [LoggerMessage(2001, LogLevel.Warning, "failed to list or watch; retrying")]
     public static partial void ReflectorFailed(this ILogger logger, string kind, string reason);
 
-    [LoggerMessage(2002, LogLevel.Debug, "the changes after the cache's version are gone; listing again")]
+    [LoggerMessage(2002, LogLevel.Debug, "the cache's resource version is too old; listing again")]
     public static partial void WatchExpired(this ILogger logger, string kind);
 
-    [LoggerMessage(2003, LogLevel.Debug, "the server is away or busy; the watch goes on later")]
+    [LoggerMessage(2003, LogLevel.Debug, "the server is unavailable or busy; resuming the watch later")]
     public static partial void WatchDelayed(this ILogger logger, string kind, string reason);
 
-    [LoggerMessage(2004, LogLevel.Debug, "the connection of a watch broke; the watch goes on")]
+    [LoggerMessage(2004, LogLevel.Debug, "a watch lost its connection; resuming")]
     public static partial void WatchBroken(this ILogger logger, string kind, string reason);
 
     [LoggerMessage(2005, LogLevel.Warning, "a watch lasted less than a second and had no events; listing again")]
     public static partial void WatchTooShort(this ILogger logger, string kind);
 
-    [LoggerMessage(2006, LogLevel.Error, "a handler of cached objects failed; it is told of what comes next")]
+    [LoggerMessage(2006, LogLevel.Error, "an informer's event handler failed; it still receives later events")]
     public static partial void HandlerFailed(this ILogger logger, Exception exception, string handler);
 
-    [LoggerMessage(2007, LogLevel.Warning, "the work for a key failed; trying again after a pause")]
+    [LoggerMessage(2007, LogLevel.Warning, "failed to process a key; retrying with backoff")]
     public static partial void WorkFailed(this ILogger logger, string key, string reason);
 
     [LoggerMessage(2008, LogLevel.Error, "an object cannot be decoded, and is ignored until it is corrected")]
@@ -35,16 +35,16 @@ internal static partial class ClientLogMessages
     [LoggerMessage(2012, LogLevel.Error, "stopped leading: the lease could not be renewed in time")]
     public static partial void LeadershipLost(this ILogger logger, string lease, string identity);
 
-    [LoggerMessage(2013, LogLevel.Warning, "a lease could not be read or written; trying again")]
+    [LoggerMessage(2013, LogLevel.Warning, "a lease could not be read or written; retrying")]
     public static partial void LeaseFailed(this ILogger logger, string lease, string reason);
 
-    [LoggerMessage(2021, LogLevel.Warning, "too many events wait to be written; one was dropped")]
+    [LoggerMessage(2021, LogLevel.Warning, "the event queue is full; dropped an event")]
     public static partial void EventDropped(this ILogger logger, string about, string reason, string message);
 
     [LoggerMessage(2022, LogLevel.Warning, "an event could not be written")]
     public static partial void EventFailed(this ILogger logger, string about, string reason, string fault);
 
-    [LoggerMessage(2031, LogLevel.Warning, "the API server failed; going on at another one")]
+    [LoggerMessage(2031, LogLevel.Warning, "the API server failed; switching to another one")]
     public static partial void ServerChanged(this ILogger logger, string server, string reason);
 
     [LoggerMessage(2032, LogLevel.Warning, "no API server is ready; waiting for one")]
@@ -53,6 +53,6 @@ internal static partial class ClientLogMessages
     [LoggerMessage(2033, LogLevel.Warning, "an API server is ready again")]
     public static partial void ServerFound(this ILogger logger, string server);
 
-    [LoggerMessage(2034, LogLevel.Warning, "the addresses of the API servers could not be learned; trying again")]
+    [LoggerMessage(2034, LogLevel.Warning, "failed to discover the API servers' addresses; retrying")]
     public static partial void ServersUnknown(this ILogger logger, string reason);
 }

@@ -19,7 +19,7 @@ internal sealed class FieldsLogger(ILogger inner) : ILogger
         [7] = "the member is ready",
         [8] = "stopping this program's member",
         [9] = "closed this program's member",
-        [71] = "still waiting for most members to run",
+        [71] = "still waiting for a majority of members",
     };
 
     public IDisposable? BeginScope<TState>(TState state)

@@ -69,7 +69,8 @@ internal static class MemberOptions
         if (options.HistoryRetention is { TotalMilliseconds: < 1 } retention)
         {
             throw new ArgumentException(
-                $"{nameof(options.HistoryRetention)}: expected a time above zero, found {retention}", nameof(options));
+                $"{nameof(options.HistoryRetention)}: expected a positive duration, found {retention}",
+                nameof(options));
         }
     }
 

@@ -39,7 +39,7 @@ public static class KeelsonExtensions
                 $"{nameof(KeelsonStoreOptions.Directory)}: expected a path such as ./data, found nothing")
             .Validate(
                 static options => options.HistoryRetention is not { Ticks: <= 0 },
-                $"{nameof(KeelsonStoreOptions.HistoryRetention)}: expected a time above zero, or nothing to keep "
+                $"{nameof(KeelsonStoreOptions.HistoryRetention)}: expected a positive duration, or nothing to keep "
                 + "all revisions");
         services.TryAddSingleton(Open);
         if (FindOpened(services) is { } opened)

@@ -44,7 +44,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         }
         catch (ApiException exception) when (exception.Code is 401 or 403)
         {
-            string refusal = exception.Code == 401 ? "has run out or is unknown" : $"is refused ({exception.Message})";
+            string refusal = exception.Code == 401 ? "has expired or is unknown" : $"is refused ({exception.Message})";
             throw new IOException($"{error}, and the token in {bootstrap} {refusal}: {Advice}", exception);
         }
     }
@@ -106,7 +106,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         {
             return _files.Read() switch
             {
-                { } present when present.End <= Now => $"the node's certificate ran out at {present.End:u}",
+                { } present when present.End <= Now => $"the node's certificate expired at {present.End:u}",
                 { IsOwn: true } present when present.User != User =>
                     $"the node's certificate is for {present.User}, not for {User}",
                 _ => null,
@@ -115,7 +115,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         catch (Exception exception) when (exception is IOException or FormatException && bootstrap is not null)
         {
             return File.Exists(_files.Kubeconfig)
-                ? $"{_files.Kubeconfig} is of no use ({exception.Message})"
+                ? $"{_files.Kubeconfig} is unusable ({exception.Message})"
                 : "the node has no certificate yet";
         }
     }

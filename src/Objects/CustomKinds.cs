@@ -26,7 +26,7 @@ internal static class CustomKinds
         KindDescription kind = null!;
         return kind = new KindDescription(
             (ref JsonObjectReader json) => CustomObject.ReadJson(ref json, kind),
-            _ => throw new ObjectFormatException($"{kind} has no form in protobuf"),
+            _ => throw new ObjectFormatException($"{kind} has no protobuf encoding"),
             columns.Describe)
         {
             Group = definition.Spec.Group,

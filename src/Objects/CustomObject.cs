@@ -87,7 +87,7 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
     }
 
     internal override void WriteFields(ProtoBuffer proto) =>
-        throw new InvalidOperationException($"{kind} has no form in protobuf");
+        throw new InvalidOperationException($"{kind} has no protobuf encoding");
 
     internal override void WriteCells(TableRow row) =>
         kind.Custom!.Columns.WriteCells(Metadata.Name, ToDocument(), row);

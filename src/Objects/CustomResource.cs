@@ -77,7 +77,7 @@ public abstract class CustomResource<TSelf, TSpec, TStatus> : KubernetesObject, 
     }
 
     internal override void WriteFields(ProtoBuffer proto) =>
-        throw new InvalidOperationException($"{Kind} has no form in protobuf");
+        throw new InvalidOperationException($"{Kind} has no protobuf encoding");
 
     internal override void WriteCells(TableRow row)
     {

@@ -47,7 +47,7 @@ internal sealed class KindClass
         }
 
         Description = new KindDescription(
-            read, _ => throw new ObjectFormatException($"{type.Name} has no form in protobuf"), static () => [])
+            read, _ => throw new ObjectFormatException($"{type.Name} has no protobuf encoding"), static () => [])
         {
             Group = group,
             Version = version,

@@ -3,49 +3,49 @@ namespace Keelson.Objects;
 // The older variants of the checks: each returns only the first error, or null.
 public static partial class Names
 {
-    [Obsolete("it says only the first fault: use FaultsOfSubdomain")]
+    [Obsolete("it returns only the first error: use FaultsOfSubdomain")]
     public static string? FaultOfSubdomain(string name) => First(FaultsOfSubdomain(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfDnsLabel")]
+    [Obsolete("it returns only the first error: use FaultsOfDnsLabel")]
     public static string? FaultOfDnsLabel(string name) => First(FaultsOfDnsLabel(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfQualifiedName")]
+    [Obsolete("it returns only the first error: use FaultsOfQualifiedName")]
     public static string? FaultOfQualifiedName(string name) => First(FaultsOfQualifiedName(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfLabelValue")]
+    [Obsolete("it returns only the first error: use FaultsOfLabelValue")]
     public static string? FaultOfLabelValue(string value) => First(FaultsOfLabelValue(value));
 
-    [Obsolete("it says only the first fault: use FaultsOfConfigKey")]
+    [Obsolete("it returns only the first error: use FaultsOfConfigKey")]
     public static string? FaultOfConfigKey(string key) => First(FaultsOfConfigKey(key));
 
-    [Obsolete("it says only the first fault: use FaultsOfDns1035Label")]
+    [Obsolete("it returns only the first error: use FaultsOfDns1035Label")]
     public static string? FaultOfDns1035Label(string name) => First(FaultsOfDns1035Label(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfSearchDomain")]
+    [Obsolete("it returns only the first error: use FaultsOfSearchDomain")]
     public static string? FaultOfSearchDomain(string name) => First(FaultsOfSearchDomain(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfWildcard")]
+    [Obsolete("it returns only the first error: use FaultsOfWildcard")]
     public static string? FaultOfWildcard(string name) => First(FaultsOfWildcard(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfFullDomain")]
+    [Obsolete("it returns only the first error: use FaultsOfFullDomain")]
     public static string? FaultOfFullDomain(string name) => First(FaultsOfFullDomain(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfPathSegment")]
+    [Obsolete("it returns only the first error: use FaultsOfPathSegment")]
     public static string? FaultOfPathSegment(string name) => First(FaultsOfPathSegment(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfPortName")]
+    [Obsolete("it returns only the first error: use FaultsOfPortName")]
     public static string? FaultOfPortName(string name) => First(FaultsOfPortName(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfVariable")]
+    [Obsolete("it returns only the first error: use FaultsOfVariable")]
     public static string? FaultOfVariable(string name) => First(FaultsOfVariable(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfHeader")]
+    [Obsolete("it returns only the first error: use FaultsOfHeader")]
     public static string? FaultOfHeader(string name) => First(FaultsOfHeader(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfDomainPath")]
+    [Obsolete("it returns only the first error: use FaultsOfDomainPath")]
     public static string? FaultOfDomainPath(string name) => First(FaultsOfDomainPath(name));
 
-    [Obsolete("it says only the first fault: use FaultsOfBeginning")]
+    [Obsolete("it returns only the first error: use FaultsOfBeginning")]
     public static string? FaultOfBeginning(string beginning, Func<string, string?> faultOfName) =>
         First(FaultsOfBeginning(beginning, AllOf(faultOfName)));
 

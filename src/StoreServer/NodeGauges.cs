@@ -71,7 +71,7 @@ internal static class NodeGauges
             "The term that this member is in: it rises with every election.");
         meter.CreateObservableGauge(
             "keelson_state_outvoted", () => store.Replica.IsOutvoted ? 1L : 0, null,
-            "Whether a majority has another state than this member, which then serves nobody until it has theirs.");
+            "Whether this member's state differs from the majority's, which stops it from serving.");
         meter.CreateObservableGauge(
             "etcd_server_snapshot_apply_in_progress_total", () => store.IsInstalling ? 1L : 0, null,
             "1 if the server is applying the incoming snapshot. 0 if none.");

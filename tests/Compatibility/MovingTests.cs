@@ -32,13 +32,13 @@ public sealed class MovingTests
         etcd.Etcdctl("auth", "enable").RequireSuccess();
         using var link = new BreakableLink(IPEndPoint.Parse(etcd.Endpoint));
         string[] flags = ["mirror", "--endpoints", $"{link.EndPoint}", store.Endpoint];
-        Assert.That(KeelsonTool.Run(flags).Errors, Does.Contain("user name is empty; it asks for a user"));
+        Assert.That(KeelsonTool.Run(flags).Errors, Does.Contain("user name is empty; it requires authentication"));
 
         using RunningCommand mirror = RunningCommand.Start(PeerPrograms.Keelson([.. flags, "--user", "root:secret"]));
         Assert.That(mirror.WaitForErrors("following: "));
         link.Break();
         etcd.Etcdctl("put", "a", "1", "--user", "root:secret").RequireSuccess();
-        Assert.That(mirror.WaitForErrors("trying again"));
+        Assert.That(mirror.WaitForErrors("retrying"));
         link.Repair();
         Assert.That(() => store.Etcdctl("get", "a").Output, Is.EqualTo("a\n1\n").After(20_000, 100));
     }

@@ -122,7 +122,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A member has another state than the majority, and serves nobody.
+          summary: A member's state differs from the majority's, and it is not serving.
           description: '{{ $labels.instance }} fetches the state of the others. If it happens again, replace the machine.'
 
       - alert: keelsonOpenFilesRunOut

@@ -26,7 +26,7 @@ internal sealed class RequestAuthenticator(
 
     /// <summary>Not 401, which makes clients discard their credentials or give up.</summary>
     private static readonly StatusError Undecided =
-        StatusErrors.Unavailable("the token cannot be checked, because the store does not answer");
+        StatusErrors.Unavailable("the token cannot be checked, because the store does not respond");
 
     /// <summary>The API server itself.</summary>
     public required IReadOnlyList<string> Audiences { get; init; }

@@ -93,7 +93,7 @@ internal sealed class RequestHeaders
         X509Certificate2Collection all = CertificatePem.ReadAuthorities(files);
         return all.Any(certificate => certificate.GetPublicKeyString() == _users.Certificate.GetPublicKeyString())
             ? throw new CryptographicException(
-                "it has the authority of users, who could then name any other: give proxies one of their own")
+                "it contains the users' CA, so any user could impersonate others: use a separate CA for proxies")
             : all;
     }
 

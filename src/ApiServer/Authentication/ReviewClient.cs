@@ -73,7 +73,7 @@ internal sealed class ReviewClient(
 
     private static (ApiDocument? Response, string Error) Read(KindDescription kind, byte[] body)
     {
-        string error = $"the answer of the webhook is no {kind.Name}";
+        string error = $"the webhook's response is not a {kind.Name}";
         try
         {
             return DocumentNode.Parse(body) is DocumentObject response

@@ -38,7 +38,7 @@ internal sealed class FlowController
             () => _table.Levels.Select(static level => new Measurement<long>(
                 level.Limits.Nominal, new KeyValuePair<string, object?>("priority_level", level.Name))),
             null,
-            "The seats that each priority level can always have.");
+            "Nominal number of seats of each priority level.");
     }
 
     /// <summary>

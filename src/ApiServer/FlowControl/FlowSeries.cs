@@ -23,9 +23,9 @@ internal sealed class FlowSeries
         _meter = meter;
         _labels = [new("flow_schema", schema), new("priority_level", level)];
         _dispatched = meter.CreateCounter<long>(
-            $"{Prefix}dispatched_requests_total", null, "Requests that got a seat.", Labels.Of(_labels));
-        _executing = CreateGauge("current_executing_requests", "Requests that have a seat now.");
-        Waiting = CreateGauge("current_inqueue_requests", "Requests that wait for a seat now.");
+            $"{Prefix}dispatched_requests_total", null, "Number of dispatched requests.", Labels.Of(_labels));
+        _executing = CreateGauge("current_executing_requests", "Number of executing requests.");
+        Waiting = CreateGauge("current_inqueue_requests", "Number of queued requests.");
         (_servedWaits, _refusedWaits) = (CreateWaits("true"), CreateWaits("false"));
         _refused = new()
         {
@@ -57,13 +57,13 @@ internal sealed class FlowSeries
 
     private Histogram<double> CreateWaits(string isServed) => _meter.CreateBucketed(
         $"{Prefix}request_wait_duration_seconds",
-        "How long requests waited for a seat.",
+        "Time in seconds that requests spent queued.",
         Bounds,
         [new("execute", isServed), .. _labels]);
 
     private Counter<long> CreateRefusals(string reason) => _meter.CreateCounter<long>(
         $"{Prefix}rejected_requests_total",
         null,
-        "Requests that were told to try again.",
+        "Number of rejected requests.",
         Labels.Of([.. _labels, new("reason", reason)]));
 }

@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Handlers;
 internal sealed record ContinueToken(long Revision, string LastKey)
 {
     private const string Error =
-        "invalid continue token: continue key is not valid: it is none that a list of this kind has ended with";
+        "invalid continue token: continue key is not valid: it was not returned by a list of this kind";
 
     private const string Version = "meta.k8s.io/v1";
 

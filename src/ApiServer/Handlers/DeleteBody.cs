@@ -46,7 +46,7 @@ internal static class DeleteBody
         {
             GracePeriodSeconds = period.Length == 0 ? null
                 : long.TryParse(period, CultureInfo.InvariantCulture, out long seconds) ? seconds
-                : throw new FormatException($"gracePeriodSeconds is no whole number: \"{period}\""),
+                : throw new FormatException($"gracePeriodSeconds is not an integer: \"{period}\""),
             PropagationPolicy = policy.Length == 0 ? null : policy,
             OrphanDependents = orphans.Length == 0 ? null : call.IsTrue("orphanDependents"),
             DryRun = [.. call.Http.Request.Query["dryRun"].OfType<string>().Where(value => value.Length > 0)],

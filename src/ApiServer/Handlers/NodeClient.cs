@@ -65,7 +65,7 @@ internal sealed class NodeClient : IDisposable
     public static StatusError Unreachable(string node) => new(
         StatusCodes.Status501NotImplemented,
         "",
-        $"the node {node} gives no logs and takes no connections; simulated nodes never do");
+        $"the node {node} serves no logs and accepts no connections; simulated nodes never do");
 
     public void Dispose() => _agents.Dispose();
 
@@ -145,7 +145,8 @@ internal sealed class NodeClient : IDisposable
 
         if (Uri.CheckHostName(name) == UriHostNameType.Dns)
         {
-            throw new AuthenticationException("the node shows another certificate than its object names");
+            throw new AuthenticationException(
+                "the node's certificate does not match the fingerprint in its Node object");
         }
 
         return TrustsUnknown ? certificate is not null : throw new AuthenticationException(

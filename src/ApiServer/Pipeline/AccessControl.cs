@@ -56,7 +56,7 @@ internal sealed class AccessControl : IAsyncDisposable
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
-            throw new IOException("the store does not answer: nobody's permissions are known", exception);
+            throw new IOException("the store does not respond: permissions cannot be loaded", exception);
         }
 
         _running = _bootstrap.RunAsync(_stop.Token);

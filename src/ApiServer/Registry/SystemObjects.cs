@@ -46,7 +46,7 @@ internal static class SystemObjects
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
-            throw new IOException("the store does not answer: the first objects cannot be created", exception);
+            throw new IOException("the store does not respond: the system objects cannot be created", exception);
         }
     }
 

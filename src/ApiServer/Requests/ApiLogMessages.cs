@@ -8,13 +8,13 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1001, LogLevel.Information, "serving the Kubernetes API")]
     public static partial void ServingApi(this ILogger logger, string address);
 
-    [LoggerMessage(1002, LogLevel.Error, "a request failed by a fault of this server")]
+    [LoggerMessage(1002, LogLevel.Error, "internal error while handling a request")]
     public static partial void RequestFailed(this ILogger logger, Exception exception, string method, string path);
 
-    [LoggerMessage(1003, LogLevel.Warning, "the watch on the store was interrupted and begins again")]
-    public static partial void HubInterrupted(this ILogger logger, string reason);
+    [LoggerMessage(1003, LogLevel.Warning, "the watch cache lost its watch on the store; restarting it")]
+    public static partial void WatchCacheInterrupted(this ILogger logger, string reason);
 
-    [LoggerMessage(1004, LogLevel.Warning, "old revisions could not be compacted; trying again later")]
+    [LoggerMessage(1004, LogLevel.Warning, "old revisions could not be compacted; retrying later")]
     public static partial void CompactionFailed(this ILogger logger, string reason);
 
     [LoggerMessage(1031, LogLevel.Warning, "the stored ServiceCIDR differs from the configured range, and is used")]
@@ -23,10 +23,10 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1032, LogLevel.Warning, "a stored service cannot get its addresses or node ports")]
     public static partial void ServiceIncomplete(this ILogger logger, string service, string reason);
 
-    [LoggerMessage(1033, LogLevel.Warning, "a stored service names an address that another has too; both keep it")]
+    [LoggerMessage(1033, LogLevel.Warning, "a stored service has the same address as another; both keep it")]
     public static partial void AddressNamedTwice(this ILogger logger, string address, string service);
 
-    [LoggerMessage(1034, LogLevel.Warning, "the service kubernetes could not be brought up to date; trying again")]
+    [LoggerMessage(1034, LogLevel.Warning, "failed to update the kubernetes service; retrying")]
     public static partial void KubernetesServiceNotKept(this ILogger logger, string reason);
 
     [LoggerMessage(1041, LogLevel.Error, "a stored object cannot be read, and has no effect")]
@@ -38,16 +38,16 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1042, LogLevel.Warning, "an aggregated API is not available")]
     public static partial void ApiUnavailable(this ILogger logger, string name, string reason);
 
-    [LoggerMessage(1043, LogLevel.Warning, "a node did not say what it and its pods use")]
+    [LoggerMessage(1043, LogLevel.Warning, "failed to get resource metrics from a node")]
     public static partial void NodeNotMeasured(this ILogger logger, string node, string reason);
 
-    [LoggerMessage(1071, LogLevel.Error, "following the custom resource definitions failed by a fault of this server")]
+    [LoggerMessage(1071, LogLevel.Error, "internal error while syncing custom resource definitions")]
     public static partial void DefinitionsFailed(this ILogger logger, Exception exception);
 
-    [LoggerMessage(1072, LogLevel.Warning, "the status of a custom resource definition was not written; trying again")]
+    [LoggerMessage(1072, LogLevel.Warning, "the status of a custom resource definition was not written; retrying")]
     public static partial void DefinitionNotWritten(this ILogger logger, string name, string reason);
 
-    [LoggerMessage(1061, LogLevel.Warning, "an admission webhook does not work, or works again")]
+    [LoggerMessage(1061, LogLevel.Warning, "an admission webhook failed or recovered")]
     public static partial void WebhookInTrouble(this ILogger logger, string name, string reason, string detail);
 
     [LoggerMessage(1011, LogLevel.Error, "a role or binding cannot be read, and allows nothing")]
@@ -56,40 +56,41 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1044, LogLevel.Error, "a resource quota or limit range cannot be read, and limits nothing")]
     public static partial void LimitUnreadable(this ILogger logger, Exception exception, string key);
 
-    [LoggerMessage(1171, LogLevel.Error, "a flow schema or priority level cannot be read, and does not count")]
+    [LoggerMessage(1171, LogLevel.Error, "a flow schema or priority level cannot be read, and is ignored")]
     public static partial void FlowUnreadable(this ILogger logger, Exception exception, string key);
 
-    [LoggerMessage(1172, LogLevel.Warning, "a flow schema or priority level was not written; trying again")]
+    [LoggerMessage(1172, LogLevel.Warning, "a flow schema or priority level was not written; retrying")]
     public static partial void FlowNotWritten(this ILogger logger, string name, string reason);
 
-    [LoggerMessage(1012, LogLevel.Warning, "roles of the system are missing; trying again")]
+    [LoggerMessage(1012, LogLevel.Warning, "system roles are missing; retrying")]
     public static partial void BootstrapIncomplete(this ILogger logger, int count, string reason);
 
-    [LoggerMessage(1013, LogLevel.Information, "a changed file about access is in effect")]
+    [LoggerMessage(1013, LogLevel.Information, "reloaded an authentication or authorization file")]
     public static partial void AccessFileTaken(this ILogger logger, string path);
 
-    [LoggerMessage(1014, LogLevel.Error, "a changed file about access cannot be used; its former content stays")]
+    [LoggerMessage(
+        1014, LogLevel.Error, "failed to reload an authentication or authorization file; keeping the old one")]
     public static partial void AccessFileRefused(this ILogger logger, string path, string reason);
 
-    [LoggerMessage(1015, LogLevel.Warning, "the keys of an issuer of tokens were not fetched; trying again")]
+    [LoggerMessage(1015, LogLevel.Warning, "failed to fetch the keys of a token issuer; retrying")]
     public static partial void IssuerUnreachable(this ILogger logger, string issuer, string reason);
 
-    [LoggerMessage(1016, LogLevel.Error, "a webhook does not answer reviews")]
+    [LoggerMessage(1016, LogLevel.Error, "a webhook does not respond to reviews")]
     public static partial void ReviewFailed(this ILogger logger, string kind, string url, string reason);
 
     [LoggerMessage(1131, LogLevel.Error, "an object was not decrypted or encrypted; see --encryption-provider-config")]
     public static partial void ValueNotTransformed(this ILogger logger, string key, string reason);
 
-    [LoggerMessage(1132, LogLevel.Information, "the changed encryption configuration is in effect")]
+    [LoggerMessage(1132, LogLevel.Information, "reloaded the encryption configuration")]
     public static partial void EncryptionReloaded(this ILogger logger, string hash);
 
-    [LoggerMessage(1133, LogLevel.Error, "the changed encryption configuration is not used; the former stays")]
+    [LoggerMessage(1133, LogLevel.Error, "failed to reload the encryption configuration; keeping the old one")]
     public static partial void EncryptionNotReloaded(this ILogger logger, string reason);
 
-    [LoggerMessage(1134, LogLevel.Warning, "a KMS plugin does not work, or works again")]
+    [LoggerMessage(1134, LogLevel.Warning, "a KMS plugin failed or recovered")]
     public static partial void KmsPluginChanged(this ILogger logger, string name, string reason);
 
-    [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; trying again")]
+    [LoggerMessage(1081, LogLevel.Error, "certificates could not be renewed; retrying")]
     public static partial void CertificatesNotRenewed(this ILogger logger, string reason);
 
     [LoggerMessage(1091, LogLevel.Warning, "the audit policy has an unknown field, which is ignored")]

@@ -23,7 +23,7 @@ internal static class StatusErrors
         };
 
     public static readonly StatusError Internal =
-        new(500, "InternalError", "Internal error occurred: the server's log says more");
+        new(500, "InternalError", "Internal error occurred: see the server's log");
 
     /// <summary>The stored value cannot be decoded. In a stream this is the last event.</summary>
     public static StatusError Unreadable(ObjectFormatException exception) =>

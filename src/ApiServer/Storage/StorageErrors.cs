@@ -34,14 +34,14 @@ internal static class StorageErrors
 
         if (status == EtcdErrors.RequestTooLarge)
         {
-            return StatusErrors.TooLarge(0) with { Message = "the object is larger than the store takes" };
+            return StatusErrors.TooLarge(0) with { Message = "the object exceeds the store's size limit" };
         }
 
         return status.Code switch
         {
             StatusCode.DeadlineExceeded or StatusCode.Canceled =>
-                StatusErrors.Timeout($"the store did not answer in time: {status.Message}"),
-            _ => StatusErrors.Unavailable($"the store cannot answer: {status.Message}"),
+                StatusErrors.Timeout($"the store did not respond in time: {status.Message}"),
+            _ => StatusErrors.Unavailable($"the store is unavailable: {status.Message}"),
         };
     }
 }

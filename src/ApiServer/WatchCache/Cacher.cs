@@ -145,7 +145,7 @@ internal sealed class Cacher : IAsyncDisposable
             {
                 // A remote store also ends the watch because this watch cache is stopping.
                 cancellation.ThrowIfCancellationRequested();
-                _logger.HubInterrupted(end.ToString());
+                _logger.WatchCacheInterrupted(end.ToString());
                 // Events were compacted before the watch cache read them: it must begin anew.
                 Volatile.Write(ref _reached, end == EtcdErrors.Compacted ? 0 : _reached);
                 return;

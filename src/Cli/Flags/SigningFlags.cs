@@ -112,7 +112,7 @@ internal sealed class SigningFlags
             {
                 throw new FormatException(
                     $"{Certificate.Name} and {Key.Name} take a certificate and its RSA or ECDSA key in PEM form, and "
-                    + $"{certificate} and {key} are no such pair",
+                    + $"{certificate} and {key} are not such a pair",
                     exception);
             }
         }

@@ -119,7 +119,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
         if (_printed != reason)
         {
             _printed = reason;
-            await Console.Error.WriteLineAsync($"{reason}; trying again");
+            await Console.Error.WriteLineAsync($"{reason}; retrying");
         }
     }
 }

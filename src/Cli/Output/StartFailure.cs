@@ -12,7 +12,8 @@ internal static class StartFailure
         return exception.GetBaseException() switch
         {
             SocketException when exception is IOException or SocketException => $"{reason}; {addressAdvice}",
-            _ when exception is UnauthorizedAccessException => $"{reason}; allow this user that, or name another path",
+            _ when exception is UnauthorizedAccessException =>
+                $"{reason}; grant this user permission, or name another path",
             _ => reason,
         };
     }

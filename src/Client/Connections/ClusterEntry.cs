@@ -30,7 +30,7 @@ internal static class ClusterEntry
         }
 
         return access is { SkipsVerification: true, CABundle.Text.Length: > 0 }
-            ? throw cluster.Error("with insecure-skip-tls-verify the certificate-authority would not be asked: "
+            ? throw cluster.Error("with insecure-skip-tls-verify the certificate-authority would be ignored: "
                 + "remove one of them")
             : access;
     }

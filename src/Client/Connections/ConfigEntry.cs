@@ -22,7 +22,7 @@ internal sealed record ConfigEntry(string Title, ConfigNode Node, string Folder)
         {
             return System.Buffers.Text.Base64.IsValid(data)
                 ? new PemSource(Encoding.UTF8.GetString(Convert.FromBase64String(data)))
-                : throw Error($"{name}-data is no base64: encode the file's content, or name the file in {name}");
+                : throw Error($"{name}-data is not base64: encode the file's content, or name the file in {name}");
         }
 
         string path = Locate(Node[name].Text);

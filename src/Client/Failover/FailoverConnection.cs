@@ -108,7 +108,7 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
                 if (WasAbandoned(error, link))
                 {
                     throw new HttpRequestException(
-                        $"{link.Server.Authority} has not answered, and may have carried out the request", error);
+                        $"{link.Server.Authority} did not respond, and may have executed the request", error);
                 }
 
                 throw;

@@ -46,7 +46,7 @@ internal sealed class ServerLink(
         }
         catch (Exception exception)
         {
-            return timeout.IsCancellationRequested ? "no answer" : exception.GetBaseException().Message;
+            return timeout.IsCancellationRequested ? "no response" : exception.GetBaseException().Message;
         }
     }
 

@@ -122,7 +122,7 @@ internal sealed class MetricsReader(
         {
             string why = exception switch
             {
-                OperationCanceledException => $"no answer within {RequestTimeout.TotalSeconds} seconds",
+                OperationCanceledException => $"no response within {RequestTimeout.TotalSeconds} seconds",
                 ApiException { Reason: "", Code: 404 } => "the server could not find the requested resource",
                 ApiException { Reason: "", Code: 503 } => "the server is currently unable to handle the request",
                 _ => exception.Message,

@@ -26,14 +26,14 @@ internal static class SigningPlan
         var end = new DateTimeOffset(ca.NotAfter);
         if (end <= now)
         {
-            string message = $"the authority of {value.Spec.SignerName} has expired: give the controllers a new one";
+            string message = $"the CA of {value.Spec.SignerName} has expired: give the controllers a new one";
             return new Plan { Events = [PlannedEvent.Warning(value, "SignerExpired", message)] };
         }
 
         CertificateSigningRequest next = value.Clone();
         SigningRequest? request = SigningRequest.Read(value.Spec.Request);
         string? error = request is null
-            ? "spec.request is no certificate request in PEM form"
+            ? "spec.request is not a PEM-encoded certificate request"
             : SignerPolicy.FindError(value.Spec, request) ?? request.FindSignatureError();
         if (error is null)
         {

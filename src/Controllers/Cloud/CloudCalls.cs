@@ -20,7 +20,7 @@ internal static class CloudCalls
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return new(default, $"the cloud did not answer within {CallTimeout.TotalMinutes} minutes");
+            return new(default, $"the cloud provider did not respond within {CallTimeout.TotalMinutes} minutes");
         }
     }
 }

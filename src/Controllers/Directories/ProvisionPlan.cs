@@ -60,7 +60,7 @@ internal static class ProvisionPlan
     }
 
     private static string? Validate(PersistentVolumeClaim claim, StorageClass storageClass) =>
-        claim.Spec.VolumeMode == "Block" ? "a directory is no block device: ask for the volumeMode Filesystem"
+        claim.Spec.VolumeMode == "Block" ? "a directory is not a block device: ask for the volumeMode Filesystem"
         : claim.Spec.Selector is not null ? "a new directory has no labels: remove the selector, or add a volume"
         : claim.Spec is not { DataSource: null, DataSourceRef: null } ? "a new directory is empty: remove dataSource"
         : claim.Spec.VolumeAttributesClassName is { Length: > 0 }

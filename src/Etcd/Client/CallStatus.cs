@@ -74,7 +74,7 @@ public static class CallStatus
             + "certificate",
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
             when IsPlainText(exception.GetBaseException()) =>
-            "the server does not answer with TLS: https:// may have to be http://",
+            "the server does not respond with TLS: https:// may have to be http://",
         _ => exception.GetBaseException().Message,
     };
 

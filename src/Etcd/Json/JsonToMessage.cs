@@ -44,7 +44,7 @@ public static class JsonToMessage
 
             if (field.HasPresence && !set.Add(OneOf))
             {
-                throw new FormatException($"{property.Name} is one choice too many: another one is already set");
+                throw new FormatException($"{property.Name} conflicts with another field of the same oneof");
             }
 
             WriteField(property.Value, field, message);

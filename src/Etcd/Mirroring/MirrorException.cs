@@ -41,7 +41,7 @@ public sealed class MirrorException : IOException
             "; free space there or raise --quota-backend-bytes, then `etcdctl alarm disarm`",
         _ when status == EtcdErrors.RequestTooLarge => "; start that server with a larger --max-request-bytes",
         _ when status == EtcdErrors.TooManyOperations => "; lower --max-txn-ops",
-        _ when status == EtcdErrors.UserNameIsEmpty => "; it asks for a user",
+        _ when status == EtcdErrors.UserNameIsEmpty => "; it requires authentication",
         _ when status == EtcdErrors.PermissionDenied => "; the user needs the role root, or these keys",
         _ => "",
     };

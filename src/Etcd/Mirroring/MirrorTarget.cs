@@ -65,7 +65,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         if (!reply.Succeeded)
         {
             throw new MirrorException(
-                "target: the position has changed; an answer came late, or a second mirror writes there")
+                "target: the position has changed; a response came late, or a second mirror writes there")
             {
                 IsTransient = true,
             };

@@ -50,7 +50,7 @@ internal static class ContainerRuntimes
         {
             cancellation.ThrowIfCancellationRequested();
             return deadline.IsCancellationRequested
-                ? $"{PathOf(endpoint)} is silent for {timeout.TotalSeconds} s"
+                ? $"{PathOf(endpoint)} timed out after {timeout.TotalSeconds} s"
                 : $"{PathOf(endpoint)} says: {exception.Message}";
         }
     }

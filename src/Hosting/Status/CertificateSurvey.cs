@@ -32,7 +32,7 @@ internal static class CertificateSurvey
             return
             [
                 Of(ClusterInfo.ServingCAFile, RestoreCA),
-                Of(OfNode, "the node gets a new one while it runs and reaches a master. If the old one is of no use, "
+                Of(OfNode, "the node gets a new one while it runs and reaches a master. If the old one is unusable, "
                     + "start it with a new join command from a master"),
             ];
         }

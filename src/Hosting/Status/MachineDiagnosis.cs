@@ -34,7 +34,7 @@ internal static class MachineDiagnosis
         && (facts.Store is { Leader: null or "" }
             || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
-            || Of(facts).Any(static finding => finding.Text.Contains("silent for", StringComparison.Ordinal)));
+            || Of(facts).Any(static finding => finding.Text.Contains("timed out after", StringComparison.Ordinal)));
 
     public static string Summarize(IReadOnlyList<Finding> findings)
     {

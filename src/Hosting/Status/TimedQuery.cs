@@ -21,7 +21,7 @@ internal static class TimedQuery
             or UnauthorizedAccessException or CryptographicException or InvalidDataException)
         {
             return (default, deadline.IsCancellationRequested
-                ? $"silent for {timeout.TotalSeconds} s"
+                ? $"timed out after {timeout.TotalSeconds} s"
                 : exception.GetBaseException().Message.TrimEnd('.'));
         }
     }

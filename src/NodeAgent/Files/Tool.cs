@@ -32,7 +32,7 @@ internal sealed class Tool(string name, TimeProvider time)
         string reason = (await errors).Trim();
         cancellation.ThrowIfCancellationRequested();
         return process.ExitCode == 0 ? await output : throw new IOException(
-            $"{name} ended with {process.ExitCode}: {reason[..Math.Min(reason.Length, ReasonLengthMax)]}",
+            $"{name} exited with code {process.ExitCode}: {reason[..Math.Min(reason.Length, ReasonLengthMax)]}",
             process.ExitCode);
     }
 

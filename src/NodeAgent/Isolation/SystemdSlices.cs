@@ -61,7 +61,7 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
         await stream.ReadExactlyAsync(response, cancellation);
         if (!response.AsSpan().EndsWith("OK "u8))
         {
-            throw new IOException("this user is refused");
+            throw new IOException("permission denied");
         }
 
         await stream.ReadExactlyAsync(new byte[idLineRest], cancellation);

@@ -178,7 +178,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return ErrorWithoutResponse("it does not answer");
+            return ErrorWithoutResponse("it does not respond");
         }
     }
 

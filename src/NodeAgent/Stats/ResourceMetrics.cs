@@ -12,8 +12,8 @@ internal static class ResourceMetrics
 {
     private static readonly Metric[] OfContainersAndPods =
     [
-        new("cpu_usage_seconds_total", "Processor time since the start", static usage => usage.CpuTime.TotalSeconds),
-        new("memory_working_set_bytes", "Memory that cannot be taken back at once", static usage => usage.Memory),
+        new("cpu_usage_seconds_total", "Cumulative CPU time in seconds", static usage => usage.CpuTime.TotalSeconds),
+        new("memory_working_set_bytes", "Working set in bytes", static usage => usage.Memory),
         new("swap_usage_bytes", "Swap in use", static usage => usage.Swap),
     ];
 
@@ -30,9 +30,9 @@ internal static class ResourceMetrics
             page.Add($"container_{metric.Name}", metric.Help, OfContainers(usage, (_, one) => metric.ValueOf(one)));
         }
 
-        page.Add("container_start_time_seconds", "When it started, since 1970", OfContainers(
+        page.Add("container_start_time_seconds", "Unix time of the start", OfContainers(
             usage, (pod, one) => usage.StartOf(pod, one).ToUnixTimeSeconds()));
-        page.Add("container_swap_limit_bytes", "Swap that it may use", OfContainers(
+        page.Add("container_swap_limit_bytes", "Swap limit in bytes", OfContainers(
             usage, static (_, one) => (double)one.Swap + one.SwapAvailable));
         // Always 0: if a measurement fails, the whole request fails.
         page.Add("resource_scrape_error", "1 if something could not be measured", [("", 0)]);

@@ -51,6 +51,6 @@ internal static class TimestampCodec
             && nanoseconds is >= 0 and < 1_000_000_000;
         return isKnown
             ? DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanoseconds / TimeSpan.NanosecondsPerTick)
-            : throw new ObjectFormatException($"a time {seconds} seconds from 1970, which no calendar has");
+            : throw new ObjectFormatException($"the Unix time {seconds}, which is out of range");
     }
 }

@@ -18,7 +18,7 @@ public ref struct JsonObjectReader
     /// <summary>
     /// The message for an unpaired surrogate or invalid UTF-8, which the runtime reports as an invalid operation.
     /// </summary>
-    internal const string NoText = "a string that is no valid Unicode";
+    internal const string NoText = "a string that is not valid Unicode";
 
     /// <summary>For every reader of objects: by default the runtime refuses more than 64 levels.</summary>
     internal static readonly JsonReaderOptions Options = new() { MaxDepth = DepthMax };

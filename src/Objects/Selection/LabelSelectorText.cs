@@ -64,7 +64,7 @@ public static class LabelSelectorText
             ['!', '=', ..] => (LabelOperator.NotIn, 2),
             ['>', ..] => (LabelOperator.GreaterThan, 1),
             ['<', ..] => (LabelOperator.LessThan, 1),
-            _ => throw Error(text, "expected an operator behind the key"),
+            _ => throw Error(text, "expected an operator after the key"),
         };
         string value = text[(sign + length)..].Trim();
         bool isOrder = operation is LabelOperator.GreaterThan or LabelOperator.LessThan;

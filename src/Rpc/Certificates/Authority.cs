@@ -81,7 +81,7 @@ public sealed class Authority : IDisposable
         if (now - ClockSkew >= last || to <= from)
         {
             throw new CryptographicException(
-                $"the authority {Certificate.Subject} is valid from {first:u} to {last:u}, and the clock says {now:u}");
+                $"the CA {Certificate.Subject} is valid from {first:u} to {last:u}, and the clock says {now:u}");
         }
 
         using X509Certificate2 signed = request.Create(Certificate, from, to < last ? to : last, serial);

@@ -45,7 +45,7 @@ public static class CertificateSubject
         }
         catch (ArgumentException exception)
         {
-            throw new AsnContentException("a name that is no text", exception);
+            throw new AsnContentException("a name that is not a string", exception);
         }
     }
 }

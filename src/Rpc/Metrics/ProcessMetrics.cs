@@ -78,7 +78,7 @@ public static class ProcessMetrics
 
         meter.CreateObservableCounter(
             "dotnet_gc_pause_seconds_total", static () => GC.GetTotalPauseDuration().TotalSeconds, null,
-            "Time that garbage collections held everything up.");
+            "Total garbage collection pause time.");
         meter.CreateObservableGauge(
             "dotnet_gc_heap_size_bytes", static () => GC.GetTotalMemory(false), null, "Managed bytes in use.");
         meter.CreateObservableCounter(
@@ -88,7 +88,7 @@ public static class ProcessMetrics
             "dotnet_thread_pool_threads", static () => (long)ThreadPool.ThreadCount, null, "Thread pool threads.");
         meter.CreateObservableGauge(
             "dotnet_thread_pool_queue_length", static () => ThreadPool.PendingWorkItemCount, null,
-            "Work that waits for a thread pool thread.");
+            "Work items queued for the thread pool.");
     }
 
     private static double StartSeconds()

@@ -28,7 +28,7 @@ internal sealed class RevocationList
         }
         catch (Exception exception) when (exception is AsnContentException or ArgumentException)
         {
-            throw new CryptographicException("it is no certificate revocation list", exception);
+            throw new CryptographicException("it is not a certificate revocation list", exception);
         }
     }
 

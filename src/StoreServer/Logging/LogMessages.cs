@@ -58,10 +58,10 @@ internal static partial class LogMessages
     [LoggerMessage(16, LogLevel.Information, "finished auto revision compaction")]
     public static partial void AutoCompacted(this ILogger logger, long revision);
 
-    [LoggerMessage(17, LogLevel.Warning, "as many connections as may be are open; new ones wait")]
+    [LoggerMessage(17, LogLevel.Warning, "connection limit reached; new ones wait")]
     public static partial void ConnectionsFull(this ILogger logger, int max);
 
-    [LoggerMessage(18, LogLevel.Warning, "cannot accept connections; trying again")]
+    [LoggerMessage(18, LogLevel.Warning, "cannot accept connections; retrying")]
     public static partial void AcceptFailed(this ILogger logger, string reason);
 
     [LoggerMessage(19, LogLevel.Information, "received signal before the member served; shutting down")]
@@ -74,7 +74,7 @@ internal static partial class LogMessages
     [LoggerMessage(21, LogLevel.Information, "finished scheduled compaction")]
     public static partial void Compacted(this ILogger logger, long compactRevision, TimeSpan took);
 
-    [LoggerMessage(22, LogLevel.Warning, "writes to this file system cost more than they could")]
+    [LoggerMessage(22, LogLevel.Warning, "this file system supports only slower writes")]
     public static partial void SlowFileSystem(this ILogger logger, string dataDir, string reason);
 
     [LoggerMessage(23, LogLevel.Information, "serving client traffic securely")]
@@ -83,13 +83,13 @@ internal static partial class LogMessages
     [LoggerMessage(24, LogLevel.Information, "certificate files changed; new connections use them")]
     public static partial void ReadCertificates(this ILogger logger, string files);
 
-    [LoggerMessage(25, LogLevel.Warning, "changed certificate files cannot be used; the former certificates stay")]
+    [LoggerMessage(25, LogLevel.Warning, "changed certificate files cannot be used; keeping the old certificates")]
     public static partial void KeptCertificates(this ILogger logger, string files, string error);
 
     [LoggerMessage(26, LogLevel.Warning, "rejected connection on client endpoint")]
     public static partial void RejectedClient(this ILogger logger, string remoteAddr, string error);
 
-    [LoggerMessage(27, LogLevel.Warning, "changed the level of the log until the next start")]
+    [LoggerMessage(27, LogLevel.Warning, "changed the log level until the next start")]
     public static partial void ChangedLevel(this ILogger logger, string logLevel);
 
     [LoggerMessage(28, LogLevel.Warning, "changed the quota until the next start")]
@@ -109,18 +109,18 @@ internal static partial class LogMessages
     public static partial void InstalledState(
         this ILogger logger, string localMemberId, long appliedIndex, long currentRev);
 
-    [LoggerMessage(75, LogLevel.Warning, "refused the state of another member; fetching it anew")]
+    [LoggerMessage(75, LogLevel.Warning, "refused the state of another member; fetching it again")]
     public static partial void RefusedState(this ILogger logger, string localMemberId, string reason);
 
     [LoggerMessage(76, LogLevel.Information, "receiving the state of another member")]
     public static partial void ReceivingState(
         this ILogger logger, string localMemberId, long receivedBytes, long revision);
 
-    [LoggerMessage(73, LogLevel.Information, "leadership transfer at the stop")]
+    [LoggerMessage(73, LogLevel.Information, "leadership transfer at shutdown")]
     public static partial void HandedOver(
         this ILogger logger, string localMemberId, string newLeader, bool finished);
 
-    [LoggerMessage(71, LogLevel.Warning, "failed to publish local member to cluster through raft; trying again")]
+    [LoggerMessage(71, LogLevel.Warning, "failed to publish local member to cluster through raft; retrying")]
     public static partial void PublishFailed(this ILogger logger, string localMemberId, string reason);
 
     [LoggerMessage(72, LogLevel.Error, "cannot listen for other members")]
@@ -182,7 +182,7 @@ internal static partial class LogMessages
     public static partial void DroppedMessage(
         this ILogger logger, string localMemberId, string remotePeerId, string reason);
 
-    [LoggerMessage(54, LogLevel.Warning, "as many connections of peers as may be are open; rejecting new ones")]
+    [LoggerMessage(54, LogLevel.Warning, "peer connection limit reached; rejecting new ones")]
     public static partial void TooManyPeerConnections(this ILogger logger, int max);
 
     [LoggerMessage(
@@ -199,7 +199,7 @@ internal static partial class LogMessages
     public static partial void RefusedRequests(this ILogger logger, string localMemberId, string remotePeerId);
 
     [LoggerMessage(
-        60, LogLevel.Critical, "a majority of members has another state; serving nothing until theirs has come")]
+        60, LogLevel.Critical, "this member's state differs from the majority's; not serving until it is replaced")]
     public static partial void StateIsWrong(this ILogger logger, string localMemberId, long appliedIndex);
 
     [LoggerMessage(61, LogLevel.Critical, "members have different states, none of them a majority; raising CORRUPT")]
@@ -223,7 +223,7 @@ internal static partial class LogMessages
     [LoggerMessage(67, LogLevel.Warning, "the certificate is not valid at this time; others will refuse it")]
     public static partial void CertificateIsNotValid(this ILogger logger, string file, string from, string to);
 
-    [LoggerMessage(68, LogLevel.Warning, "cannot send traces; trying again")]
+    [LoggerMessage(68, LogLevel.Warning, "cannot send traces; retrying")]
     public static partial void CannotSendTraces(this ILogger logger, string address, string reason);
 
     [LoggerMessage(80, LogLevel.Critical, "a read found damaged data; raising CORRUPT")]

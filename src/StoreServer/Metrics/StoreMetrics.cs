@@ -38,7 +38,7 @@ internal sealed class StoreMetrics
             "etcd_debugging_lease_renewed_total", null, "The number of renewed leases seen by the leader.");
         _learnersPromoted = meter.CreateCounter<long>(
             "etcd_server_learner_promote_successes", null,
-            "The total number of successful learner promotions that this member answered.");
+            "The total number of successful learner promotions that this member handled.");
         LeaseSeconds = meter.CreateBucketed(
             "etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.",
             Buckets.LeaseSeconds);
@@ -81,7 +81,7 @@ internal sealed class StoreMetrics
 
     public void LearnerRefused(string reason) => _meter.CreateCounter<long>(
         "etcd_server_learner_promote_failures", null,
-        "The total number of failed learner promotions that this member answered.",
+        "The total number of failed learner promotions that this member handled.",
         new KeyValuePair<string, object?>[] { new("Reason", reason) }).Add(1);
 
     public void EventsSent(int count) => _events.Add(count);

@@ -24,7 +24,7 @@ internal sealed class WatchMetrics
         _events = Make("watch_stream_duration_seconds", "to send a response with events");
         _perEvent = Make("watch_stream_duration_per_event_seconds", "to send a response, for each of its events");
         _control = Make("control_stream_duration_seconds", "to say that a watch began or ended");
-        _progress = Make("progress_duration_seconds", "to tell a progress");
+        _progress = Make("progress_duration_seconds", "to send a progress notification");
 
         Histogram<double> Make(string name, string what) =>
             meter.CreateBucketed(Prefix + name, $"The duration in seconds {what}.", Buckets.Disk);

@@ -73,7 +73,7 @@ internal sealed record AuthTokenText
         TimeSpan duration = JwtTtl;
         if (ttl.Length > 0 && !GoDuration.TryParse(ttl, out duration))
         {
-            error += $": ttl \"{ttl}\" is no duration";
+            error += $": ttl \"{ttl}\" is not a duration";
             return null;
         }
 

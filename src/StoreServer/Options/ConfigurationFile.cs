@@ -40,7 +40,7 @@ internal sealed class ConfigurationFile
         // SharpYaml takes NUL as the end; go-yaml refuses control characters.
         if (text.AsSpan().ContainsAnyInRange('\0', '\b'))
         {
-            file._errors.Add("the configuration file has control characters: it is no text");
+            file._errors.Add("the configuration file has control characters: it is not text");
             return file;
         }
 

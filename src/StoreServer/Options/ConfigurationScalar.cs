@@ -76,7 +76,7 @@ internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, strin
             new ConfigurationScalar(Kinds.Boolean, "true"),
         "n" or "N" or "no" or "No" or "NO" or "false" or "False" or "FALSE" or "off" or "Off" or "OFF" =>
             new ConfigurationScalar(Kinds.Boolean, "false"),
-        _ when YamlNumber.IsOutsideJson(text) => new ConfigurationScalar(Kinds.Unreadable, $"{text} is no number"),
+        _ when YamlNumber.IsOutsideJson(text) => new ConfigurationScalar(Kinds.Unreadable, $"{text} is not a number"),
         _ => YamlNumber.TryResolve(text, out string number)
             ? new ConfigurationScalar(Kinds.Number, number)
             : new ConfigurationScalar(Kinds.Text, text),

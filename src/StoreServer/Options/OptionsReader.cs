@@ -50,7 +50,7 @@ public static class OptionsReader
         ];
         return names.Length == 0
             ? null
-            : $"ignored beside a configuration file: {string.Join(", ", names)}; say it in the file";
+            : $"ignored beside a configuration file: {string.Join(", ", names)}; set them in the file";
     }
 
     private static OptionsReading FromFile(string path, Func<string, string> readFile, string? ignored)

@@ -70,7 +70,7 @@ internal static class TlsRules
         bool restrictsClients = tls.ChecksClients || tls.AllowedCommonNames.Count > 0 || tls.AllowedHostNames.Count > 0;
         if (tls.MakesCertificate && restrictsClients)
         {
-            yield return "--peer-auto-tls makes certificates that no authority signed: it cannot be used with "
+            yield return "--peer-auto-tls makes certificates that no CA signed: it cannot be used with "
                 + "--peer-client-cert-auth, --peer-trusted-ca-file and --peer-cert-allowed-…";
         }
     }

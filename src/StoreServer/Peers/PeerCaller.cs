@@ -48,7 +48,7 @@ internal sealed class PeerCaller(PeerOptions options)
             PeerFrame? frame = await reader.ReadAsync(cancellationToken);
             if (frame is null || !HelloResponse.TryRead(frame.Value, out HelloResponse response))
             {
-                throw new PeerProtocolException("no answer to a hello");
+                throw new PeerProtocolException("no response to a hello");
             }
 
             if (response.Refusal != PeerRefusal.None)
@@ -71,7 +71,7 @@ internal sealed class PeerCaller(PeerOptions options)
             PeerFrame? frame = await reader.ReadAsync(cancellationToken);
             return frame is { } reply && PeerResponse.TryRead(reply, out PeerResponse response)
                 ? response
-                : throw new EndOfStreamException("the member closed the connection instead of an answer");
+                : throw new EndOfStreamException("the member closed the connection without a response");
         }
         catch (PeerProtocolException exception)
         {

@@ -208,10 +208,10 @@ internal sealed class PeerConnection
         };
         await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
         PeerFrame frame = await reader.ReadAsync(cancellationToken)
-            ?? throw new EndOfStreamException("the other side closed the connection instead of an answer");
+            ?? throw new EndOfStreamException("the other side closed the connection without a response");
         if (!HelloResponse.TryRead(frame, out HelloResponse response))
         {
-            throw new PeerProtocolException($"{frame.Kind} is no answer to a hello");
+            throw new PeerProtocolException($"{frame.Kind} is not a response to a hello");
         }
 
         bool isWelcome = response.Refusal == PeerRefusal.None

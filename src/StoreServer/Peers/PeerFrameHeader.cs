@@ -12,7 +12,7 @@ internal readonly record struct PeerFrameHeader(PeerFrameKind Kind, int Length, 
         uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(header[PeerFrameLayout.HeaderChecksumOffset..]);
         if (checksum != Crc32C.Compute(header[..PeerFrameLayout.HeaderChecksumOffset]))
         {
-            throw new PeerProtocolException("a frame's header does not fit its checksum");
+            throw new PeerProtocolException("a frame's header does not match its checksum");
         }
 
         int length = BinaryPrimitives.ReadInt32LittleEndian(header[PeerFrameLayout.PayloadLengthOffset..]);
@@ -26,7 +26,7 @@ internal readonly record struct PeerFrameHeader(PeerFrameKind Kind, int Length, 
 
         if (length < 0 || length > payloadBytesMax)
         {
-            throw new PeerProtocolException($"a frame of {length} bytes, at most {payloadBytesMax} are taken");
+            throw new PeerProtocolException($"a frame of {length} bytes, at most {payloadBytesMax} are accepted");
         }
 
         return new PeerFrameHeader(
@@ -36,5 +36,5 @@ internal readonly record struct PeerFrameHeader(PeerFrameKind Kind, int Length, 
     /// <exception cref="PeerProtocolException">The payload is not the one that the header was made for.</exception>
     public PeerFrame Take(byte[] payload) => PayloadChecksum == Crc32C.Compute(payload)
         ? new PeerFrame(Kind, payload)
-        : throw new PeerProtocolException($"a frame's {payload.Length} bytes do not fit their checksum");
+        : throw new PeerProtocolException($"a frame's {payload.Length} bytes do not match their checksum");
 }

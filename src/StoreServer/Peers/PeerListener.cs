@@ -217,7 +217,7 @@ internal sealed class PeerListener : IAsyncDisposable
         if (isKept && !_events.Admits(receiver.Hello))
         {
             // The member was removed meanwhile, and Disconnect missed this connection.
-            throw new PeerProtocolException("no member any more");
+            throw new PeerProtocolException("no longer a member");
         }
 
         return refusal == PeerRefusal.None;

@@ -60,7 +60,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
             ?? throw new EndOfStreamException("the connection ends before a hello");
         if (!PeerHello.TryRead(frame, out PeerHello hello))
         {
-            throw new PeerProtocolException($"{frame.Kind} is no hello");
+            throw new PeerProtocolException($"{frame.Kind} is not a hello");
         }
 
         Hello = hello;

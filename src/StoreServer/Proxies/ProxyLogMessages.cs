@@ -20,7 +20,7 @@ internal static partial class ProxyLogMessages
     [LoggerMessage(104, LogLevel.Information, "registered session with lease")]
     public static partial void Registered(this ILogger logger, string addr, long leaseTtl);
 
-    [LoggerMessage(105, LogLevel.Warning, "cannot register this proxy; trying again")]
+    [LoggerMessage(105, LogLevel.Warning, "cannot register this proxy; retrying")]
     public static partial void CannotRegister(this ILogger logger, string error);
 
     [LoggerMessage(106, LogLevel.Information, "finished call")]

@@ -66,6 +66,6 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         }
 
         await HttpResponseWriter.WriteTextAsync(
-            context, StatusCodes.Status502BadGateway, $"no member has answered: {error}\n");
+            context, StatusCodes.Status502BadGateway, $"no member responded: {error}\n");
     }
 }

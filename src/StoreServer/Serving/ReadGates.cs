@@ -63,7 +63,7 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// <summary>Registers its metrics.</summary>
     public void AddTo(Meter meter) => meter.CreateObservableGauge(
         "keelson_unsent_answer_bytes", () => responses.Capacity - responses.Free, null,
-        "Memory of answers that are being written or that clients have not read yet.");
+        "Memory of responses that are being written or that clients have not read yet.");
 
     /// <summary>Admits a request with a response of this size; null when too many wait already.</summary>
     public async ValueTask<IDisposable?> EnterWideAsync(ResponseSize size, CancellationToken cancellation)

@@ -103,7 +103,7 @@ public sealed class EtcdDirectory : IDisposable
         _log = new EtcdLog((ulong)Applied, _v2Snapshot is null ? 0 : EtcdLog.IndexOf(_v2Snapshot));
         _log.ReadDirectory(logDirectory);
         return _log is { IsComplete: true, Identity: not null } ? true : throw new IOException(
-            $"expected the entries behind {Applied} in etcd's log in {logDirectory}, found {_log.Tail.Count} of those "
+            $"expected the entries after {Applied} in etcd's log in {logDirectory}, found {_log.Tail.Count} of those "
             + $"up to {_log.End.Index}: start etcd once more and stop it with SIGTERM, or restore a backup");
     }
 

@@ -116,7 +116,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         IReadOnlyCollection<Member> members = new EtcdMembers(etcd.Database, etcd.Log.Tail).All;
         Member own = members.FirstOrDefault(member => member.ID == self.Value) ?? throw new IOException(
             $"{EtcdFiles} belongs to member {self}, which its own data does not list: it was removed, or never "
-            + "caught up. Add it to the cluster anew, and start it with an empty directory");
+            + "caught up. Add it to the cluster again, and start it with an empty directory");
         return options.ForceNewCluster ? [new Member(own) { IsLearner = false }] : members;
     }
 
@@ -173,7 +173,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         {
             throw new IOException(
                 $"{directory} holds a store, and in {EtcdFiles} files of an etcd that has run there since: move "
-                + $"{EtcdFiles} away to go on with the store, or into an empty data directory to take it over");
+                + $"{EtcdFiles} away to continue with the store, or into an empty data directory to take it over");
         }
     }
 
@@ -184,7 +184,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         {
             throw new IOException(
                 $"{options.LogDirectory} has a log of etcd, but {directory} has no data: correct --data-dir, or delete "
-                + "that log to begin anew");
+                + "that log to start over");
         }
     }
 }

@@ -65,7 +65,7 @@ public sealed class WebhookCallerTests
     [TestCase("empty", "/echo", "no endpoints available for service \"empty\"")]
     [TestCase("closed", "/echo", "dial tcp 192.0.2.7:1: connect: connection refused")]
     [TestCase("impostor", "/echo", "x509: certificate is valid for hook.default.svc, not impostor.default.svc")]
-    [TestCase("hook", "/huge", "the answer is longer than 4096 bytes")]
+    [TestCase("hook", "/huge", "the response is longer than 4096 bytes")]
     [TestCase("hook", "//a/../echo/", "?timeout=20s application/json")]
     [TestCase("hook", "/moved", "hook.default.svc:443  ")]
     [TestCase("hook", "/kept", "hook.default.svc:443 ?b application/json")]

@@ -26,8 +26,8 @@ public sealed class WebhookFailureTests : AdmissionFixture
             """);
     }
 
-    [TestCase(Mutating, "<html>", "the answer is no AdmissionReview")]
-    [TestCase(Mutating, "", "the answer is no AdmissionReview")]
+    [TestCase(Mutating, "<html>", "the response is not an AdmissionReview")]
+    [TestCase(Mutating, "", "the response is not an AdmissionReview")]
     [TestCase(Mutating, "{}", "received invalid webhook response: webhook response was absent")]
     [TestCase(Mutating, """{"response":{"uid":"other","allowed":true}}""", "expected response.uid=")]
     [TestCase(Mutating, """{"response":{"uid":"UID","allowed":true}}""", "Kind=AdmissionReview, got /, Kind=")]
@@ -35,7 +35,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
     [TestCase(Mutating, "\"allowed\":true,\"patch\":\"e30=\",\"patchType\":\"JSONPatch\"", "undecodable patch")]
     [TestCase(Mutating, "\"allowed\":true,\"patch\":[256]", "expected a number from 0 to 255")]
     [TestCase(Validating, "\"allowed\":true,\"patch\":\"W10=\"", "validating webhook may not return response.patch")]
-    [TestCase(Validating, "HUGE", "the answer is longer than 8388608 bytes")]
+    [TestCase(Validating, "HUGE", "the response is longer than 8388608 bytes")]
     public async Task WrongAnswer_IsAFailure_WhichThePolicyDecidesOn(string kind, string response, string expected)
     {
         Hook.Serve("/w", (review, call) => response.StartsWith('"') ? HandleAsync(review, call, response)

@@ -203,7 +203,7 @@ internal sealed class OidcTests
     [TestCase("[k8s]", "[k8s, null]", "a list has an empty item")]
     [TestCase("[k8s]", "[k8s], audiences: [a]", "given twice")]
     [TestCase("BEGIN", "begin", "certificateAuthority: Invalid value: \"<omitted>\"")]
-    [TestCase("userValidationRules", "userValidationRule", "jwt[0].userValidationRule is no known field")]
+    [TestCase("userValidationRules", "userValidationRule", "jwt[0].userValidationRule is an unknown field")]
     [TestCase("claims.level >= 2.0", "claims.level", "must evaluate to bool")]
     [TestCase("user.groups", "user.group", "undefined field 'group'")]
     [TestCase("+ claims.sub", "+ claims.?email.value()", "claims.email_verified must be used")]

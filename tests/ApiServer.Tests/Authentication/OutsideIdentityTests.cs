@@ -149,7 +149,7 @@ internal sealed class OutsideIdentityTests
         Assert.That(headers.Keys, Is.EqualTo(["Accept"]));
         Assert.That(
             () => new RequestHeaders(options, _proxies, TimeProvider.System, NullLogger.Instance),
-            Throws.TypeOf<IOException>().With.Message.Contain("authority of users"));
+            Throws.TypeOf<IOException>().With.Message.Contain("the users' CA"));
     }
 
     [TestCase("{}", 200)]

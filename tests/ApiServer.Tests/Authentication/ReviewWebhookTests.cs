@@ -41,7 +41,7 @@ internal sealed class ReviewWebhookTests
     [TestCase("""{"authenticated":true}""", null, "", 1)]
     [TestCase("""{"user":{"username":"ann"}}""", null, "", 1)]
     [TestCase("""{"error":"treasure is unknown"}""", null, "... is unknown", 2)]
-    [TestCase("""{"authenticated":"true"}""", null, "the answer of the webhook is no TokenReview", 2)]
+    [TestCase("""{"authenticated":"true"}""", null, "the webhook's response is not a TokenReview", 2)]
     [TestCase("403", null, "the server responded with the status code 403 but did not return more information", 2)]
     public async Task Token_ThatIsShownTwice_IsReviewedAgainOnlyAfterAnError(
         string status, string? user, string error, int calls)

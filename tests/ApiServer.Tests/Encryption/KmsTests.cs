@@ -58,7 +58,7 @@ internal sealed class KmsTests
         Assert.That(
             (await IsWellAfterAsync(encryption, 179), Encrypt(encryption).Error is null), Is.EqualTo((false, true)));
         _time.Advance(TimeSpan.FromSeconds(2));
-        Assert.That(Encrypt(encryption).Error, Does.Contain("code = Unavailable desc = nobody answers at unix://"));
+        Assert.That(Encrypt(encryption).Error, Does.Contain("code = Unavailable desc = cannot connect to unix://"));
         Assert.That((await DecryptAsync(encryption, stored)).Error, Is.Null);
         await _plugin.StartAsync();
         Assert.That(
@@ -86,7 +86,7 @@ internal sealed class KmsTests
 
     [TestCase("", "ok", "a.example.com", "keyID is empty")]
     [TestCase("first", "sealed", "a.example.com", "got unexpected healthz status: sealed")]
-    [TestCase("first", "ok", "hint", "no fully qualified domain name")]
+    [TestCase("first", "ok", "hint", "not a fully qualified domain name")]
     public async Task Reload_WithAPluginThatBreaksTheRules_WaitsUntilItWorks(
         string keyId, string health, string annotation, string error)
     {

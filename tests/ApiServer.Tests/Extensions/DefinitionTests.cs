@@ -183,7 +183,7 @@ public sealed class DefinitionTests
             code, HttpMethod.Post, TestDefinitions.Path, With(spec)))["message"]!;
 
         Assert.That(await RefuseAsync(413, Many(120_000)), Does.Contain("limit is 3145728"));
-        Assert.That(await RefuseAsync(413, Many(100_000)), Does.Contain("larger than the store takes"));
+        Assert.That(await RefuseAsync(413, Many(100_000)), Does.Contain("exceeds the store's size limit"));
         Assert.That(await RefuseAsync(422, """{"me":{"$ref":"#"}}"""), Does.EndWith("$ref is not supported"));
         Assert.That(await RefuseAsync(400, $$"""{"a":{{Deep(5000)}} }"""), Does.Contain("depth"));
         await _server.ExpectAsync(

@@ -189,7 +189,7 @@ public sealed class PodPartTests
         await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """{"metadata":{"name":"silent"}}""");
         await CreateAsync("unheard", """ "nodeName":"silent", """);
         JsonNode response = await ExpectAsync(501, HttpMethod.Get, $"{Pods}/unheard/{path}", null);
-        Assert.That((string?)response["message"], Does.StartWith("the node silent gives no logs"));
+        Assert.That((string?)response["message"], Does.StartWith("the node silent serves no logs"));
     }
 
     private static string PodText(string name, string fields = "", string app = "none") =>

@@ -74,7 +74,7 @@ public sealed class CertificateRenewalTests
         using var files = new CertificateFiles(directory, clock);
         RotatingCertificate kept = files.LoadFrontProxy();
         clock.Behind = TimeSpan.Zero;
-        Assert.That(files.Renew(), Has.One.Contains("ends with its authority"));
+        Assert.That(files.Renew(), Has.One.Contains("expires with its CA"));
         Assert.That(kept.Current.NotAfter, Is.EqualTo(files.FrontProxies.Certificate.NotAfter));
         clock.Behind = -TwoYears;
         Assert.That(files.Renew(), Has.One.Contains("and the clock says"));

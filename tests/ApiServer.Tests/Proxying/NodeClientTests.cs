@@ -46,7 +46,7 @@ public sealed class NodeClientTests
 
     [TestCase(false, "", "give its kubelet serverTLSBootstrap: true")]
     [TestCase(true, "", "well")]
-    [TestCase(true, "another.certificate", "another certificate than its object names")]
+    [TestCase(true, "another.certificate", "does not match the fingerprint")]
     public async Task SelfSignedNode_IsBelieved_OnlyOnRequest(bool asked, string named, string expected)
     {
         await using TestApiServer api =
@@ -67,6 +67,6 @@ public sealed class NodeClientTests
         await using var agent = new TestNodeAgent(api) { Response = http => http.Response.WriteAsync("well") };
         await agent.StartAsync("pier", named);
         using HttpResponseMessage page = await api.Admin.GetAsync("/api/v1/nodes/pier/proxy/healthz");
-        Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("another certificate than its object names"));
+        Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("does not match the fingerprint"));
     }
 }

@@ -50,7 +50,7 @@ internal sealed class DescriptorLimitTests
         using KeelsonProcess process = Start(filesLimit, "--listen-metrics-urls", metrics);
         Uri uri = await ReadyAsync(process);
         await ConnectAsync(uri, filesLimit);
-        string full = await process.WaitForLineAsync("as many connections as may be are open");
+        string full = await process.WaitForLineAsync("connection limit reached");
         int max = JsonDocument.Parse(full).RootElement.GetProperty("max").GetInt32();
         await Task.WhenAll(_connections.Take(max).Select(each => each.Answered)).WaitAsync(TestTimeout);
         Assert.That(_connections.Skip(max).Count(each => each.Answered.IsCompleted), Is.Zero);

@@ -16,7 +16,7 @@ internal sealed class StatusCommandTests
         await machines.ExpectStatusAsync(1, 0, $"runs as process {machines[1].Id}", "nodes         2 of 2 ready");
         await machines[1].SignalAsync("STOP");
         (int code, string text) = await machines.RunAsync(1, "status", "--timeout", "200ms");
-        Assert.That(text, Does.Contain("is paused").And.Contain("does not respond: silent for 0.2 s"));
+        Assert.That(text, Does.Contain("is paused").And.Contain("does not respond: timed out after 0.2 s"));
         Assert.That(code, Is.EqualTo(1));
         await machines[1].KillAsync();
         await File.WriteAllTextAsync(Path.Combine(machines.DirectoryOf(1), "pki", "serving-ca.crt"), "hello");

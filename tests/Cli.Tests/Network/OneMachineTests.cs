@@ -52,7 +52,7 @@ internal sealed class OneMachineTests
             $"--net={_cluster.Outside.Path}", "setpriv", "--bounding-set=-net_admin", .. KeelsonProcess.Program,
             "proxy", "--kubeconfig", Kubeconfig, "--dns", "--resolv-conf", "/dev/null"]);
 
-        await proxy.WaitForLineAsync("this node cannot answer DNS");
+        await proxy.WaitForLineAsync("this node cannot serve DNS");
         Assert.That(await proxy.WaitForLineAsync("needs the program nft"), Does.Contain("not permitted"));
         Assert.That(await _cluster.Outside.GetAsync("127.0.0.1", 10256, "/healthz"), Does.Contain(" 503 "));
     }

@@ -193,7 +193,7 @@ public sealed class KubeconfigTests
     [TestCase("tls-server-name: 'a b'", "", "takes a host's name")]
     [TestCase("insecure-skip-tls-verify: true, certificate-authority-data: YQ==", "", "remove one of them")]
     [TestCase("insecure-skip-tls-verify: maybe", "", "line 3: expected true or false")]
-    [TestCase("certificate-authority-data: '?'", "", "certificate-authority-data is no base64")]
+    [TestCase("certificate-authority-data: '?'", "", "certificate-authority-data is not base64")]
     [TestCase("certificate-authority-data: YQ==", "", "has no line -----BEGIN CERTIFICATE-----")]
     [TestCase("", "client-certificate-data: YQ==", "needs client-key")]
     [TestCase("", "client-certificate-data: YQ==, client-key-data: YQ==", "expected a client certificate")]

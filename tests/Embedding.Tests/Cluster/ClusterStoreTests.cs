@@ -109,7 +109,7 @@ public sealed class ClusterStoreTests : IDisposable
         ClusterStoreOptions options = OptionsOf("a");
         Refuses(options with { Members = Only("http://node-a:2380") }, "Listen: expected an address to listen on");
         Refuses(options with { Members = Only("https://127.0.0.1:2380") }, "Certificates: expected files");
-        Refuses(options with { HistoryRetention = TimeSpan.Zero }, "HistoryRetention: expected a time above zero");
+        Refuses(options with { HistoryRetention = TimeSpan.Zero }, "HistoryRetention: expected a positive duration");
 
         static Dictionary<string, Uri> Only(string address) => new() { ["a"] = new Uri(address) };
 
@@ -171,7 +171,7 @@ public sealed class ClusterStoreTests : IDisposable
         string other = $"http://127.0.0.1:{_members["b"].Port}: Connection refused";
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         bool IsLogged(string text) => lines.Lines.Any(line => line.Contains(text, StringComparison.Ordinal));
-        while (!IsLogged(other) || !IsLogged("still waiting for most members to run"))
+        while (!IsLogged(other) || !IsLogged("still waiting for a majority of members"))
         {
             await Task.Delay(10, late.Token);
         }

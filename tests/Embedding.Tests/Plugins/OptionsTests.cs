@@ -67,7 +67,7 @@ public sealed class OptionsTests : IDisposable
     [TestCase("Keelson:Store:HistoryFilesMax", "many", "Failed to convert configuration value 'many' at "
         + "'Keelson:Store:HistoryFilesMax': The input string 'many' was not in a correct format.")]
     [TestCase("Keelson:Directory", "", "Directory: expected a path such as ./data, found nothing")]
-    [TestCase("Keelson:HistoryRetention", "0", "HistoryRetention: expected a time above zero, or nothing to "
+    [TestCase("Keelson:HistoryRetention", "0", "HistoryRetention: expected a positive duration, or nothing to "
         + "keep all revisions")]
     public async Task Options_ThatMakeNoSense_SayWhere(string name, string value, string message)
     {

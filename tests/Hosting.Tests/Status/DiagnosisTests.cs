@@ -109,7 +109,7 @@ internal sealed class DiagnosisTests
     {
         MachineFacts[] busy =
         [
-            Well with { Servers = [Server(1), Silent(2) with { Error = "silent for 3 s" }] },
+            Well with { Servers = [Server(1), Silent(2) with { Error = "timed out after 3 s" }] },
             Well with { Servers = [Server(1) with { IsReady = false }] },
             Well with { Store = Store("+++") with { Leader = "" } },
             Well with { Leases = [new("scheduler", "", Now)] },

@@ -141,7 +141,7 @@ internal sealed class NodeCredentialsTests
         _time.SkipsLongWaits = true;
         Assert.That(() => PrepareAsync(), Says("nobody approved and signed the request node-csr-"));
         WriteBootstrap("abcdef.0000000000000000");
-        Assert.That(() => PrepareAsync(), Says("has run out or is unknown: join again with a new token"));
+        Assert.That(() => PrepareAsync(), Says("has expired or is unknown: join again with a new token"));
     }
 
     [Test]
@@ -151,7 +151,7 @@ internal sealed class NodeCredentialsTests
         _time.Ahead = Life;
         Assert.That(
             () => new NodeCredentials("annex", Options, null).PrepareAsync(_timeout.Token),
-            Says("certificate ran out at").And.Message.Contains("join again with a new token"));
+            Says("certificate expired at").And.Message.Contains("join again with a new token"));
     }
 
     private static Constraint Says(string text) => Throws.TypeOf<IOException>().With.Message.Contains(text);

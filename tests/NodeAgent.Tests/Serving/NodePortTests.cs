@@ -83,7 +83,7 @@ public sealed class NodePortTests
         other.Status = node.Status.Clone();
         await _cluster.Client.UpdateStatusAsync(other);
         await _cluster.RunAsync("impostor", "bait", "'containers':[{'name':'main','image':'x'}]");
-        Assert.That(await _cluster.ReadLogAsync("bait", ""), Does.Contain("another certificate than its object names"));
+        Assert.That(await _cluster.ReadLogAsync("bait", ""), Does.Contain("does not match the fingerprint"));
     }
 
     [Test]

@@ -52,7 +52,7 @@ public sealed class TlsFlagTests
     [TestCase(
         "--peer-cert-allowed-cn a --peer-cert-allowed-hostname b",
         "AllowedCN and AllowedHostname are mutually exclusive (cn=\"a\", hostname=\"b\")")]
-    [TestCase("--peer-auto-tls --peer-client-cert-auth", "--peer-auto-tls makes certificates that no authority signed")]
+    [TestCase("--peer-auto-tls --peer-client-cert-auth", "--peer-auto-tls makes certificates that no CA signed")]
     [TestCase("--auto-tls --self-signed-cert-validity 0", "selfSignedCertValidity is invalid")]
     [TestCase("--tls-min-version TLS1.1", "unexpected TLS version \"TLS1.1\" (must be one of: TLS1.2, TLS1.3)")]
     [TestCase("--tls-max-version 1.3", "unexpected TLS version \"1.3\"")]

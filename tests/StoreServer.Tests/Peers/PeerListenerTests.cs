@@ -241,7 +241,7 @@ public sealed class PeerListenerTests
         first.Dispose();
         await TestWait.UntilAsync(() => node.Listener.Accepted == 1, "the first connection is closed");
         using RawPeer fourth = await RawPeer.ConnectAcceptedAsync(node);
-        await node.Log.WaitForAsync("as many connections of peers");
+        await node.Log.WaitForAsync("peer connection limit reached");
     }
 
     [Test]

@@ -8,13 +8,13 @@ internal sealed record AdmissionMetric(string Name, string Help, string[] Labels
 {
     public static readonly AdmissionMetric WebhookSeconds = new(
         "apiserver_admission_webhook_admission_duration_seconds",
-        "How long calls of admission webhooks took.",
+        "Latency of admission webhook calls in seconds.",
         ["name", "type", "operation", "rejected"],
         [0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25]);
 
     public static readonly AdmissionMetric WebhookRequests = new(
         "apiserver_admission_webhook_request_total",
-        "Calls of admission webhooks.",
+        "Number of admission webhook calls.",
         ["name", "type", "operation", "code", "rejected"]);
 
     public static readonly AdmissionMetric WebhookRejections = new(
@@ -24,17 +24,17 @@ internal sealed record AdmissionMetric(string Name, string Help, string[] Labels
 
     public static readonly AdmissionMetric FailedOpen = new(
         "apiserver_admission_webhook_fail_open_count",
-        "Requests that went on although the call of an admission webhook failed.",
+        "Requests admitted although an admission webhook call failed.",
         ["name", "type"]);
 
     public static readonly AdmissionMetric Exempted = new(
         "keelson_admission_webhook_exemptions_total",
-        "Writes that went on despite failurePolicy Fail, because the cluster needs them to bring the webhook back.",
+        "Writes admitted despite failurePolicy Fail, because the cluster needs them to bring the webhook back.",
         ["name", "type"]);
 
     public static readonly AdmissionMetric NotCalled = new(
         "keelson_admission_webhook_short_circuits_total",
-        "Calls that failed at once, because the admission webhook has stopped answering.",
+        "Calls that failed at once, because the admission webhook has stopped responding.",
         ["name", "type"]);
 
     public static readonly AdmissionMetric ConditionErrors = new(
@@ -44,7 +44,7 @@ internal sealed record AdmissionMetric(string Name, string Help, string[] Labels
 
     public static readonly AdmissionMetric ConditionExclusions = new(
         "apiserver_admission_match_condition_exclusions_total",
-        "Requests that match conditions kept from a webhook or a policy.",
+        "Requests excluded from a webhook or policy by match conditions.",
         ["name", "kind", "type", "operation"]);
 
     public static readonly AdmissionMetric PolicyChecks = new(
@@ -54,7 +54,7 @@ internal sealed record AdmissionMetric(string Name, string Help, string[] Labels
 
     public static readonly AdmissionMetric PolicySeconds = new(
         "apiserver_validating_admission_policy_check_duration_seconds",
-        "How long the evaluations took in which a validation failed or had an error.",
+        "Latency in seconds of evaluations in which a validation failed or had an error.",
         ["policy", "policy_binding", "error_type", "enforcement_action"],
         [0.0000005, 0.001, 0.01, 0.1, 1]);
 }

@@ -33,7 +33,7 @@ internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPl
     }
 
     private static string? FindError(SigningRequest? request) =>
-        request is null ? "failed to parse CSR: spec.request is no certificate request in PEM form"
+        request is null ? "failed to parse CSR: spec.request is not a PEM-encoded certificate request"
         : request.Organizations.Contains(UserInfo.Masters)
             ? $"use of {ClientSigner} signer with {UserInfo.Masters} group is not allowed"
         : null;

@@ -86,8 +86,8 @@ internal sealed class WebhookCalls(
         {
             services.Series.Count(AdmissionMetric.NotCalled, hook.Name, hook.Type);
             return WebhookVerdict.Failed(
-                $"failed to call webhook: its last {CircuitBreaker.TimeoutsMax} calls had no answer in time, and "
-                + "another is waiting for one");
+                $"failed to call webhook: its last {CircuitBreaker.TimeoutsMax} calls timed out, and "
+                + "another is in progress");
         }
 
         (long start, CancellationToken cancellation) = (services.Time.GetTimestamp(), attributes.Write.Cancellation);

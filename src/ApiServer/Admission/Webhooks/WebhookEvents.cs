@@ -29,7 +29,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
     public void ReportCircuit(Webhook hook, bool isOpen) => Report(
         hook,
         isOpen ? "WebhookCircuitOpened" : "WebhookCircuitClosed",
-        isOpen ? "no answers in time; one request a second is sent, the others fail at once" : "no longer late");
+        isOpen ? "calls time out; one request a second is sent, the others fail at once" : "responding again");
 
     public void ReportExemption(Webhook hook, AdmissionAttributes attributes)
     {
@@ -38,7 +38,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
         Report(
             hook,
             "WebhookBypassed",
-            $"{attributes.Operation} of {resource} \"{name}\" by {attributes.Write.User.Name} went on without it, "
+            $"{attributes.Operation} of {resource} \"{name}\" by {attributes.Write.User.Name} was admitted without it, "
             + "because the cluster needs that to recover");
     }
 

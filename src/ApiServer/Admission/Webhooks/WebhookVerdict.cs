@@ -60,7 +60,7 @@ internal sealed record WebhookVerdict
         }
         catch (ObjectFormatException exception)
         {
-            return Failed($"failed to call webhook: the answer is no AdmissionReview: {exception.Message}");
+            return Failed($"failed to call webhook: the response is not an AdmissionReview: {exception.Message}");
         }
     }
 

@@ -35,7 +35,7 @@ internal static class ConfigurationText
         catch (JsonException exception)
         {
             throw Invalid(
-                kind, $"{exception.Path?.TrimStart('$', '.')} is no known field, or has a value that it cannot have");
+                kind, $"{exception.Path?.TrimStart('$', '.')} is an unknown field, or has an invalid value");
         }
         catch (ObjectFormatException exception)
         {

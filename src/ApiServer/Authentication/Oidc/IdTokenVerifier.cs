@@ -58,7 +58,7 @@ internal sealed class IdTokenVerifier(
         return claims.FindTime("exp") is not { } end ? "oidc: token has no exp (expiration) time"
             : end < now ? $"oidc: token is expired (Token Expiry: {end:u})"
             : claims.Find("nbf") is null or { IsNull: true } ? null
-            : claims.FindTime("nbf") is not { } start ? "oidc: the claim nbf (not before) is no time"
+            : claims.FindTime("nbf") is not { } start ? "oidc: the claim nbf (not before) is not a time"
             : now + Leeway < start ? $"oidc: current time {now:u} before the nbf (not before) time: {start:u}"
             : null;
     }

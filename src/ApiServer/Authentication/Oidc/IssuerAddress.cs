@@ -50,7 +50,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
         catch (Exception exception) when (
             exception is HttpRequestException or OperationCanceledException or InvalidDataException)
         {
-            string why = cancellation.IsCancellationRequested ? "no answer in time" : CallErrors.Of(exception);
+            string why = cancellation.IsCancellationRequested ? "request timed out" : CallErrors.Of(exception);
             throw new IOException($"Get \"{url}\": {why}", exception);
         }
     }

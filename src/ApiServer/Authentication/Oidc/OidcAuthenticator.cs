@@ -106,14 +106,14 @@ internal sealed class OidcAuthenticator : IAuthenticator
         if (next.Anonymous?.Enabled != Anonymous?.Enabled
             || !(next.Anonymous?.Conditions ?? []).SequenceEqual(Anonymous?.Conditions ?? []))
         {
-            throw new FormatException("the section anonymous has changed, which takes a restart");
+            throw new FormatException("the section anonymous has changed, which requires a restart");
         }
 
         OidcIssuer[] issuers = Compile(next);
         IssuerKeys[] added = [.. _latestKeys.Except(_issuers.Select(static issuer => issuer.Keys))];
         await Task.WhenAll(added.Select(static keys => keys.MaintainAsync()));
         _issuers = Array.Find(added, static keys => keys.Current is null) is { } unreachable
-            ? throw new IOException($"the issuer {unreachable.Address.Url} has given no keys: {unreachable.Error}")
+            ? throw new IOException($"the issuer {unreachable.Address.Url} returned no keys: {unreachable.Error}")
             : issuers;
     }
 

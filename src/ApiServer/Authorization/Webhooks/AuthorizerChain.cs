@@ -68,7 +68,8 @@ internal sealed class AuthorizerChain
         AuthorizerStep[] next = _compile(content);
         _steps = BuiltInTypesOf(next).SetEquals(BuiltInTypesOf(_steps))
             ? next
-            : throw new FormatException("an authorizer that is no webhook was added or removed, which takes a restart");
+            : throw new FormatException(
+                "an authorizer other than a webhook was added or removed, which requires a restart");
         return Task.CompletedTask;
     }
 }

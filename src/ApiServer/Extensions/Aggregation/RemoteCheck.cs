@@ -92,7 +92,7 @@ internal static class RemoteCheck
             or OperationCanceledException or UriFormatException)
         {
             string why = exception is OperationCanceledException
-                ? $"no answer within {ResponseTimeout.TotalSeconds} seconds"
+                ? $"no response within {ResponseTimeout.TotalSeconds} seconds"
                 : exception.GetBaseException().Message;
             return new Reply(authority, null, $"failing or missing response from https://{authority}{path}: {why}");
         }

@@ -127,7 +127,7 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         }
         catch (ObjectFormatException exception)
         {
-            throw Failed($"its answer is no ConversionReview: {exception.Message}");
+            throw Failed($"its response is not a ConversionReview: {exception.Message}");
         }
 
         bool isStrict = _apiVersion == ConversionReview.Definition.ApiVersion;

@@ -45,7 +45,7 @@ internal sealed class AuditPolicy
         }
         catch (JsonException exception)
         {
-            throw Invalid($"{exception.Path?.TrimStart('$', '.')} has a value that it cannot have");
+            throw Invalid($"{exception.Path?.TrimStart('$', '.')} has an invalid value");
         }
         catch (ObjectFormatException exception)
         {

@@ -36,11 +36,11 @@ internal sealed class AuditTrail : IDisposable
             logger.AuditFieldUnknown(unknown);
         }
 
-        _events = meter.CreateCounter<long>("apiserver_audit_event_total", null, "Audit events that were made.");
+        _events = meter.CreateCounter<long>("apiserver_audit_event_total", null, "Number of generated audit events.");
         _errors = ((string[])["log", "webhook"]).ToDictionary(
             static name => name,
             name => meter.CreateCounter<long>(
-                "apiserver_audit_error_total", null, "Audit events that were lost.", [new("plugin", name)]));
+                "apiserver_audit_error_total", null, "Number of dropped audit events.", [new("plugin", name)]));
         if (options.Collector is var (url, handler))
         {
             _http = new HttpMessageInvoker(WebhookHandler.WithRetries(handler, time));

@@ -124,13 +124,13 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
             using HttpResponseMessage response = await http.SendAsync(request, linked.Token);
             int code = (int)response.StatusCode;
             return response.IsSuccessStatusCode ? (null, false)
-                : ($"the collector answers {code}", code is 429 or >= 500);
+                : ($"the collector responded with {code}", code is 429 or >= 500);
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException)
         {
             return (
-                exception is OperationCanceledException ? "the collector does not answer" : exception.Message, true);
+                exception is OperationCanceledException ? "the collector does not respond" : exception.Message, true);
         }
     }
 }

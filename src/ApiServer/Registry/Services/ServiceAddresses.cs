@@ -81,7 +81,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
-            throw new IOException("the store does not answer: services cannot get their addresses", exception);
+            throw new IOException("the store does not respond: services cannot get their addresses", exception);
         }
     }
 
@@ -159,7 +159,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            return StatusErrors.Timeout("the store did not answer in time");
+            return StatusErrors.Timeout("the store did not respond in time");
         }
     }
 }

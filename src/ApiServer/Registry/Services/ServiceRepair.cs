@@ -16,7 +16,7 @@ namespace Keelson.ApiServer.Registry.Services;
 internal sealed class ServiceRepair(
     ObjectStorage storage, AddressBook book, ServiceAllocator allocator, ServiceWriter writer, ILogger logger)
 {
-    private static readonly StatusError LostRace = StatusErrors.Unavailable("another server has changed the same");
+    private static readonly StatusError LostRace = StatusErrors.Unavailable("conflict with another API server");
 
     public required StoredObjects<Service> Services { get; init; }
 

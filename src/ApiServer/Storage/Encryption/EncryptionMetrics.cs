@@ -23,13 +23,13 @@ internal sealed class EncryptionMetrics(Meter meter)
 
     private static readonly Family Seconds = new(
         "apiserver_storage_transformation_duration_seconds",
-        "How long encryptions and decryptions took that succeeded.",
+        "Latency of successful encryptions and decryptions in seconds.",
         ["transformation_type", "transformer_prefix"],
         ExponentialBuckets(5e-6, 25));
 
     private static readonly Family Reloads = new(
         "apiserver_encryption_config_controller_automatic_reloads_total",
-        "Attempts to use a changed encryption configuration.",
+        "Attempts to reload the encryption configuration.",
         ["status"]);
 
     private static readonly Family Misses = new(
@@ -37,7 +37,7 @@ internal sealed class EncryptionMetrics(Meter meter)
 
     private static readonly Family Calls = new(
         "apiserver_envelope_encryption_kms_operations_latency_seconds",
-        "How long calls of KMS plugins took.",
+        "Latency of KMS plugin calls in seconds.",
         ["provider_name", "method_name", "grpc_status_code"],
         ExponentialBuckets(1e-4, 20));
 

@@ -64,7 +64,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
             code = exception.StatusCode;
             string detail = code == StatusCode.DeadlineExceeded ? "context deadline exceeded"
                 : exception.Status.DebugException?.GetBaseException() is not { } cause ? exception.Status.Detail
-                : cause is SocketException ? $"nobody answers at {settings.Endpoint}"
+                : cause is SocketException ? $"cannot connect to {settings.Endpoint}"
                 : cause.Message;
             return (null, $"rpc error: code = {NameOf(code)} desc = {detail}");
         }

@@ -53,7 +53,7 @@ internal sealed class KmsProvider : IValueCipher
         if (_seed is not { } seed || _time.GetElapsedTime(seed.ConfirmedAt) > SeedTtl)
         {
             return Transformed.Failed(
-                $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_error ?? "no answer"}");
+                $"the KMS plugin \"{Name}\" has confirmed no key in the last three minutes: {_error ?? "no response"}");
         }
 
         _metrics.UseKey(EncryptionMetrics.ToStorage, Name, seed.Secret.KeyHash);

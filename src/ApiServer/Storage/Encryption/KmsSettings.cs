@@ -40,7 +40,7 @@ internal sealed record KmsSettings
             return
             [
                 ".kms.apiVersion: KMS v1 is not supported: set v2, with a plugin that speaks it. What a v1 plugin has "
-                + "encrypted must be written anew by kube-apiserver first",
+                + "encrypted must be rewritten by kube-apiserver first",
             ];
         }
 

@@ -41,7 +41,7 @@ internal static class SealedValues
 
     private static string? ValidateAnnotations(SealedValue head) =>
         head.Annotations.Keys.Any(static name => Names.FaultsOfFullDomain(name).Count > 0)
-            ? "the name of an annotation is no fully qualified domain name"
+            ? "the name of an annotation is not a fully qualified domain name"
         : head.Annotations.Sum(static pair => pair.Key.Length + pair.Value.Length) is > AnnotationBytesMax and var bytes
             ? $"total size of annotations is {bytes}, which exceeds the max size of {AnnotationBytesMax}"
         : null;

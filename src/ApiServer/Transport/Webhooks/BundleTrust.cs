@@ -103,7 +103,7 @@ internal sealed class BundleTrust
     {
         if (certificate is not X509Certificate2 presented || chain is null)
         {
-            throw Refuse("the server has shown no certificate");
+            throw Refuse("the server presented no certificate");
         }
 
         bool isMismatch = errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);

@@ -104,7 +104,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         catch (HttpRequestException exception)
             when (exception.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
         {
-            return call.Failed($"the answer is longer than {call.BytesMax} bytes") with { Code = code };
+            return call.Failed($"the response is longer than {call.BytesMax} bytes") with { Code = code };
         }
     }
 

@@ -5,13 +5,13 @@ namespace Keelson.NodeAgent.Network.Balancers;
 /// <summary>The log messages about the addresses of load balancers; templates contain no values.</summary>
 internal static partial class BalancerLogMessages
 {
-    [LoggerMessage(4401, LogLevel.Information, "this node answers for a load balancer's address on its link")]
+    [LoggerMessage(4401, LogLevel.Information, "this node announces a load balancer's address on its link")]
     public static partial void AddressTaken(this ILogger logger, string address, string link);
 
-    [LoggerMessage(4402, LogLevel.Information, "this node no longer answers for a load balancer's address")]
+    [LoggerMessage(4402, LogLevel.Information, "this node no longer announces a load balancer's address")]
     public static partial void AddressReleased(this ILogger logger, string address, string link);
 
-    [LoggerMessage(4403, LogLevel.Warning, "this node cannot answer for the addresses of load balancers, which needs "
-        + "root; trying again. With the label node.kubernetes.io/exclude-from-external-load-balancers, others do")]
+    [LoggerMessage(4403, LogLevel.Warning, "this node cannot announce the addresses of load balancers, which needs "
+        + "root; retrying. With the label node.kubernetes.io/exclude-from-external-load-balancers, others do")]
     public static partial void AddressesNotAnnounced(this ILogger logger, string reason);
 }

@@ -50,7 +50,7 @@ public static class CniPlugin
         {
             var strict = new JsonDocumentOptions { AllowDuplicateProperties = false };
             return JsonNode.Parse(input, documentOptions: strict) as JsonObject
-                ?? throw new JsonException("it is no object");
+                ?? throw new JsonException("it is not an object");
         }
         catch (JsonException exception)
         {

@@ -23,7 +23,7 @@ internal sealed class ResolverFile(DnsServerOptions options)
             try
             {
                 IPEndPoint[] named = ResolverList.Parse(File.ReadAllText(options.ResolverFile), options.Listen);
-                return Take(named, "it names no resolver other than this server");
+                return Take(named, "it lists no DNS server other than this one");
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

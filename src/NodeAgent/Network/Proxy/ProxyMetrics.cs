@@ -21,15 +21,15 @@ internal sealed class ProxyMetrics : IDisposable
         _exporter = new PrometheusExporter(_meter);
         _durations = _meter.CreateBucketed(
             "kubeproxy_sync_proxy_rules_duration_seconds",
-            "How long it took to plan and write rules.",
+            "Latency of rule syncs in seconds.",
             [.. Enumerable.Range(0, 15).Select(static step => 0.001 * (1 << step))]);
         _failures = _meter.CreateCounter<long>(
-            "kubeproxy_sync_proxy_rules_nftables_sync_failures_total", null, "How often rules could not be written.");
+            "kubeproxy_sync_proxy_rules_nftables_sync_failures_total", null, "Number of failed rule syncs.");
         _meter.CreateObservableGauge(
             "kubeproxy_sync_proxy_rules_last_timestamp_seconds",
             () => Volatile.Read(ref _lastSeconds),
             null,
-            "When the rules were last known to be right, since 1970.");
+            "Unix time of the last successful rule sync.");
     }
 
     public void CountSync(TimeSpan took, DateTimeOffset now)
@@ -42,10 +42,10 @@ internal sealed class ProxyMetrics : IDisposable
 
     public void Add(DnsCounters names)
     {
-        Add("coredns_dns_requests_total", "Messages that came.", () => names.Queries);
-        Add("coredns_cache_hits_total", "Answers from the cache.", () => names.CacheHits);
-        Add("coredns_forward_requests_total", "Questions to the machine's resolvers.", () => names.Forwarded);
-        Add("keelson_dns_dropped_total", "Messages that were no query, or beyond a limit.", () => names.Dropped);
+        Add("coredns_dns_requests_total", "Number of DNS requests.", () => names.Queries);
+        Add("coredns_cache_hits_total", "Number of cache hits.", () => names.CacheHits);
+        Add("coredns_forward_requests_total", "Queries forwarded upstream.", () => names.Forwarded);
+        Add("keelson_dns_dropped_total", "Messages dropped as invalid or over a limit.", () => names.Dropped);
         foreach ((string code, _) in names.Responses)
         {
             _meter.CreateObservableCounter(

@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Network.Proxy;
 internal static partial class ServiceLogMessages
 {
     [LoggerMessage(4301, LogLevel.Warning, "the rules for services, host ports and network policies cannot be written: "
-        + "that needs the program nft (package nftables) and root. Pods run all the same; trying again")]
+        + "that needs the program nft (package nftables) and root. Pods still run; retrying")]
     public static partial void RulesNotWritten(this ILogger logger, string reason);
 
     [LoggerMessage(4302, LogLevel.Information, "the rules for services are written")]
@@ -18,26 +18,26 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(4304, LogLevel.Debug, "nft refused a transaction")]
     public static partial void TransactionRefused(this ILogger logger, string reason);
 
-    [LoggerMessage(4305, LogLevel.Warning, "a port cannot be opened; trying again")]
+    [LoggerMessage(4305, LogLevel.Warning, "a port cannot be opened; retrying")]
     public static partial void PortNotOpened(this ILogger logger, string port, string reason);
 
-    [LoggerMessage(4306, LogLevel.Warning, "flows of UDP may keep endpoints that are gone")]
+    [LoggerMessage(4306, LogLevel.Warning, "stale UDP conntrack entries may remain")]
     public static partial void FlowsNotDeleted(this ILogger logger, string reason);
 
-    [LoggerMessage(4307, LogLevel.Warning, "a firewall of this machine cannot be opened for pods; trying again. If it "
+    [LoggerMessage(4307, LogLevel.Warning, "a firewall of this machine cannot be opened for pods; retrying. If it "
         + "blocks them, let it accept the addresses of --cluster-cidr")]
     public static partial void FirewallNotOpened(this ILogger logger, string firewall, string reason);
 
-    [LoggerMessage(4308, LogLevel.Warning, "this node cannot answer DNS; its pods get the machine's name servers")]
+    [LoggerMessage(4308, LogLevel.Warning, "this node cannot serve DNS; its pods use the machine's DNS servers")]
     public static partial void NoNameServer(this ILogger logger, string address, string reason);
 
     [LoggerMessage(4309, LogLevel.Warning, "a part of the pod network stays on this machine")]
     public static partial void NetworkNotRemoved(this ILogger logger, string reason);
 
-    [LoggerMessage(4310, LogLevel.Error, "the service proxy failed by a fault of this program; starting over")]
+    [LoggerMessage(4310, LogLevel.Error, "internal error in the service proxy; restarting it")]
     public static partial void ProxyFailed(this ILogger logger, Exception exception);
 
     [LoggerMessage(4311, LogLevel.Warning, "pods will have no DNS while this process is stopped: other nodes can "
-        + "answer only if this kernel has the module nft_socket and conntrack zones")]
+        + "serve it only if this kernel has the module nft_socket and conntrack zones")]
     public static partial void NoDnsFailover(this ILogger logger, string reason);
 }

@@ -11,6 +11,6 @@ internal static partial class PodNetworkLogMessages
     [LoggerMessage(4102, LogLevel.Information, "another network plugin is installed: the pod network is left to it")]
     public static partial void PodNetworkLeft(this ILogger logger, string path);
 
-    [LoggerMessage(4103, LogLevel.Warning, "a part of the pod network could not be set up; trying again")]
+    [LoggerMessage(4103, LogLevel.Warning, "a part of the pod network could not be set up; retrying")]
     public static partial void PodNetworkIncomplete(this ILogger logger, string reason);
 }

@@ -26,7 +26,7 @@ internal sealed partial class Http2Connection
     {
         if (!holds)
         {
-            throw new Http2Exception(error, "a frame against the rules of HTTP/2");
+            throw new Http2Exception(error, "a frame that violates HTTP/2");
         }
     }
 

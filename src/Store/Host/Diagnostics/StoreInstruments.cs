@@ -23,7 +23,7 @@ internal sealed class StoreInstruments : IDisposable
         _meter = new Meter(new MeterOptions(Name) { Tags = [new("keelson.store.directory", directory)] });
         Ranges = _meter.CreateCounter<long>("keelson.store.ranges", "{range}", "Reads by Get and Range.");
         Commits = _meter.CreateHistogram(
-            "keelson.store.commit.duration", "s", "From the call of a write to its durable end.", advice: Seconds);
+            "keelson.store.commit.duration", "s", "Time until a write is durable.", advice: Seconds);
         _meter.CreateObservableCounter(
             "keelson.store.puts", () => current().Operations.Puts, "{put}", "Keys that were put, in transactions too.");
         _meter.CreateObservableUpDownCounter(

@@ -284,7 +284,7 @@ internal sealed class StateBuild : IDisposable
 
         (_lastTree, _lastKey) = (kind, last.ToArray());
         _load.End(_state.PublishPart());
-        return isValid ? null : $"entries of {kind} that are none";
+        return isValid ? null : $"entries of {kind} that are invalid";
     }
 
     private static bool TryReadEntry(
