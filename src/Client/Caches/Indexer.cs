@@ -95,6 +95,24 @@ public sealed class Indexer<T> : ILister<T>
         }
     }
 
+    /// <summary>How many objects <see cref="ByIndex"/> would return, without copying them.</summary>
+    internal int Count(string index, string value)
+    {
+        lock (_lock)
+        {
+            return _indexes[index].Count(value);
+        }
+    }
+
+    /// <summary>The values under which an index has objects.</summary>
+    internal string[] ListValues(string index)
+    {
+        lock (_lock)
+        {
+            return [.. _indexes[index].Values];
+        }
+    }
+
     private static void RequireSame(string name, Func<T, IEnumerable<string>> known, Func<T, IEnumerable<string>> given)
     {
         if (known != given)

@@ -9,6 +9,10 @@ internal sealed class ObjectIndex<T>(Func<T, IEnumerable<string>> valuesOf)
 
     public Func<T, IEnumerable<string>> ValuesOf => valuesOf;
 
+    public IReadOnlyCollection<string> Values => _byValue.Keys;
+
+    public int Count(string value) => _byValue.GetValueOrDefault(value)?.Count ?? 0;
+
     public IReadOnlyList<T> Find(string value) =>
         _byValue.TryGetValue(value, out ObjectSet<T>? found) ? found.List() : [];
 

@@ -59,6 +59,8 @@ public sealed class SharedInformer<T> : IInformer
     /// </summary>
     public long ReachedVersion => Math.Max(0, _cache.Version.Reached);
 
+    internal Indexer<T> Indexer => _cache.Objects;
+
     /// <summary>Lets <see cref="ILister{T}.ByIndex"/> find objects by values that are computed from them.</summary>
     /// <param name="name">One name means the same function for everybody.</param>
     /// <param name="valuesOf">It must always give the same values for the same object.</param>

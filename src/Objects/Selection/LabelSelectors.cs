@@ -25,6 +25,21 @@ public static class LabelSelectors
         .. (selector.MatchExpressions ?? []).Select(Read),
     ];
 
+    internal static bool MatchAll(
+        IReadOnlyList<LabelRequirement> selector, IReadOnlyDictionary<string, string>? labels) =>
+        selector.All(requirement => requirement.Matches(labels));
+
+    /// <summary>The selector of a Service or a ReplicationController; null if it is empty.</summary>
+    internal static LabelSelector? OfLabels(Dictionary<string, string>? labels) =>
+        labels is { Count: > 0 } ? new LabelSelector { MatchLabels = labels } : null;
+
+    /// <summary>The requirement with the fewest entries in an index of labels; null if none names values.</summary>
+    /// <param name="count">The number of entries for a label and a value.</param>
+    internal static LabelRequirement? Narrowest(
+        IEnumerable<LabelRequirement> selector, Func<string, string, int> count) => selector
+        .Where(static requirement => requirement.Operator == LabelOperator.In)
+        .MinBy(requirement => requirement.Values.Sum(value => (long)count(requirement.Key, value)));
+
     private static LabelRequirement Read(LabelSelectorRequirement expression) => expression.Operator switch
     {
         "In" => new(expression.Key, LabelOperator.In, expression.Values ?? []),

@@ -5,7 +5,6 @@ using Keelson.Network;
 using Keelson.Network.Balancers;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.NodeAgent.Network.Proxy;
 using Keelson.Objects.DiscoveryV1;
 
 namespace Keelson.NodeAgent.Network.Balancers;

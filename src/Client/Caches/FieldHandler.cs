@@ -1,6 +1,4 @@
-using Keelson.Client.Caches;
-
-namespace Keelson.NodeAgent.Network.Proxy;
+namespace Keelson.Client.Caches;
 
 /// <summary>Notified of added and deleted objects, and of updates that change certain fields.</summary>
 internal sealed class FieldHandler<T>(Func<T, IEnumerable<object?>> fieldsOf, Action<T> changed) : IObjectHandler<T>
