@@ -28,7 +28,7 @@ public sealed class PodScheduler
         {
             Budgets = () => budgets.List(),
             SiblingsOf = new Siblings(
-                informers.For<Service>().Lister,
+                informers.For<Service>(),
                 informers.For<ReplicaSet>().Lister,
                 informers.For<StatefulSet>().Lister,
                 informers.For<ReplicationController>().Lister).Select,

@@ -36,6 +36,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     /// <summary>Claims that may be usable now.</summary>
     private readonly HashSet<ObjectKey> _claims = [];
 
+    private Placement? _placement;
     private bool _hasStorageGrown;
 
     /// <summary>Pods have come or gone, or nodes have joined or left the domains in which pods are counted.</summary>
@@ -56,11 +57,15 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     public void PutNode(Node node)
     {
         long before = _cluster.Nodes.Version;
+        Node? old = _cluster.Nodes.Find(node.Metadata.Name);
         int slot = _cluster.Nodes.Put(node);
-        _freedNodes.Add(slot);
         if (_cluster.Nodes.Changed[slot] > before)
         {
             NodeChanged(slot);
+        }
+        else if (!ResourcesOf(old!).DeepEquals(ResourcesOf(node)))
+        {
+            _freedNodes.Add(slot);
         }
     }
 
@@ -222,13 +227,16 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private static bool HasAntiAffinity(PodProfile pod) => pod.Needs.PodAffinity.AntiAffinity.Length > 0;
 
+    private static NodeStatus ResourcesOf(Node node) =>
+        new() { Allocatable = node.Status.Allocatable, Capacity = node.Status.Capacity };
+
     private void PutBound(Pod pod)
     {
         LabelSelector? siblings = SiblingsOf(pod);
-        PodProfile profile = _cluster.ProfileOf(pod, siblings);
-        if (_cluster.FindPod(pod.Metadata.Uid) is { } before
-            && (_cluster.Nodes.Names[before.Node] != pod.Spec.NodeName
-                || (before.Profile != profile && !before.Profile.Needs.Matches(pod, siblings))))
+        PodRow? before = _cluster.FindPod(pod.Metadata.Uid);
+        PodProfile profile =
+            before?.Profile.Needs.Matches(pod, siblings) == true ? before.Profile : _cluster.ProfileOf(pod, siblings);
+        if (before is not null && (_cluster.Nodes.Names[before.Node] != pod.Spec.NodeName || before.Profile != profile))
         {
             Release(before);
         }
@@ -311,7 +319,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         NodeFilter[] volumes = NodeFilters.ForVolumes(queued.Pod, claims, _cluster, _reservations.Assumed);
-        int node = new Placement(_cluster, random).Find(queued.Profile, volumes, out NodeFilter[] filters);
+        _placement ??= new Placement(_cluster, random);
+        int node = _placement.Find(queued.Profile, volumes, out NodeFilter[] filters);
         if (node < 0)
         {
             return HandleNoFit(queued, filters, volumes, now);

@@ -1,6 +1,7 @@
 using Keelson.Client.Caches;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Scheduler;
 
@@ -9,18 +10,20 @@ namespace Keelson.Scheduler;
 /// are spread over nodes and zones even if nobody asks for it (scheduler, plugins/helper/spread.go: DefaultSelector).
 /// </summary>
 internal sealed class Siblings(
-    ILister<Service> services,
+    SharedInformer<Service> services,
     ILister<ReplicaSet> replicaSets,
     ILister<StatefulSet> statefulSets,
     ILister<ReplicationController> replicationControllers)
 {
+    private readonly SelectorCache<Service> _selectors = Follow(services);
+
     /// <summary>Null if the pod belongs to nothing.</summary>
     public LabelSelector? Select(Pod pod)
     {
         Dictionary<string, string> labels = new(StringComparer.Ordinal);
-        foreach (Service service in services.List(pod.Metadata.Namespace))
+        foreach ((string ns, string name) in _selectors.Find(pod.Metadata.Namespace, pod.Metadata.Labels))
         {
-            if (service.Spec.Selector is { Count: > 0 } selector && Selects(selector, pod))
+            if (services.Lister.Find(ns, name)?.Spec.Selector is { Count: > 0 } selector && Selects(selector, pod))
             {
                 Add(labels, selector);
             }
@@ -36,6 +39,13 @@ internal sealed class Siblings(
         all.MatchLabels ??= [];
         Add(all.MatchLabels, labels);
         return all;
+    }
+
+    private static SelectorCache<Service> Follow(SharedInformer<Service> services)
+    {
+        var selectors = new SelectorCache<Service>(static service => LabelSelectors.OfLabels(service.Spec.Selector));
+        services.AddHandler(selectors);
+        return selectors;
     }
 
     private static void Add(Dictionary<string, string> labels, Dictionary<string, string> others)

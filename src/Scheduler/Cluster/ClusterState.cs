@@ -1,4 +1,8 @@
+using Keelson.Client;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
+using Keelson.Scheduler.Pods;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Cluster;
 
@@ -7,15 +11,24 @@ namespace Keelson.Scheduler.Cluster;
 /// </summary>
 internal sealed class ClusterState
 {
+    /// <summary>Pods may name any label as a topology key. Beyond this many, topologies are computed anew.</summary>
+    private const int TopologiesMax = 64;
+
     private readonly Dictionary<string, PodRow> _pods = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Topology> _topologies = new(StringComparer.Ordinal);
     private readonly ProfileCatalog _profiles = new();
+    private readonly SetMap<ObjectKey, string> _byClaim = new();
+    private NodeResults? _results;
 
     public NodeTable Nodes { get; } = new();
 
     public PodCounts Counts { get; } = new();
 
-    public IEnumerable<PodRow> Pods => _pods.Values;
+    /// <summary>The uids of the pods that have a claim.</summary>
+    public IEnumerable<string> UsersOf(ObjectKey claim) => _byClaim[claim];
+
+    public NodeResults ResultsOf(PodNeeds needs) =>
+        _results = _results?.Needs.HasSameNodeRules(needs) == true ? _results : new NodeResults(needs, Nodes);
 
     public PodProfile ProfileOf(Pod pod, LabelSelector? siblings)
     {
@@ -38,6 +51,10 @@ internal sealed class ClusterState
         _pods[row.Uid] = row;
         Nodes.Add(row);
         Counts.Add(row);
+        foreach (ObjectKey claim in PodClaims.KeysOf(row.Pod))
+        {
+            _byClaim.Add(claim, row.Uid);
+        }
     }
 
     /// <returns>The pod that was removed; null if there was none.</returns>
@@ -46,6 +63,11 @@ internal sealed class ClusterState
         if (!_pods.Remove(uid, out PodRow? row))
         {
             return null;
+        }
+
+        foreach (ObjectKey claim in PodClaims.KeysOf(row.Pod))
+        {
+            _byClaim.Remove(claim, uid);
         }
 
         Counts.Remove(row);
@@ -58,6 +80,11 @@ internal sealed class ClusterState
     {
         if (!_topologies.TryGetValue(key, out Topology? topology))
         {
+            if (_topologies.Count == TopologiesMax)
+            {
+                _topologies.Clear();
+            }
+
             topology = new Topology(key);
             _topologies[key] = topology;
         }

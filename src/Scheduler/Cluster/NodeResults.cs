@@ -3,114 +3,39 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>
-/// Per-node filter and score results for pods with given needs, where they do not depend on other pods. Recomputed only
-/// for nodes that have changed.
+/// What the labels and taints of each node mean for pods with given tolerations and node affinity. A node is evaluated
+/// when it is asked for, and keeps its last result: most pods have the same rules as the pod before them.
 /// </summary>
-internal sealed class NodeResults(PodNeeds needs)
+internal sealed class NodeResults(PodNeeds needs, NodeTable nodes)
 {
-    /// <summary>
-    /// The image size up to which a node scores zero (scheduler, plugins/imagelocality: minThreshold).
-    /// </summary>
-    private const long ImageBytesMin = 23 << 20;
+    public PodNeeds Needs => needs;
 
-    private const long ImageBytesMax = 1000 << 20;
-
-    private long _version;
-
-    /// <summary>Why the node is ruled out; by node.</summary>
-    public NodeExclusion[] Exclusions { get; private set; } = [];
-
-    /// <summary>The total weight of the preferred node affinity terms that the node matches.</summary>
-    public int[] Preferences { get; private set; } = [];
-
-    /// <summary>The number of PreferNoSchedule taints that the pod does not tolerate.</summary>
-    public int[] UntoleratedTaints { get; private set; } = [];
-
-    /// <summary>0 to 100: how much of the images the node has already.</summary>
-    public int[] Images { get; private set; } = [];
-
-    /// <summary>Some node has some of the images.</summary>
-    public bool HasImages { get; private set; }
-
-    public void Refresh(NodeTable nodes)
+    public ref readonly NodeResult this[int node]
     {
-        if (_version == nodes.Version && Exclusions.Length == nodes.Objects.Length)
+        get
         {
-            return;
-        }
-
-        bool isLonger = Exclusions.Length != nodes.Objects.Length;
-        if (isLonger)
-        {
-            int length = nodes.Objects.Length;
-            (Exclusions, Preferences) = (new NodeExclusion[length], new int[length]);
-            (UntoleratedTaints, Images) = (new int[length], new int[length]);
-            _version = 0;
-        }
-
-        for (int node = 0; node < nodes.Length; node++)
-        {
-            if (nodes.Changed[node] > _version)
+            ref NodeResult result = ref nodes.Results[node];
+            if (result.Owner != this)
             {
-                Evaluate(node, nodes.Objects[node]);
+                result = Evaluate(nodes.Objects[node]);
             }
-        }
 
-        if (nodes.ImagesChanged > _version || isLonger)
-        {
-            ScoreImages(nodes);
+            return ref result;
         }
-
-        _version = nodes.Version;
     }
 
-    private void Evaluate(int slot, Node? node)
+    private NodeResult Evaluate(Node? node)
     {
         if (node is null)
         {
-            Exclusions[slot] = NodeExclusion.Missing;
-            return;
+            return new NodeResult(this, NodeExclusion.Missing, 0, 0);
         }
 
         NodeExclusion exclusions = node.Spec.Unschedulable && !needs.Tolerations.AdmitsCordoned
             ? NodeExclusion.Cordoned
             : NodeExclusion.None;
         exclusions |= needs.Tolerations.FindUntolerated(node) is null ? NodeExclusion.None : NodeExclusion.Taint;
-        Exclusions[slot] = exclusions | (needs.Nodes.Admits(node) ? NodeExclusion.None : NodeExclusion.Selector);
-        Preferences[slot] = needs.Nodes.Weigh(node);
-        UntoleratedTaints[slot] = needs.Tolerations.CountUntolerated(node);
+        exclusions |= needs.Nodes.Admits(node) ? NodeExclusion.None : NodeExclusion.Selector;
+        return new NodeResult(this, exclusions, needs.Nodes.Weigh(node), needs.Tolerations.CountUntolerated(node));
     }
-
-    /// <summary>
-    /// An image counts by the share of nodes that have it, so that pods do not crowd on the first node that pulled it.
-    /// </summary>
-    private void ScoreImages(NodeTable nodes)
-    {
-        (string Name, long Bytes)[] shares =
-        [
-            .. from image in needs.Images
-               let name = WithTag(image)
-               let found = nodes.FindImage(name)
-               where found.Nodes > 0
-               select (name, (long)(found.Bytes * ((double)found.Nodes / nodes.Count))),
-        ];
-        HasImages = shares.Length > 0;
-        for (int slot = 0; slot < nodes.Length; slot++)
-        {
-            long bytes = 0;
-            foreach ((string name, long share) in shares)
-            {
-                bool has = nodes.Objects[slot]?.Status.Images?.Exists(image => image.Names?.Contains(name) == true)
-                    ?? false;
-                bytes += has ? share : 0;
-            }
-
-            long max = ImageBytesMax * needs.Images.Length;
-            Images[slot] =
-                (int)(100 * (Math.Clamp(bytes, ImageBytesMin, max) - ImageBytesMin) / (max - ImageBytesMin));
-        }
-    }
-
-    private static string WithTag(string image) =>
-        image.LastIndexOf(':') <= image.LastIndexOf('/') ? $"{image}:latest" : image;
 }

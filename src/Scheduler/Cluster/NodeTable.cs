@@ -12,7 +12,7 @@ internal sealed class NodeTable
 
     private readonly Dictionary<string, int> _slots = new(StringComparer.Ordinal);
     private readonly Stack<int> _free = [];
-    private readonly Dictionary<string, (long Bytes, int Nodes)> _images = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (long Bytes, HashSet<int> Nodes)> _images = new(StringComparer.Ordinal);
 
     /// <summary>The column index of each resource.</summary>
     public Dictionary<string, int> Resources { get; } = Amounts.NewIndexes();
@@ -44,14 +44,14 @@ internal sealed class NodeTable
     /// <inheritdoc cref="ScoredCpu"/>
     public long[] ScoredMemory { get; private set; } = new long[FirstLength];
 
-    /// <summary>When labels, taints or images of a node changed last, as a value of <see cref="Version"/>.</summary>
+    /// <summary>When labels or taints of a node changed last, as a value of <see cref="Version"/>.</summary>
     public long[] Changed { get; private set; } = new long[FirstLength];
 
     /// <summary>Rises with every such change.</summary>
     public long Version { get; private set; } = 1;
 
-    /// <summary>The version at which images were last added or removed anywhere.</summary>
-    public long ImagesChanged { get; private set; }
+    /// <summary>The cache of <see cref="NodeResults"/>.</summary>
+    public NodeResult[] Results { get; private set; } = new NodeResult[FirstLength];
 
     /// <summary>The slot of a node. An unknown node gets an empty slot, for the pods that name it.</summary>
     public int SlotOf(string name)
@@ -71,6 +71,8 @@ internal sealed class NodeTable
 
     public Node? Find(string name) => _slots.TryGetValue(name, out int slot) ? Objects[slot] : null;
 
+    public int? FindSlot(string name) => _slots.TryGetValue(name, out int slot) ? slot : null;
+
     /// <summary>Adds or replaces a node.</summary>
     /// <returns>Its slot.</returns>
     public int Put(Node node)
@@ -82,10 +84,10 @@ internal sealed class NodeTable
         SetAllocatable(slot, node);
         if (before is null || !IsAlike(before, node))
         {
-            Changed[slot] = ++Version;
+            MarkChanged(slot);
         }
 
-        ReplaceImages(before, node);
+        ReplaceImages(slot, before, node);
         return slot;
     }
 
@@ -100,8 +102,8 @@ internal sealed class NodeTable
 
         Objects[slot] = null;
         Count--;
-        Changed[slot] = ++Version;
-        ReplaceImages(node, null);
+        MarkChanged(slot);
+        ReplaceImages(slot, node, null);
         ReleaseIfEmpty(slot);
         return slot;
     }
@@ -129,8 +131,8 @@ internal sealed class NodeTable
         }
     }
 
-    /// <summary>Size of an image, and the number of nodes that have it.</summary>
-    public (long Bytes, int Nodes) FindImage(string name) => _images.GetValueOrDefault(name);
+    /// <summary>Size of an image, and the nodes that have it; null if none has.</summary>
+    public (long Bytes, HashSet<int>? Nodes) FindImage(string name) => _images.GetValueOrDefault(name);
 
     /// <summary>Whether the differences are irrelevant to scheduling, as after a heartbeat.</summary>
     private static bool IsAlike(Node before, Node after) =>
@@ -138,6 +140,8 @@ internal sealed class NodeTable
         && (before.Metadata.Labels ?? []).Count == (after.Metadata.Labels ?? []).Count
         && (before.Metadata.Labels ?? []).All(
             label => after.Metadata.Labels!.GetValueOrDefault(label.Key) == label.Value);
+
+    private void MarkChanged(int slot) => (Changed[slot], Results[slot]) = (++Version, default);
 
     private void Account(PodRow pod, int sign)
     {
@@ -165,7 +169,7 @@ internal sealed class NodeTable
         PodsMax[slot] = amounts.TryGetValue("pods", out Quantity pods) ? (int)Math.Min(pods.Value, int.MaxValue) : 0;
     }
 
-    private void ReplaceImages(Node? before, Node? after)
+    private void ReplaceImages(int slot, Node? before, Node? after)
     {
         List<ContainerImage> old = before?.Status.Images ?? [];
         List<ContainerImage> current = after?.Status.Images ?? [];
@@ -174,26 +178,21 @@ internal sealed class NodeTable
             return;
         }
 
-        Count(old, -1);
-        Count(current, 1);
-        ImagesChanged = ++Version;
-
-        void Count(List<ContainerImage> images, int sign)
+        foreach (string name in old.SelectMany(static image => image.Names ?? []))
         {
-            foreach (ContainerImage image in images)
+            if (FindImage(name).Nodes is { } nodes && nodes.Remove(slot) && nodes.Count == 0)
             {
-                foreach (string name in image.Names ?? [])
-                {
-                    int nodes = _images.GetValueOrDefault(name).Nodes + sign;
-                    if (nodes > 0)
-                    {
-                        _images[name] = (image.SizeBytes, nodes);
-                    }
-                    else
-                    {
-                        _images.Remove(name);
-                    }
-                }
+                _images.Remove(name);
+            }
+        }
+
+        foreach (ContainerImage image in current)
+        {
+            foreach (string name in image.Names ?? [])
+            {
+                HashSet<int> nodes = FindImage(name).Nodes ?? [];
+                nodes.Add(slot);
+                _images[name] = (image.SizeBytes, nodes);
             }
         }
     }
@@ -221,6 +220,7 @@ internal sealed class NodeTable
         ScoredCpu = Extend(ScoredCpu);
         ScoredMemory = Extend(ScoredMemory);
         Changed = Extend(Changed);
+        Results = Extend(Results);
         for (int resource = 0; resource < Requested.Count; resource++)
         {
             Requested[resource] = Extend(Requested[resource]);

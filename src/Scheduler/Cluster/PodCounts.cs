@@ -1,10 +1,11 @@
+using Keelson.Objects.Selection;
 using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>
 /// Counts of pods by node for every rule that refers to other pods. They are kept up to date with each pod, so that a
-/// rule costs a loop over the nodes, not over all pods.
+/// rule costs no loop over pods. Rules and profiles find each other by their labels.
 /// </summary>
 internal sealed class PodCounts
 {
@@ -14,14 +15,22 @@ internal sealed class PodCounts
     /// </summary>
     private const int TalliesMin = 1024;
 
+    /// <summary>In the index of profiles, the namespace is a label with this name, which no real one has.</summary>
+    private const string NamespaceLabel = "/";
+
     private readonly Dictionary<GroupsKey, GroupTally> _groups = [];
-    private readonly List<TermTally> _terms = [];
+    private readonly Dictionary<(AffinityTerm, TermKind), TermTally> _terms = [];
+    private readonly SelectorMap<TermTally> _termSelectors = new();
     private readonly HashSet<PodProfile> _profiles = [];
-    private readonly HashSet<PodRow> _pods = new(ReferenceEqualityComparer.Instance);
+    private readonly SetMap<(string Label, string Value), PodProfile> _byLabel = new();
     private readonly Dictionary<string, IReadOnlyDictionary<string, string>> _namespaces = new(StringComparer.Ordinal);
 
-    /// <summary>The affinity and anti-affinity terms of the pods on nodes.</summary>
-    public IReadOnlyList<TermTally> Terms => _terms;
+    private SelectorMap<GroupTally> _groupSelectors = new();
+    private bool _doGroupsSelectNamespaces;
+
+    /// <summary>The affinity and anti-affinity terms of the pods on nodes that select such a pod.</summary>
+    public IEnumerable<TermTally> TermsAbout(PodNeeds needs) =>
+        _termSelectors.Find(needs.Namespace, needs.Labels).Where(tally => Has(tally.Term.Group, needs));
 
     /// <summary>The pods that belong to all of the groups.</summary>
     public PodTally Of(params PodGroup[] groups)
@@ -39,7 +48,9 @@ internal sealed class PodCounts
 
         var tally = new GroupTally(groups);
         _groups[key] = tally;
-        StartCounting(tally);
+        _groupSelectors.Set(tally, groups[0].Namespace, groups[0].Selector);
+        _doGroupsSelectNamespaces |= Array.Exists(groups, static group => group.SelectsNamespaces);
+        StartCounting(tally, groups[0]);
         return tally;
     }
 
@@ -49,11 +60,9 @@ internal sealed class PodCounts
 
     public void Add(PodRow pod)
     {
-        _pods.Add(pod);
-        PodProfile profile = pod.Profile;
-        if (profile.Count++ == 0)
+        if (pod.Profile.Pods.Add(pod) && pod.Profile.Pods.Count == 1)
         {
-            StartCounting(profile);
+            StartCounting(pod.Profile);
         }
 
         Count(pod, 1);
@@ -61,14 +70,10 @@ internal sealed class PodCounts
 
     public void Remove(PodRow pod)
     {
-        _pods.Remove(pod);
         Count(pod, -1);
-        PodProfile profile = pod.Profile;
-        if (--profile.Count == 0)
+        if (pod.Profile.Pods.Remove(pod) && pod.Profile.Pods.Count == 0)
         {
-            _profiles.Remove(profile);
-            profile.Tallies.Clear();
-            _terms.RemoveAll(static term => term.Total == 0);
+            StopCounting(pod.Profile);
         }
     }
 
@@ -92,9 +97,16 @@ internal sealed class PodCounts
             return false;
         }
 
-        ForgetGroups();
+        if (_doGroupsSelectNamespaces)
+        {
+            ForgetGroups();
+        }
+
         return true;
     }
+
+    private static IEnumerable<(string, string)> LabelsOf(PodNeeds needs) =>
+        needs.Labels.Select(static label => (label.Key, label.Value)).Append((NamespaceLabel, needs.Namespace));
 
     private static void Count(PodRow pod, int sign)
     {
@@ -108,41 +120,77 @@ internal sealed class PodCounts
     private void ForgetGroups()
     {
         _groups.Clear();
+        (_groupSelectors, _doGroupsSelectNamespaces) = (new(), false);
         foreach (PodProfile profile in _profiles)
         {
             profile.Tallies.RemoveAll(static tally => tally is GroupTally);
         }
     }
 
-    private void StartCounting(PodTally tally)
+    private IEnumerable<PodProfile> CandidatesOf(PodGroup group)
     {
-        foreach (PodProfile profile in _profiles.Where(profile => Has(tally, profile.Needs)))
+        IEnumerable<LabelRequirement> selector = group.Namespace.Length == 0
+            ? group.Selector
+            : group.Selector.Append(new LabelRequirement(NamespaceLabel, LabelOperator.In, [group.Namespace]));
+        return LabelSelectors.Narrowest(selector, (label, value) => _byLabel[(label, value)].Count) is { } required
+            ? required.Values.Distinct().SelectMany(value => _byLabel[(required.Key, value)])
+            : _profiles;
+    }
+
+    private void StartCounting(PodTally tally, PodGroup group)
+    {
+        foreach (PodProfile profile in CandidatesOf(group).Where(profile => Has(tally, profile.Needs)))
         {
             profile.Tallies.Add(tally);
-        }
-
-        foreach (PodRow pod in _pods.Where(pod => pod.Profile.Tallies.Contains(tally)))
-        {
-            tally.Add(pod, 1);
+            foreach (PodRow pod in profile.Pods)
+            {
+                tally.Add(pod, 1);
+            }
         }
     }
 
     private void StartCounting(PodProfile profile)
     {
+        PodNeeds needs = profile.Needs;
         _profiles.Add(profile);
-        foreach (TermKind kind in Enum.GetValues<TermKind>())
+        foreach ((string, string) label in LabelsOf(needs))
         {
-            foreach (AffinityTerm term in TermTally.TermsOf(profile.Needs, kind))
-            {
-                if (!_terms.Exists(tally => tally.Kind == kind && tally.Is(term)))
-                {
-                    _terms.Add(new TermTally(term, kind));
-                }
-            }
+            _byLabel.Add(label, profile);
         }
 
-        profile.Tallies.AddRange(_groups.Values.Where(tally => Has(tally, profile.Needs)));
-        profile.Tallies.AddRange(_terms.Where(tally => tally.Has(profile.Needs, null)));
+        profile.Tallies.AddRange(_groupSelectors.Find(needs.Namespace, needs.Labels).Where(tally => Has(tally, needs)));
+        foreach (TermKind kind in Enum.GetValues<TermKind>())
+        {
+            profile.Tallies.AddRange(TermTally.TermsOf(needs, kind).Distinct().Select(term => TallyOf(term, kind)));
+        }
+    }
+
+    private TermTally TallyOf(AffinityTerm term, TermKind kind)
+    {
+        if (!_terms.TryGetValue((term, kind), out TermTally? tally))
+        {
+            _terms[(term, kind)] = tally = new TermTally(term, kind);
+            _termSelectors.Set(tally, term.Group.Namespace, term.Group.Selector);
+        }
+
+        return tally;
+    }
+
+    private void StopCounting(PodProfile profile)
+    {
+        _profiles.Remove(profile);
+        foreach ((string, string) label in LabelsOf(profile.Needs))
+        {
+            _byLabel.Remove(label, profile);
+        }
+
+        foreach (TermTally tally in profile.Tallies.OfType<TermTally>().Where(static tally => tally.Total == 0))
+        {
+            _terms.Remove((tally.Term, tally.Kind));
+            _termSelectors.Remove(tally);
+        }
+
+        profile.Tallies.Clear();
     }
 
     private readonly struct GroupsKey(PodGroup[] groups) : IEquatable<GroupsKey>

@@ -7,12 +7,9 @@ internal sealed class PodProfile(PodNeeds needs)
 {
     public PodNeeds Needs { get; } = needs;
 
-    /// <summary>The per-node results for such a pod.</summary>
-    public NodeResults Results { get; } = new(needs);
-
     /// <summary>The counts that include such pods, while there are any in the cluster.</summary>
     public List<PodTally> Tallies { get; } = [];
 
-    /// <summary>How many such pods are on nodes.</summary>
-    public int Count { get; set; }
+    /// <summary>Such pods on nodes.</summary>
+    public HashSet<PodRow> Pods { get; } = new(ReferenceEqualityComparer.Instance);
 }

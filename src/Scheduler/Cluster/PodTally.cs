@@ -5,8 +5,8 @@ namespace Keelson.Scheduler.Cluster;
 /// <summary>How many pods of a sort run on each node.</summary>
 internal abstract class PodTally
 {
-    /// <summary>By the node's slot; may be shorter than the table of nodes.</summary>
-    public int[] ByNode { get; private set; } = [];
+    /// <summary>By the node's slot, for the nodes that have any.</summary>
+    public Dictionary<int, int> ByNode { get; } = [];
 
     public int Total { get; private set; }
 
@@ -27,14 +27,11 @@ internal abstract class PodTally
             return;
         }
 
-        if (pod.Node >= ByNode.Length)
+        if ((ByNode[pod.Node] = ByNode.GetValueOrDefault(pod.Node) + sign) == 0)
         {
-            int[] longer = ByNode;
-            Array.Resize(ref longer, Math.Max(64, 2 * (pod.Node + 1)));
-            ByNode = longer;
+            ByNode.Remove(pod.Node);
         }
 
-        ByNode[pod.Node] += sign;
         Total += sign;
     }
 }

@@ -6,53 +6,75 @@ internal sealed class Topology(string key)
     public const int None = -1;
 
     private readonly Dictionary<string, int> _domains = new(StringComparer.Ordinal);
+    private readonly List<(string Value, int Nodes)> _sizes = [];
+    private readonly Stack<int> _free = [];
+    private int[] _domainOf = [];
+    private int _labelled;
     private long _version;
 
     /// <summary>The node label.</summary>
     public string Key { get; } = key;
 
     /// <summary>The domain of each node; <see cref="None"/> without the label.</summary>
-    public int[] DomainOf { get; private set; } = [];
+    public int[] DomainOf => _domainOf;
 
-    /// <summary>Domains are numbered from 0 to below this.</summary>
+    /// <summary>The number of domains that have a node.</summary>
     public int Count => _domains.Count;
+
+    /// <summary>No two nodes share a domain, as with host names.</summary>
+    public bool IsPerNode => _labelled == Count;
 
     public void Refresh(NodeTable nodes)
     {
-        if (_version == nodes.Version && DomainOf.Length == nodes.Objects.Length)
-        {
-            return;
-        }
-
-        if (DomainOf.Length != nodes.Objects.Length)
-        {
-            DomainOf = new int[nodes.Objects.Length];
-            Array.Fill(DomainOf, None);
-            _version = 0;
-        }
-
-        for (int node = 0; node < nodes.Length; node++)
+        int known = _domainOf.Length;
+        Array.Resize(ref _domainOf, nodes.Objects.Length);
+        _domainOf.AsSpan(known).Fill(None);
+        for (int node = 0; _version != nodes.Version && node < nodes.Length; node++)
         {
             if (nodes.Changed[node] > _version)
             {
-                DomainOf[node] = Find(nodes.Objects[node]);
+                Resize(_domainOf[node], -1);
+                _domainOf[node] = Find(nodes.Objects[node]);
+                Resize(_domainOf[node], 1);
             }
         }
 
         _version = nodes.Version;
     }
 
+    private void Resize(int domain, int change)
+    {
+        if (domain == None)
+        {
+            return;
+        }
+
+        (string value, int nodes) = _sizes[domain];
+        _sizes[domain] = (value, nodes + change);
+        _labelled += change;
+        if (nodes + change == 0)
+        {
+            _domains.Remove(value);
+            _free.Push(domain);
+        }
+    }
+
     private int Find(Node? node)
     {
-        if (node?.Metadata.Labels?.TryGetValue(Key, out string? value) != true)
+        if (node?.Metadata.Labels?.GetValueOrDefault(Key) is not { } value)
         {
             return None;
         }
 
-        if (!_domains.TryGetValue(value!, out int domain))
+        if (!_domains.TryGetValue(value, out int domain))
         {
-            domain = _domains.Count;
-            _domains[value!] = domain;
+            if (!_free.TryPop(out domain))
+            {
+                domain = _sizes.Count;
+                _sizes.Add(default);
+            }
+
+            (_domains[value], _sizes[domain]) = (domain, (value, 0));
         }
 
         return domain;

@@ -1,6 +1,8 @@
+using System.Numerics;
 using Keelson.Base.Seams;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Filters;
+using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Scores;
 
 namespace Keelson.Scheduler.Decisions;
@@ -10,6 +12,18 @@ namespace Keelson.Scheduler.Decisions;
 /// </summary>
 internal sealed class Placement(ClusterState cluster, IRandom random)
 {
+    /// <summary>
+    /// The search ends at this many feasible nodes, as upstream's does in a cluster of 5,000 (scheduler,
+    /// schedule_one.go: numFeasibleNodesToFind).
+    /// </summary>
+    public const int CandidatesMax = 500;
+
+    /// <summary>The golden ratio: however many such steps are taken, they cover the slots evenly.</summary>
+    private const double StrideShare = 0.6180339887;
+
+    /// <summary>Each search goes on where the last one ended, so that all nodes get their turn.</summary>
+    private int _next;
+
     private int[] _candidates = [];
     private long[] _sums = [];
     private long[] _scores = [];
@@ -18,11 +32,11 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     public int Find(PodProfile pod, NodeFilter[] volumes, out NodeFilter[] filters)
     {
         filters = NodeFilters.For(pod, cluster, volumes);
-        int count = Filter(filters);
+        int count = Filter(pod.Needs, filters);
         return count == 0 ? -1 : count == 1 ? _candidates[0] : Choose(pod, count);
     }
 
-    private int Filter(NodeFilter[] filters)
+    private int Filter(PodNeeds needs, NodeFilter[] filters)
     {
         NodeTable nodes = cluster.Nodes;
         if (_candidates.Length < nodes.Length)
@@ -31,16 +45,45 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
             (_candidates, _sums, _scores) = (new int[length], new long[length], new long[length]);
         }
 
-        int count = 0;
-        for (int node = 0; node < nodes.Length; node++)
+        if (needs.Nodes.Names is { } names)
         {
-            if (AdmitsAll(filters, node))
+            int[] named = [.. names.Select(nodes.FindSlot).OfType<int>().Where(node => AdmitsAll(filters, node))];
+            named.CopyTo(_candidates, 0);
+            return named.Length;
+        }
+
+        // A sample would often miss the few nodes that a pod prefers.
+        return Search(filters, needs.HasPreferredAffinity ? nodes.Length : CandidatesMax);
+    }
+
+    private int Search(NodeFilter[] filters, int limit)
+    {
+        int length = cluster.Nodes.Length;
+        int stride = length > limit ? StrideOf(length) : 1;
+        int count = 0;
+        for (int tried = 0; tried < length && count < limit; tried++)
+        {
+            if (AdmitsAll(filters, _next))
             {
-                _candidates[count++] = node;
+                _candidates[count++] = _next;
             }
+
+            _next += _next + stride < length ? stride : stride - length;
         }
 
         return count;
+    }
+
+    /// <summary>A step that reaches every slot once. Adjacent slots are often all in one zone.</summary>
+    private static int StrideOf(int length)
+    {
+        int stride = (int)(length * StrideShare);
+        while (!BigInteger.GreatestCommonDivisor(stride, length).IsOne)
+        {
+            stride++;
+        }
+
+        return stride;
     }
 
     private static bool AdmitsAll(NodeFilter[] filters, int node)

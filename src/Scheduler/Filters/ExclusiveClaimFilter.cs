@@ -22,11 +22,7 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
             .. claims.All.Where(static claim => claim.Spec.AccessModes?.Contains("ReadWriteOncePod") == true)
                 .Select(ObjectKey.Of),
         ];
-        _otherUsers = exclusive.Count == 0 ? [] :
-        [
-            .. cluster.Pods.Where(other => exclusive.Overlaps(PodClaims.KeysOf(other.Pod)))
-                .Select(static other => other.Uid),
-        ];
+        _otherUsers = [.. exclusive.SelectMany(cluster.UsersOf)];
     }
 
     /// <summary>Not cached, because preemption tentatively removes pods to see what would help.</summary>

@@ -27,8 +27,7 @@ internal static class NodeFilters
     public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] volumes)
     {
         PodNeeds needs = pod.Needs;
-        pod.Results.Refresh(cluster.Nodes);
-        List<NodeFilter> filters = [new ExclusionFilter(pod, cluster.Nodes)];
+        List<NodeFilter> filters = [new ExclusionFilter(cluster.ResultsOf(needs), cluster.Nodes)];
         if (needs.Ports.Length > 0)
         {
             filters.Add(new PortFilter(needs, cluster.Nodes));
@@ -42,7 +41,7 @@ internal static class NodeFilters
         }
 
         if (needs.PodAffinity.Affinity.Length + needs.PodAffinity.AntiAffinity.Length > 0
-            || cluster.Counts.Terms.Any(static term => term.Kind == TermKind.AntiAffinity))
+            || cluster.Counts.TermsAbout(needs).Any(static term => term.Kind == TermKind.AntiAffinity))
         {
             filters.Add(new PodAffinityFilter(needs, cluster));
         }

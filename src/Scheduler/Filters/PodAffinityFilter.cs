@@ -7,12 +7,12 @@ namespace Keelson.Scheduler.Filters;
 internal sealed class PodAffinityFilter : NodeFilter
 {
     /// <summary>Pods that match all terms, by domain of each term.</summary>
-    private readonly (Topology Topology, int[] Counts)[] _affinity;
+    private readonly DomainCounts[] _affinity;
 
-    private readonly (Topology Topology, int[] Counts)[] _antiAffinity;
+    private readonly DomainCounts[] _antiAffinity;
 
     /// <summary>Pods whose anti-affinity matches the new one.</summary>
-    private readonly (Topology Topology, int[] Counts)[] _existingAnti;
+    private readonly DomainCounts[] _existingAnti;
 
     /// <summary>The new pod is the first of its group, and must not wait for itself forever.</summary>
     private readonly bool _isFirst;
@@ -27,7 +27,7 @@ internal sealed class PodAffinityFilter : NodeFilter
             _affinity = [.. affinity.Select(term => Sum(matching, term))];
             // A pod on a node that is gone, or that lacks the labels, is in no domain that this one could join.
             _isFirst = counts.Has(matching, needs)
-                && !Array.Exists(_affinity, static term => Array.Exists(term.Counts, static count => count > 0));
+                && Array.TrueForAll(_affinity, static term => term.IsEmpty);
         }
         else
         {
@@ -37,15 +37,11 @@ internal sealed class PodAffinityFilter : NodeFilter
         _antiAffinity = [.. needs.PodAffinity.AntiAffinity.Select(term => Sum(counts.Of(term.Group), term))];
         _existingAnti =
         [
-            .. counts.Terms.Where(tally => tally.Kind == TermKind.AntiAffinity && counts.Has(tally.Term.Group, needs))
+            .. counts.TermsAbout(needs).Where(static tally => tally.Kind == TermKind.AntiAffinity)
                 .Select(tally => Sum(tally, tally.Term)),
         ];
 
-        (Topology, int[]) Sum(PodTally tally, AffinityTerm term)
-        {
-            Topology topology = cluster.TopologyOf(term.TopologyKey);
-            return (topology, DomainCounts.Sum(tally, topology, cluster.Nodes));
-        }
+        DomainCounts Sum(PodTally tally, AffinityTerm term) => new(tally, cluster.TopologyOf(term.TopologyKey));
     }
 
     public override bool Admits(int node) =>
@@ -63,10 +59,9 @@ internal sealed class PodAffinityFilter : NodeFilter
 
     private bool HasMatchingPods(int node)
     {
-        foreach ((Topology topology, int[] counts) in _affinity)
+        foreach (DomainCounts counts in _affinity)
         {
-            int domain = topology.DomainOf[node];
-            if (domain == Topology.None || (counts[domain] <= 0 && !_isFirst))
+            if (!counts.HasLabel(node) || (counts.Around(node) == 0 && !_isFirst))
             {
                 return false;
             }
@@ -75,12 +70,11 @@ internal sealed class PodAffinityFilter : NodeFilter
         return true;
     }
 
-    private static bool HasAny((Topology Topology, int[] Counts)[] rules, int node)
+    private static bool HasAny(DomainCounts[] rules, int node)
     {
-        foreach ((Topology topology, int[] counts) in rules)
+        foreach (DomainCounts counts in rules)
         {
-            int domain = topology.DomainOf[node];
-            if (domain != Topology.None && counts[domain] > 0)
+            if (counts.Around(node) > 0)
             {
                 return true;
             }

@@ -17,32 +17,41 @@ internal sealed class SpreadFilter : NodeFilter
     {
         SpreadRule[] rules = pod.Needs.RequiredSpread;
         Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
-        var nodes = new SpreadNodes(pod, topologies);
+        var nodes = new SpreadNodes(cluster.ResultsOf(pod.Needs), topologies);
         _rules = [.. rules.Select(Prepare)];
 
         Prepared Prepare(SpreadRule rule, int index)
         {
-            int[] counts = DomainCounts.Sum(
-                cluster.Counts.Of(rule.Group), topologies[index], cluster.Nodes, node => nodes.Include(rule, node));
-            int domains = counts.Count(static count => count >= 0);
-            return new Prepared(topologies[index], counts)
+            var counts = new DomainCounts(
+                cluster.Counts.Of(rule.Group), topologies[index], node => nodes.Include(rule, node));
+            return new Prepared(counts)
             {
-                CountMin =
-                    domains < rule.DomainsMin ? 0 : counts.Where(static count => count >= 0).DefaultIfEmpty().Min(),
+                CountMin = counts.Min(cluster.Nodes, rule.DomainsMin),
                 SelfMatch = cluster.Counts.Has(rule.Group, pod.Needs) ? 1 : 0,
                 SkewMax = rule.SkewMax,
             };
         }
     }
 
-    public override bool Admits(int node) => Array.TrueForAll(_rules, rule => rule.Admits(node));
+    public override bool Admits(int node)
+    {
+        foreach (Prepared rule in _rules)
+        {
+            if (!rule.Admits(node))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     public override bool IsResolvable(int node) => Array.TrueForAll(_rules, rule => rule.HasLabel(node));
 
     public override IEnumerable<string> Explain(int node) =>
         [IsResolvable(node) ? Reason : $"{Reason} (missing required label)"];
 
-    private sealed record Prepared(Topology Topology, int[] Counts)
+    private sealed record Prepared(DomainCounts Counts)
     {
         /// <summary>Pods in the emptiest domain.</summary>
         public required int CountMin { get; init; }
@@ -52,9 +61,9 @@ internal sealed class SpreadFilter : NodeFilter
 
         public required int SkewMax { get; init; }
 
-        public bool HasLabel(int node) => Topology.DomainOf[node] != Topology.None;
+        public bool HasLabel(int node) => Counts.HasLabel(node);
 
         public bool Admits(int node) =>
-            HasLabel(node) && Math.Max(Counts[Topology.DomainOf[node]], 0) + SelfMatch - CountMin <= SkewMax;
+            HasLabel(node) && Counts.Around(node) + SelfMatch - CountMin <= SkewMax;
     }
 }

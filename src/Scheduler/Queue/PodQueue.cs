@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.Objects.Selection;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Volumes;
 
@@ -22,6 +23,7 @@ internal sealed class PodQueue
     /// <summary>Unschedulable pods with claims, so that a storage change need not scan all pods.</summary>
     private readonly HashSet<QueuedPod> _claimants = [];
 
+    private readonly SetMap<PodProfile, QueuedPod> _unschedulable = new();
     private long _sequence;
 
     /// <summary>When to look for pods that have been unschedulable for too long; null if none is.</summary>
@@ -48,6 +50,11 @@ internal sealed class PodQueue
         }
 
         bool isChanged = queued.Queue is QueueKind.None or QueueKind.Gated || queued.Profile != profile;
+        if (isChanged || pod.Spec.SchedulingGates is { Count: > 0 })
+        {
+            _unschedulable.Remove(queued.Profile, queued);
+        }
+
         (queued.Pod, queued.Profile) = (pod, profile);
         if (pod.Spec.SchedulingGates is { Count: > 0 })
         {
@@ -65,6 +72,7 @@ internal sealed class PodQueue
         {
             queued.Queue = QueueKind.None;
             _claimants.Remove(queued);
+            _unschedulable.Remove(queued.Profile, queued);
         }
     }
 
@@ -120,26 +128,15 @@ internal sealed class PodQueue
     /// <param name="helps">Called once for pods with the same needs.</param>
     public void Wake(Func<PodProfile, bool> helps, TimeSpan now)
     {
-        Dictionary<PodProfile, bool> known = [];
-        foreach (QueuedPod queued in _pods.Values.Where(static pod => pod.Queue == QueueKind.Unschedulable))
-        {
-            if (!known.TryGetValue(queued.Profile, out bool helped))
-            {
-                helped = helps(queued.Profile);
-                known[queued.Profile] = helped;
-            }
-
-            if (helped)
-            {
-                Ready(queued, now);
-            }
-        }
+        QueuedPod[] helped = [.. _unschedulable.Keys.Where(helps).SelectMany(profile => _unschedulable[profile])];
+        Array.ForEach(helped, queued => Ready(queued, now));
     }
 
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>
     public void AddUnschedulable(QueuedPod queued, TimeSpan now)
     {
         queued.MarkUnschedulable(now);
+        _unschedulable.Add(queued.Profile, queued);
         _flushAt ??= now + UnschedulableMax;
         if (PodClaims.HasAny(queued.Pod))
         {
@@ -185,6 +182,7 @@ internal sealed class PodQueue
 
     private void Ready(QueuedPod queued, TimeSpan now)
     {
+        _unschedulable.Remove(queued.Profile, queued);
         if (queued.BackoffUntil <= now)
         {
             Activate(queued);

@@ -3,13 +3,10 @@ namespace Keelson.Scheduler.Scores;
 /// <summary>Scores nodes by a precomputed number for each.</summary>
 /// <param name="column">By the node's slot.</param>
 /// <param name="weight">See <see cref="NodeScore.Weight"/>.</param>
-internal sealed class ColumnScore(int[] column, int weight) : NodeScore
+internal sealed class ColumnScore(Func<int, int> column, int weight) : NodeScore
 {
     /// <summary>The lowest number is best.</summary>
     public bool IsReversed { get; init; }
-
-    /// <summary>The numbers are scores already.</summary>
-    public bool IsFinal { get; init; }
 
     public override int Weight => weight;
 
@@ -17,12 +14,9 @@ internal sealed class ColumnScore(int[] column, int weight) : NodeScore
     {
         for (int index = 0; index < nodes.Length; index++)
         {
-            scores[index] = column[nodes[index]];
+            scores[index] = column(nodes[index]);
         }
 
-        if (!IsFinal)
-        {
-            Normalize(scores, IsReversed);
-        }
+        Normalize(scores, IsReversed);
     }
 }

@@ -9,7 +9,6 @@ internal static class NodeScores
     private const int TaintWeight = 3;
     private const int PreferenceWeight = 2;
 
-    /// <param name="pod">Its per-node results are up to date.</param>
     /// <param name="cluster">Without the pod.</param>
     public static IEnumerable<NodeScore> For(PodProfile pod, ClusterState cluster)
     {
@@ -21,11 +20,16 @@ internal static class NodeScores
             yield return new BalanceScore(needs, cluster.Nodes);
         }
 
-        yield return new ColumnScore(pod.Results.UntoleratedTaints, TaintWeight) { IsReversed = true };
-        yield return new ColumnScore(pod.Results.Preferences, PreferenceWeight);
-        if (pod.Results.HasImages)
+        NodeResults results = cluster.ResultsOf(needs);
+        yield return new ColumnScore(node => results[node].UntoleratedTaints, TaintWeight) { IsReversed = true };
+        if (needs.HasPreferredAffinity)
         {
-            yield return new ColumnScore(pod.Results.Images, weight: 1) { IsFinal = true };
+            yield return new ColumnScore(node => results[node].Preference, PreferenceWeight);
+        }
+
+        if (new ImageScore(needs, cluster.Nodes) is { IsEmpty: false } images)
+        {
+            yield return images;
         }
 
         if (needs.PreferredSpread.Length > 0)

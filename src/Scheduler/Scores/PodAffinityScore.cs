@@ -13,7 +13,7 @@ internal sealed class PodAffinityScore : NodeScore
     /// <summary>What a requirement of an existing pod counts (InterPodAffinityArgs: hardPodAffinityWeight).</summary>
     private const int RequirementWeight = 1;
 
-    private readonly List<(Topology Topology, int[] Counts, int Weight)> _terms = [];
+    private readonly List<(DomainCounts Counts, int Weight)> _terms = [];
 
     public PodAffinityScore(PodNeeds needs, ClusterState cluster)
     {
@@ -23,9 +23,9 @@ internal sealed class PodAffinityScore : NodeScore
             Add(counts.Of(term.Group), term, term.Weight);
         }
 
-        foreach (TermTally tally in counts.Terms)
+        foreach (TermTally tally in counts.TermsAbout(needs))
         {
-            if (tally.Kind != TermKind.AntiAffinity && counts.Has(tally.Term.Group, needs))
+            if (tally.Kind != TermKind.AntiAffinity)
             {
                 Add(tally, tally.Term, tally.Kind == TermKind.Affinity ? RequirementWeight : tally.Term.Weight);
             }
@@ -35,8 +35,7 @@ internal sealed class PodAffinityScore : NodeScore
         {
             if (tally.Total > 0)
             {
-                Topology topology = cluster.TopologyOf(term.TopologyKey);
-                _terms.Add((topology, DomainCounts.Sum(tally, topology, cluster.Nodes), weight));
+                _terms.Add((new DomainCounts(tally, cluster.TopologyOf(term.TopologyKey)), weight));
             }
         }
     }
@@ -67,10 +66,9 @@ internal sealed class PodAffinityScore : NodeScore
     private long Sum(int node)
     {
         long sum = 0;
-        foreach ((Topology topology, int[] counts, int weight) in _terms)
+        foreach ((DomainCounts counts, int weight) in _terms)
         {
-            int domain = topology.DomainOf[node];
-            sum += domain == Topology.None ? 0 : (long)weight * Math.Max(counts[domain], 0);
+            sum += (long)weight * counts.Around(node);
         }
 
         return sum;

@@ -10,6 +10,8 @@ namespace Keelson.Scheduler.Scores;
 /// </summary>
 internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeScore
 {
+    private const int StackMax = 512;
+
     public override int Weight => 2;
 
     public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
@@ -17,9 +19,10 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         SpreadRule[] rules = pod.Needs.PreferredSpread;
         Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
         // Only explicit constraints require a node to have every topology label.
-        var counted = new SpreadNodes(pod, pod.Needs.HasDefaultSpread ? null : topologies);
-        double[] sums = new double[nodes.Length];
-        bool[] isIgnored = new bool[nodes.Length];
+        var counted = new SpreadNodes(cluster.ResultsOf(pod.Needs), pod.Needs.HasDefaultSpread ? null : topologies);
+        Span<double> sums = nodes.Length <= StackMax ? stackalloc double[StackMax] : new double[nodes.Length];
+        Span<bool> isIgnored = nodes.Length <= StackMax ? stackalloc bool[StackMax] : new bool[nodes.Length];
+        sums.Clear();
         for (int index = 0; index < nodes.Length; index++)
         {
             isIgnored[index] = !counted.HasLabels(nodes[index]);
@@ -29,15 +32,13 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         {
             SpreadRule wanted = rules[rule];
             PodTally pods = cluster.Counts.Of(wanted.Group);
-            int[] counts = DomainCounts.Sum(
-                pods, topologies[rule], cluster.Nodes, node => counted.Include(wanted, node));
+            var counts = new DomainCounts(pods, topologies[rule], node => counted.Include(wanted, node));
             double weight = Math.Log(CountDomains(topologies[rule], nodes, isIgnored) + 2);
             for (int index = 0; index < nodes.Length; index++)
             {
-                int domain = topologies[rule].DomainOf[nodes[index]];
-                if (domain != Topology.None && !isIgnored[index])
+                if (counts.HasLabel(nodes[index]) && !isIgnored[index])
                 {
-                    sums[index] += (Math.Max(counts[domain], 0) * weight) + wanted.SkewMax - 1;
+                    sums[index] += (counts.Around(nodes[index]) * weight) + wanted.SkewMax - 1;
                 }
             }
         }
@@ -53,20 +54,23 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
     /// <summary>
     /// The number of domains among the candidates; nodes without the label count as a further domain.
     /// </summary>
-    private static int CountDomains(Topology topology, ReadOnlySpan<int> nodes, bool[] isIgnored)
+    private static int CountDomains(Topology topology, ReadOnlySpan<int> nodes, ReadOnlySpan<bool> isIgnored)
     {
+        if (topology.Key == WellKnown.HostnameLabel)
+        {
+            return isIgnored[..nodes.Length].Count(false);
+        }
+
         HashSet<int> domains = [];
-        int count = 0;
         for (int index = 0; index < nodes.Length; index++)
         {
             if (!isIgnored[index])
             {
-                count++;
                 domains.Add(topology.DomainOf[nodes[index]]);
             }
         }
 
-        return topology.Key == WellKnown.HostnameLabel ? count : domains.Count;
+        return domains.Count;
     }
 
     /// <summary>

@@ -1,0 +1,103 @@
+using Keelson.Objects.MetaV1;
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Decisions;
+using Keelson.Scheduler.Filters;
+
+namespace Keelson.Scheduler.Tests;
+
+/// <summary>Goal: placing a pod costs no more in a cluster of ten times the size.</summary>
+public sealed class GrowthTests
+{
+    private const int Small = Placement.CandidatesMax;
+    private const string Selector = "'labelSelector':{'matchLabels':{'app':'APP'}}";
+
+    [TestCase("")]
+    [TestCase("'affinity':{'podAntiAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[{"
+        + "'topologyKey':'kubernetes.io/hostname'," + Selector + "}]}}")]
+    [TestCase("'topologySpreadConstraints':[{'maxSkew':1,'whenUnsatisfiable':'DoNotSchedule',"
+        + "'topologyKey':'topology.kubernetes.io/zone'," + Selector + "}]")]
+    [TestCase("'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[{"
+        + "'matchFields':[{'key':'metadata.name','operator':'In','values':['APP']}]}]}}}")]
+    public void NewWorkloads_AmongTenTimesTheNodesAndWorkloads_AllocateNoMore(string spec) =>
+        Assert.That(MedianBytes(Small, spec) * 1.5, Is.GreaterThan(MedianBytes(10 * Small, spec)));
+
+    [Test]
+    public void Searches_VisitAFixedNumberOfNodes_FromAllParts_AndEachInTurn()
+    {
+        var cluster = new ClusterState();
+        NodesOf(10 * Small).ForEach(node => cluster.Nodes.Put(node));
+        var placement = new Placement(cluster, new TestRandom(1));
+        var filter = new RecordingFilter();
+        for (int search = 0; search < 10; search++)
+        {
+            placement.Find(cluster.ProfileOf(Samples.Pod(), null), [filter], out _);
+        }
+
+        Assert.That(filter.Visited.Order(), Is.EqualTo(Enumerable.Range(0, 10 * Small)));
+        Assert.That(filter.Visited.Take(Small).DistinctBy(static node => node / 100).Count(), Is.EqualTo(50));
+    }
+
+    [TestCase("'nodeSelector':{'kubernetes.io/hostname':'n7'}")]
+    [TestCase("'affinity':{'nodeAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,'preference':"
+        + "{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In','values':['n7']}]}}]}}")]
+    public void OneWantedNode_AmongMany_IsAlwaysFound(string spec)
+    {
+        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+        NodesOf(4 * Small).ForEach(scheduler.PutNode);
+        Assert.That(Enumerable.Range(0, 5).Select(_ => Place(scheduler, Samples.Pod("", spec))), Is.All.EqualTo("n7"));
+    }
+
+    [Test]
+    public void ReplacedNodes_LeaveNoDomains()
+    {
+        var cluster = new ClusterState();
+        foreach (Node node in NodesOf(10))
+        {
+            cluster.Nodes.Put(node);
+            Assert.That(cluster.TopologyOf("kubernetes.io/hostname").Count, Is.EqualTo(1));
+            cluster.Nodes.Remove(node.Metadata.Name);
+        }
+    }
+
+    private static List<Node> NodesOf(int count) =>
+        [.. Enumerable.Range(0, count).Select(static index => Samples.Node($"n{index}", labels: $"zone={index % 3}"))];
+
+    private static string Place(SchedulerCore scheduler, Pod pod)
+    {
+        scheduler.PutPod(pod, TimeSpan.Zero);
+        return ((Decision.Bind)scheduler.Next(TimeSpan.Zero)!).Node;
+    }
+
+    /// <summary>The median leaves out the rare resizing of a table.</summary>
+    private static long MedianBytes(int size, string spec)
+    {
+        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1))
+        {
+            SiblingsOf = static pod => new LabelSelector { MatchLabels = pod.Metadata.Labels },
+        };
+        NodesOf(size).ForEach(scheduler.PutNode);
+        List<long> bytes = [];
+        for (int index = 0; index < size / 10; index++)
+        {
+            Pod pod = Samples.Pod("cpu=1m", spec.Replace("APP", $"n{index}"), $"tier=all,app=n{index}");
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Place(scheduler, pod);
+            bytes.Add(GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+
+        return bytes.Order().ElementAt(bytes.Count / 2);
+    }
+
+    private sealed class RecordingFilter : NodeFilter
+    {
+        public List<int> Visited { get; } = [];
+
+        public override bool Admits(int node)
+        {
+            Visited.Add(node);
+            return true;
+        }
+
+        public override IEnumerable<string> Explain(int node) => [];
+    }
+}
