@@ -20,6 +20,7 @@ internal sealed class QueryRunner(ApiClient client)
                 {
                     ServerQuery.ScaleOf scale => scale.Then(await FindScaleAsync(scale, cancellation)),
                     ServerQuery.ObjectsOf objects => objects.Then(await ListAsync(objects, cancellation)),
+                    ServerQuery.Current current => current.Then(await GetAsync(current, cancellation)),
                     ServerQuery.Access access => access.Then(await ReviewAsync(access.Review, cancellation)),
                     _ => throw new NotSupportedException(query.GetType().Name),
                 };
@@ -32,6 +33,11 @@ internal sealed class QueryRunner(ApiClient client)
 
         return plan;
     }
+
+    private async Task<KubernetesObject> GetAsync(ServerQuery.Current query, CancellationToken cancellation) =>
+        (KubernetesObject)await client.Connection.SendAsync(
+            new ApiRequest(ApiVerb.Get, query.Kind) { Namespace = query.Key.Namespace, Name = query.Key.Name },
+            cancellation);
 
     private async Task<Scale?> FindScaleAsync(ServerQuery.ScaleOf query, CancellationToken cancellation)
     {

@@ -12,11 +12,15 @@ namespace Keelson.Controllers.NodeLifecycle;
 /// </summary>
 internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IObjectHandler<Node>
 {
-    private const string LeaseNamespace = "kube-node-lease";
+    public const string LeaseNamespace = "kube-node-lease";
 
     private readonly ConcurrentDictionary<string, long> _lastSeen = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DateTimeOffset?> _renewals = new(StringComparer.Ordinal);
 
-    /// <summary>For a node without a lease, the time counts from the first call.</summary>
+    /// <summary>
+    /// Counts from the first call at the earliest, so the time that a starting controller waits for its caches is not
+    /// held against the node.
+    /// </summary>
     public TimeSpan AgeOf(string node) => time.GetElapsedTime(_lastSeen.GetOrAdd(node, time.GetTimestamp()));
 
     /// <summary>Restarts the grace period of all nodes.</summary>
@@ -28,24 +32,36 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
         }
     }
 
-    public void Added(Lease value)
+    /// <summary>Restarts a node's grace period.</summary>
+    public void MarkSeen(string node)
     {
-        if (value.Metadata.Namespace == LeaseNamespace)
+        if (_lastSeen.TryGetValue(node, out long before))
         {
-            MarkSeen(value.Metadata.Name);
+            _lastSeen.TryUpdate(node, time.GetTimestamp(), before);
         }
     }
 
-    public void Updated(Lease before, Lease after)
+    /// <summary>Takes a lease from the cache or from the API server.</summary>
+    public void Observe(Lease lease)
     {
-        if (before.Spec.RenewTime != after.Spec.RenewTime)
+        string node = lease.Metadata.Name;
+        if (lease.Metadata.Namespace == LeaseNamespace && _renewals.GetValueOrDefault(node) != lease.Spec.RenewTime)
         {
-            Added(after);
+            MarkSeen(node);
+            _renewals[node] = lease.Spec.RenewTime;
         }
     }
+
+    public void Added(Lease value) => Observe(value);
+
+    public void Updated(Lease before, Lease after) => Observe(after);
 
     public void Deleted(Lease last)
     {
+        if (last.Metadata.Namespace == LeaseNamespace)
+        {
+            _renewals.TryRemove(last.Metadata.Name, out _);
+        }
     }
 
     public void Added(Node value) => MarkSeen(value.Metadata.Name);
@@ -62,6 +78,4 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
 
     private static DateTimeOffset? TimeOf(Node node) =>
         node.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.LastHeartbeatTime;
-
-    private void MarkSeen(string node) => _lastSeen[node] = time.GetTimestamp();
 }

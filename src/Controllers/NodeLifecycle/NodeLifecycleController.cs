@@ -16,6 +16,7 @@ internal sealed class NodeLifecycleController : IController
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly Heartbeats _heartbeats;
+    private readonly LeaseCheck _leases;
     private readonly EvictionLimiter _limiter;
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
@@ -27,6 +28,7 @@ internal sealed class NodeLifecycleController : IController
     public NodeLifecycleController(Watches watches, TimeProvider time, EvictionLimits limits)
     {
         _heartbeats = new Heartbeats(time);
+        _leases = new LeaseCheck(_heartbeats);
         _nodes = watches.Follow<Node>();
         _limiter = new EvictionLimiter(_nodes, _heartbeats, limits);
         _pods = watches.ReadBy<Pod>(PodsByNode.Name, PodsByNode.ValuesOf);
@@ -40,6 +42,7 @@ internal sealed class NodeLifecycleController : IController
     {
         if (_nodes.Find("", key.Name) is not { } node)
         {
+            _leases.Forget(key.Name);
             return _known.TryRemove(key.Name, out string? uid)
                 ? new Plan { Events = [EventOf(key.Name, uid, "RemovingNode", $"Removing Node {key.Name} from")] }
                 : Plan.Nothing;
@@ -57,7 +60,8 @@ internal sealed class NodeLifecycleController : IController
         }
 
         // What happens to a node that is not ready also depends on the others.
-        return isDown && !(plan.RequeueAfter < Interval) ? plan with { RequeueAfter = Interval } : plan;
+        return _leases.Guard(
+            key.Name, isDown && !(plan.RequeueAfter < Interval) ? plan with { RequeueAfter = Interval } : plan);
     }
 
     private static PlannedEvent EventOf(string name, string uid, string reason, string what) => PlannedEvent.Normal(

@@ -11,7 +11,7 @@ namespace Keelson.Controllers.NodeLifecycle;
 internal static class NodePlan
 {
     /// <summary>Five missed heartbeats.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(50);
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(50);
 
     /// <summary>For a node that has never reported.</summary>
     private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(60);

@@ -13,6 +13,9 @@ internal abstract record ServerQuery
     public sealed record ObjectsOf(
         KindDescription Kind, string Namespace, Func<IReadOnlyList<KubernetesObject>, Plan> Then) : ServerQuery;
 
+    /// <summary>An object as it is now. If there is none, the query is refused.</summary>
+    public sealed record Current(KindDescription Kind, ObjectKey Key, Func<KubernetesObject, Plan> Then) : ServerQuery;
+
     /// <summary>Whether a user may do something.</summary>
     public sealed record Access(SubjectAccessReviewSpec Review, Func<bool, Plan> Then) : ServerQuery;
 }
