@@ -105,11 +105,11 @@ internal sealed class AttachmentController : IController
                 .Where(
                     attachment => attachment.Metadata.Name == VolumeUse.AttachmentOf(name, attachment.Spec.NodeName)),
         ];
-        VolumeUse[] uses = [.. volumes.SelectMany(UsesOf)];
+        VolumeUse[] uses = [.. volumes.SelectMany(volume => UsesOf(volume, _podsOf))];
         (Plan plan, Dictionary<string, string> reported) =
             AttachPlan.Of(uses, attachments, _reported.GetValueOrDefault(name) ?? [], now);
         Keep(_reported, name, reported);
-        return plan;
+        return plan with { Size = uses.Length };
     }
 
     /// <summary>Attachments that are not named as this controller names them are left alone.</summary>
@@ -143,8 +143,12 @@ internal sealed class AttachmentController : IController
     /// <summary>An earlier user counts until it ends or the node unmounts the volume.</summary>
     private Pod[] UsersOf(string volume, Node? node, Pod[] earlier)
     {
-        IEnumerable<Pod> claiming = _volumes.ByIndex(ByVolume, volume).SelectMany(UsesOf)
-            .Where(use => use.Node == node?.Metadata.Name).Select(static use => use.Pod);
+        // A shared volume may have pods on all nodes.
+        IEnumerable<Pod> OnNode(PersistentVolumeClaim claim) => _pods
+            .ByIndex(PodsByNode.Name, node?.Metadata.Name ?? "")
+            .Where(pod => PodsByClaim.ClaimsOf(pod).Contains(ObjectKey.Of(claim)));
+        IEnumerable<Pod> claiming =
+            _volumes.ByIndex(ByVolume, volume).SelectMany(found => UsesOf(found, OnNode)).Select(static use => use.Pod);
         IEnumerable<Pod> remaining = node?.Status.VolumesInUse?.Contains(volume) == true ? earlier.Where(IsAlive) : [];
         return [.. claiming.UnionBy(remaining, static pod => pod.Metadata.Uid)];
     }
@@ -155,7 +159,7 @@ internal sealed class AttachmentController : IController
     private PersistentVolume? VolumeOf(VolumeAttachment attachment) =>
         _volumes.Find("", attachment.Spec.Source.PersistentVolumeName ?? "");
 
-    private IEnumerable<VolumeUse> UsesOf(PersistentVolume volume)
+    private IEnumerable<VolumeUse> UsesOf(PersistentVolume volume, Func<PersistentVolumeClaim, IEnumerable<Pod>> podsOf)
     {
         if (volume.Spec.ClaimRef is not { } reference
             || _claims.Find(reference.Namespace, reference.Name) is not { } claim
@@ -165,14 +169,15 @@ internal sealed class AttachmentController : IController
         }
 
         CSIDriver? driver = _drivers.Find("", volume.Spec.Csi!.Driver);
-        return _podsOf(claim)
+        return podsOf(claim)
             .Select(pod => VolumeUse.Of(pod, claim, volume, driver, _nodes.Find("", pod.Spec.NodeName)))
             .OfType<VolumeUse>();
     }
 
     private IEnumerable<ObjectKey> KeysOf(Pod pod) => pod.Spec.NodeName.Length == 0 ? []
         : PodsByClaim.ClaimsOf(pod).Select(claim => _claims.Find(claim.Namespace, claim.Name)?.Spec.VolumeName)
-            .SelectMany(volume => KeysOf(_volumes.Find("", volume ?? "")).Append(new ObjectKey("", pod.Spec.NodeName)));
+            .SelectMany(volume => VolumeKeysOf(_volumes.Find("", volume ?? ""))
+                .Append(new ObjectKey("", pod.Spec.NodeName)));
 
     /// <summary>The volume, and the nodes that it is attached to.</summary>
     private IEnumerable<ObjectKey> KeysOf(PersistentVolume? volume) => VolumeUse.NameOf(volume) is not { } name ? []

@@ -12,7 +12,9 @@ namespace Keelson.Controllers.Autoscalers;
 internal sealed class AutoscalerController(Watches watches, AutoscalerOptions options, TimeProvider time) : IController
 {
     private readonly ILister<HorizontalPodAutoscaler> _autoscalers = watches.Follow<HorizontalPodAutoscaler>();
-    private readonly ILister<Pod> _pods = watches.Read<Pod>().Lister;
+    private readonly LabelIndex<Pod> _pods = new(watches.Read<Pod>());
+    private readonly Lock _selectorsLock = new();
+    private readonly SelectorMap<ObjectKey> _selectors = new();
     private readonly ConcurrentDictionary<ObjectKey, SyncState> _syncs = new();
 
     public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
@@ -20,6 +22,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         if (_autoscalers.Find(key.Namespace, key.Name) is not { } autoscaler)
         {
             _syncs.TryRemove(key, out _);
+            SetSelector(key, null);
             return;
         }
 
@@ -35,6 +38,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
                 History = ScaleHistory.Empty,
                 Delay = options.Interval,
             };
+            SetSelector(key, null);
         }
 
         // Its own status writes requeue it too, so a constantly changing metric would cause a busy loop.
@@ -50,6 +54,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         {
             History = last?.History ?? ScaleHistory.Empty,
         };
+        SetSelector(key, _syncs[key].Selector);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now)
@@ -83,24 +88,25 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         }
     }
 
-    private static bool Selects(IReadOnlyList<LabelRequirement> selector, Pod pod) =>
-        selector.All(requirement => requirement.Matches(pod.Metadata.Labels));
+    private void SetSelector(ObjectKey key, IReadOnlyList<LabelRequirement>? selector)
+    {
+        lock (_selectorsLock)
+        {
+            _selectors.Set(key, key.Namespace, selector);
+        }
+    }
 
     private TimeSpan Wait(SyncState last) =>
         TimeSpan.FromTicks(Math.Max(0, (last.Delay - time.GetElapsedTime(last.At)).Ticks));
 
     private ScaledPods PodsOf(ObjectKey key, IReadOnlyList<LabelRequirement> selector, Measurement measured)
     {
-        Pod[] pods = [.. _pods.List(key.Namespace).Where(pod => Selects(selector, pod))];
-        return new ScaledPods(measured.Scale!, pods)
+        Pod[] pods = [.. _pods.Select(key.Namespace, selector)];
+        lock (_selectorsLock)
         {
-            Overlapping =
-            [
-                .. _autoscalers.List(key.Namespace).Select(ObjectKey.Of).Where(other => other != key
-                    && _syncs.GetValueOrDefault(other)?.Selector is { } theirs
-                    && pods.Any(pod => Selects(theirs, pod))),
-            ],
-        };
+            IEnumerable<ObjectKey> all = pods.SelectMany(pod => _selectors.Find(key.Namespace, pod.Metadata.Labels));
+            return new ScaledPods(measured.Scale!, pods) { Overlapping = [.. all.Except([key])] };
+        }
     }
 
     /// <param name="Autoscaler">As of the last sync.</param>

@@ -30,7 +30,8 @@ internal sealed class CloudBalancerController : IController
             cloud is not null && (CloudBalancerPlan.Wants(service) || CloudBalancerPlan.MayHave(service))
                 ? [ObjectKey.Of(service)]
                 : []);
-        _nodes = watches.Follow<Node>(_ => _calls.Keys);
+        _nodes = cloud is null ? watches.Read<Node>().Lister : watches.FollowFields<Node>(
+            static node => [CloudBalancerPlan.IsBackend(node), Describe(node)], () => _calls.Keys);
     }
 
     public async ValueTask MeasureAsync(ObjectKey key, ApiClient client, CancellationToken cancellation)
@@ -65,7 +66,11 @@ internal sealed class CloudBalancerController : IController
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) => !_calls.TryGetValue(key, out BalancerCall? call) ? Plan.Nothing
-        : CloudBalancerPlan.Of(call.Service, call.Result) with { RequeueAfter = call.Failures > 0 ? Wait(call) : null };
+        : CloudBalancerPlan.Of(call.Service, call.Result) with
+        {
+            RequeueAfter = call.Failures > 0 ? Wait(call) : null,
+            Size = call.Nodes.Length,
+        };
 
     /// <summary>What a balancer knows of a node.</summary>
     private static string Describe(Node node) => string.Join(

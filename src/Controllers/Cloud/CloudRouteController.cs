@@ -53,6 +53,6 @@ internal sealed class CloudRouteController : IController
                 [.. _nodes.List().Take(1)
                     .Select(node => PlannedEvent.Warning(node, "FailedToCreateRoute", result.Error!))],
         };
-        return plan with { RequeueAfter = Interval };
+        return plan with { RequeueAfter = Interval, Size = routes.Length };
     }
 }

@@ -18,7 +18,7 @@ internal sealed class CronJobController : IController
         _time = time;
         _crons = watches.Follow<CronJob>();
         _allJobs = watches.Read<Job>().Lister;
-        _jobs = watches.FollowChildren<CronJob, Job>(_crons, matches: null);
+        _jobs = watches.FollowChildren<CronJob, Job>(_crons, selectorOf: null);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>

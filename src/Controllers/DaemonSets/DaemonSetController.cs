@@ -5,7 +5,6 @@ using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.DaemonSets;
 
@@ -24,8 +23,8 @@ internal sealed class DaemonSetController : IController
     {
         _sets = watches.Follow<DaemonSet>();
         _allRevisions = watches.Read<ControllerRevision>().Lister;
-        _revisions = watches.FollowChildren<DaemonSet, ControllerRevision>(_sets, Selects);
-        _pods = watches.FollowChildren<DaemonSet, Pod>(_sets, Selects);
+        _revisions = watches.FollowChildren<DaemonSet, ControllerRevision>(_sets, static set => set.Spec.Selector);
+        _pods = watches.FollowChildren<DaemonSet, Pod>(_sets, static set => set.Spec.Selector);
         SharedInformer<Node> nodes = watches.Read<Node>();
         _nodes = nodes.Lister;
         nodes.AddHandler(new NodeChanges((before, after) =>
@@ -53,9 +52,8 @@ internal sealed class DaemonSetController : IController
         _failures[key] = (set.Metadata.Uid, set.Metadata.Generation, backoff);
         var history = RevisionHistory.Of(
             DaemonSetPlan.OwnerOf(set), _revisions.WithOrphans(set), name => _allRevisions.Find(key.Namespace, name));
-        return DaemonSetPlan.Of(set, history, (_nodes.List(), _pods.WithOrphans(set)), backoff, now);
+        IReadOnlyList<Node> nodes = _nodes.List();
+        Plan plan = DaemonSetPlan.Of(set, history, (nodes, _pods.WithOrphans(set)), backoff, now);
+        return plan with { Size = nodes.Count };
     }
-
-    private static bool Selects(DaemonSet set, KubernetesObject value) =>
-        LabelSelectors.Matches(set.Spec.Selector, value.Metadata.Labels);
 }

@@ -14,7 +14,7 @@ internal static class DaemonSetPlan
     public static RevisionOwner OwnerOf(DaemonSet set) =>
         new(set, set.Spec.Selector!, set.Spec.Template, RevisionHistory.PodLabel, set.Status.CollisionCount ?? 0);
 
-    /// <param name="cluster">All nodes; at least its pods, and those in its namespace without a controller.</param>
+    /// <param name="cluster">All nodes; at least its pods, and the orphans that it selects.</param>
     /// <param name="backoff">Learns of the failed pods that the plan deletes.</param>
     public static Plan Of(
         DaemonSet set,

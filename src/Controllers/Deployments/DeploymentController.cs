@@ -3,7 +3,6 @@ using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Deployments;
 
@@ -13,15 +12,15 @@ internal sealed class DeploymentController : IController
     private readonly ILister<Deployment> _deployments;
     private readonly Children<Deployment, ReplicaSet> _sets;
     private readonly ILister<ReplicaSet> _allSets;
-    private readonly ILister<Pod> _pods;
+    private readonly Indexer<Pod> _pods;
 
     public DeploymentController(Watches watches)
     {
         _deployments = watches.Follow<Deployment>();
         _allSets = watches.Read<ReplicaSet>().Lister;
-        _sets = watches.FollowChildren<Deployment, ReplicaSet>(_deployments, static (deployment, set) =>
-            LabelSelectors.Matches(deployment.Spec.Selector, set.Metadata.Labels));
-        _pods = watches.ReadByController<Pod>();
+        _sets = watches.FollowChildren<Deployment, ReplicaSet>(_deployments, static owner => owner.Spec.Selector);
+        _pods = watches.Read<Pod>().Indexer;
+        watches.ReadByController<Pod>();
         watches.Follow<Pod>(WaitingFor);
     }
 
@@ -32,7 +31,11 @@ internal sealed class DeploymentController : IController
                 _sets.WithOrphans(deployment),
                 _sets.Of(deployment).SelectMany(set => _pods.ByIndex(ControllerIndex.Name, set.Metadata.Uid)),
                 name => _allSets.Find(key.Namespace, name) is not null,
-                now)
+                now) with
+            {
+                Size = deployment.Spec.Strategy.Type != "Recreate" ? 0
+                    : _sets.Of(deployment).Sum(set => _pods.Count(ControllerIndex.Name, set.Metadata.Uid)),
+            }
             : Plan.Nothing;
 
     /// <summary>

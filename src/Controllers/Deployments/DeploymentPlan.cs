@@ -12,7 +12,7 @@ namespace Keelson.Controllers.Deployments;
 /// </summary>
 internal static class DeploymentPlan
 {
-    /// <param name="sets">At least its ReplicaSets, and those in its namespace without a controller.</param>
+    /// <param name="sets">At least its ReplicaSets, and the orphans that it selects.</param>
     /// <param name="pods">All pods of these ReplicaSets.</param>
     /// <param name="isTaken">Whether there is a ReplicaSet of that name.</param>
     public static Plan Of(

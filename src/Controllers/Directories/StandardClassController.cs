@@ -24,7 +24,7 @@ internal sealed class StandardClassController : IController
     {
         _records = watches.FollowNamed<ConfigMap>(Record.Name, static _ => [Record]);
         _classes = watches.Follow<StorageClass>(static _ => [Record]);
-        _nodes = watches.Follow<Node>(_ => IsRecorded ? [] : [Record]);
+        _nodes = watches.Follow<Node>(node => IsRecorded || !KeepsDirectories(node) ? [] : [Record]);
     }
 
     private bool IsRecorded => _records.Find(Record.Namespace, Record.Name) is not null;
@@ -34,7 +34,7 @@ internal sealed class StandardClassController : IController
     /// <summary>While there is no record.</summary>
     public static Plan Of(IReadOnlyList<StorageClass> classes, IEnumerable<Node> nodes)
     {
-        if (!nodes.Any(static node => node.Annotation(NodeDirectories.RootAnnotation) is not null))
+        if (!nodes.Any(KeepsDirectories))
         {
             return Plan.Nothing;
         }
@@ -61,4 +61,6 @@ internal sealed class StandardClassController : IController
             ? new Plan { Writes = [record] }
             : new Plan { Writes = [new Write.Create(standard), record] };
     }
+
+    private static bool KeepsDirectories(Node node) => node.Annotation(NodeDirectories.RootAnnotation) is not null;
 }

@@ -32,7 +32,7 @@ internal sealed class BudgetPlan
     private BudgetPlan(PodDisruptionBudget budget, Pod[] pods, Moment now) =>
         (_budget, _pods, _now) = (budget, pods, now);
 
-    /// <param name="pods">All of its namespace.</param>
+    /// <param name="pods">Of its namespace: at least those that it selects.</param>
     /// <param name="hasSeenEvictions">
     /// They are as new as the budget's last eviction. Otherwise an evicted pod that is missing may be yet to come.
     /// </param>

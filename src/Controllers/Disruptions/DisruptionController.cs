@@ -7,7 +7,6 @@ using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Disruptions;
 
@@ -17,12 +16,16 @@ internal sealed class DisruptionController : IController
     private readonly Watches _watches;
     private readonly ILister<PodDisruptionBudget> _budgets;
     private readonly ILister<Pod> _pods;
+    private readonly LabelIndex<Pod> _labelled;
+    private readonly SelectorCache<PodDisruptionBudget> _selectors;
     private readonly ConcurrentDictionary<ObjectKey, PodDisruptionBudget> _evicted = new();
 
     public DisruptionController(Watches watches)
     {
         _watches = watches;
         _budgets = watches.Follow<PodDisruptionBudget>(static budget => [KindKeys.Of(budget)]);
+        _selectors = watches.FollowSelectors<PodDisruptionBudget>(static budget => budget.Spec.Selector, KindKeys.Of);
+        _labelled = new LabelIndex<Pod>(watches.Read<Pod>());
         _pods = watches.Follow<Pod>(pod => BudgetsOf(pod, pod.Metadata)
             .Concat(StaleDisruptionPlan.FindMark(pod) is null ? [] : [KindKeys.Of(pod)]));
         watches.Follow<Deployment>(owner => BudgetsOf(owner, owner.Spec.Template.Metadata));
@@ -50,7 +53,8 @@ internal sealed class DisruptionController : IController
         // Check the version before listing the pods, so that they are at least that new.
         bool hasSeenEvictions = _watches.Find(Pod.Definition)!.HasReached(NoteEvictions(key, budget));
         var owners = new OwnerScales((kind, owner) => _watches.Find(kind)?.Find(ns, owner), _watches.Kinds.All);
-        return BudgetPlan.Of(budget, _pods.List(ns), hasSeenEvictions, owners, now);
+        Pod[] pods = [.. _labelled.Select(ns, budget.Spec.Selector)];
+        return BudgetPlan.Of(budget, pods, hasSeenEvictions, owners, now) with { Size = pods.Length };
     }
 
     /// <summary>
@@ -69,7 +73,7 @@ internal sealed class DisruptionController : IController
         return long.Parse(first.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 
-    private IEnumerable<ObjectKey> BudgetsOf(KubernetesObject value, ObjectMeta? pods) => _budgets
-        .List(value.Metadata.Namespace)
-        .Where(budget => LabelSelectors.Matches(budget.Spec.Selector, pods?.Labels)).Select(KindKeys.Of);
+    private IEnumerable<ObjectKey> BudgetsOf(KubernetesObject value, ObjectMeta? pods) => _selectors
+        .Find(value.Metadata.Namespace, pods?.Labels)
+        .Select(key => _budgets.Find(key.Namespace, key.Name)).OfType<PodDisruptionBudget>().Select(KindKeys.Of);
 }

@@ -24,8 +24,7 @@ internal sealed class EndpointsController : IController
     {
         _services = watches.Follow<Service>();
         _endpoints = watches.Follow<Endpoints>();
-        _pods = new ServicePods(_services, watches.Read<Pod>().Lister);
-        watches.Follow<Pod>(_pods.ServicesOf);
+        _pods = new ServicePods(watches);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now)
@@ -54,6 +53,6 @@ internal sealed class EndpointsController : IController
         }
 
         Pod[] pods = [.. _pods.Of(service)];
-        return EndpointsPlan.Of(service, pods, endpoints, _triggers.Next(service, pods));
+        return EndpointsPlan.Of(service, pods, endpoints, _triggers.Next(service, pods)) with { Size = pods.Length };
     }
 }

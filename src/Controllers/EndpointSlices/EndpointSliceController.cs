@@ -24,12 +24,11 @@ internal sealed class EndpointSliceController : IController
     {
         _services = watches.Follow<Service>();
         _nodes = watches.Read<Node>().Lister;
-        _slices = watches.FollowChildren<Service, EndpointSlice>(_services, matches: null);
+        _slices = watches.FollowChildren<Service, EndpointSlice>(_services, selectorOf: null);
         _labelled = watches.ReadBy<EndpointSlice>(
             ServiceIndex, static slice => EndpointSlicePlan.ServicesOf(slice).Select(static key => key.ToString()));
         watches.Follow<EndpointSlice>(EndpointSlicePlan.ServicesOf);
-        _pods = new ServicePods(_services, watches.Read<Pod>().Lister);
-        watches.Follow<Pod>(_pods.ServicesOf);
+        _pods = new ServicePods(watches);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now)
@@ -45,9 +44,8 @@ internal sealed class EndpointSliceController : IController
         IEnumerable<EndpointSlice> slices = _slices.Of(service)
             .UnionBy(_labelled.ByIndex(ServiceIndex, key.ToString()), static slice => slice.Metadata.Uid);
         Plan plan = EndpointSlicePlan.Of(service, pods, slices, NodeOf, _triggers.Next(service, pods));
-        return Array.TrueForAll(pods, pod => NodeOf(pod.Spec.NodeName) is not null)
-            ? plan
-            : plan with { RequeueAfter = RetryDelays.AfterLastingFailure };
+        bool hasAllNodes = Array.TrueForAll(pods, pod => NodeOf(pod.Spec.NodeName) is not null);
+        return plan with { Size = pods.Length, RequeueAfter = hasAllNodes ? null : RetryDelays.AfterLastingFailure };
     }
 
     private Node? NodeOf(string name) => _nodes.Find("", name);

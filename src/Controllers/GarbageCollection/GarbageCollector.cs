@@ -57,7 +57,15 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         IEnumerable<OwnerReference> owners = item.Metadata.OwnerReferences ?? [];
         OwnerState[] states = [.. owners.Select(owner => StateOf(item, owner))];
         Plan plan = GarbagePlan.Of(item, states, DependentsOf(item));
-        return item.Metadata.DeletionTimestamp is null && Array.Exists(states, owner => IsElsewhere(item, owner))
+        if (item.Metadata.DeletionTimestamp is not null)
+        {
+            // Each dependent that goes queues an owner that waits for them.
+            return item.Metadata.Finalizers is { Count: > 0 }
+                ? plan with { Size = DependentsOf(item).Count() }
+                : plan;
+        }
+
+        return Array.Exists(states, owner => IsElsewhere(item, owner))
             ? plan with
             {
                 Events = [.. states.Where(owner => IsElsewhere(item, owner)).Select(owner => Explain(item, owner))],
@@ -73,6 +81,12 @@ internal sealed class GarbageCollector : IController, IKindVisitor
     public void Forget(KubernetesObject value)
     {
         _deleted.Add(value.Metadata.Uid, value.Metadata.Namespace);
+        if (value.Metadata.DeletionTimestamp is not null)
+        {
+            // Frees what the loop remembers of its last plan.
+            Enqueue(value);
+        }
+
         EnqueueDependents(value);
         EnqueueDeletingOwners(value);
     }

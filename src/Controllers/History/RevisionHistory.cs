@@ -26,7 +26,7 @@ internal sealed record RevisionHistory(
     public static string LabelOf(Pod pod) => pod.Metadata.Labels?.GetValueOrDefault(PodLabel) ?? "";
 
     /// <param name="owner">Whose history it is.</param>
-    /// <param name="candidates">At least its revisions, and those in its namespace without a controller.</param>
+    /// <param name="candidates">At least its revisions, and the orphans that it selects.</param>
     /// <param name="find">Any revision in its namespace, by name.</param>
     public static RevisionHistory Of(
         RevisionOwner owner, IEnumerable<ControllerRevision> candidates, Func<string, ControllerRevision?> find)

@@ -21,8 +21,7 @@ internal sealed class JobController : IController
     public JobController(Watches watches)
     {
         _jobs = watches.Follow<Job>(static job => [ObjectKey.Of(job), OrphansIn(job.Metadata.Namespace)]);
-        _pods = watches.FollowChildren<Job, Pod>(_jobs, static (job, pod) =>
-            LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels));
+        _pods = watches.FollowChildren<Job, Pod>(_jobs, static job => job.Spec.Selector);
         _held = watches.ReadBy<Pod>(HeldIndex, static pod => JobsHolding(pod).Select(static job => job.ToString()));
         // A job that is deleted without its pods leaves them behind, perhaps while no controller runs.
         watches.Follow<Pod>(static pod => OwnerReferences.ControllerOf(pod) is null ? JobsHolding(pod) : []);
@@ -42,7 +41,10 @@ internal sealed class JobController : IController
         Pod[] left = [.. held.Where(pod => job is null || !OwnerReferences.IsControlledBy(pod, job))];
         return left.Length > 0 ? JobPlan.Release(left)
             : job is null || !IsOurs(job) ? Plan.Nothing
-            : JobPlan.Of(job, _pods.WithOrphans(job), now, IsEnding(_namespaces.Find("", key.Namespace)));
+            : JobPlan.Of(job, _pods.WithOrphans(job), now, IsEnding(_namespaces.Find("", key.Namespace))) with
+            {
+                Size = _pods.CountOf(job),
+            };
     }
 
     /// <summary>The key for the pods without a controller. No job has an empty name.</summary>

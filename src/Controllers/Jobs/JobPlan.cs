@@ -10,7 +10,7 @@ namespace Keelson.Controllers.Jobs;
 /// <summary>Runs pods until enough of them have succeeded, or too many have failed.</summary>
 internal static class JobPlan
 {
-    /// <param name="candidates">At least its pods, and those in its namespace without a controller.</param>
+    /// <param name="candidates">At least its pods, and the orphans that it selects.</param>
     /// <param name="isNamespaceEnding">Its namespace is being deleted.</param>
     public static Plan Of(Job job, IEnumerable<Pod> candidates, Moment now, bool isNamespaceEnding = false)
     {

@@ -10,20 +10,27 @@ namespace Keelson.Controllers.Loop;
 /// owner, or the owners that may adopt it.
 /// </summary>
 internal sealed class Children<TOwner, TChild>(
-    ILister<TOwner> owners, ILister<TChild> children, Workqueue<ObjectKey> queue) : IObjectHandler<TChild>
+    ILister<TOwner> owners, SharedInformer<TChild> children, Workqueue<ObjectKey> queue) : IObjectHandler<TChild>
     where TOwner : KubernetesObject, IDescribedKind
     where TChild : KubernetesObject
 {
     /// <summary>Null if nothing is adopted.</summary>
-    public required Func<TOwner, TChild, bool>? Matches { get; init; }
+    public required (SelectorCache<TOwner> Owners, Func<TOwner, IEnumerable<TChild>> Selected)? Adoption { get; init; }
 
     /// <summary>The objects that this owner controls.</summary>
-    public IEnumerable<TChild> Of(TOwner owner) => children.ByIndex(ControllerIndex.Name, owner.Metadata.Uid);
+    public IEnumerable<TChild> Of(TOwner owner) => children.Lister.ByIndex(ControllerIndex.Name, owner.Metadata.Uid);
 
-    /// <summary>The objects that this owner controls, and the orphans in its namespace.</summary>
-    public IEnumerable<TChild> WithOrphans(TOwner owner) =>
-        Of(owner).Concat(children.ByIndex(
-            ControllerIndex.Name, ControllerIndex.OrphansIn(owner.Metadata.Namespace)));
+    public int CountOf(TOwner owner) => children.Indexer.Count(ControllerIndex.Name, owner.Metadata.Uid);
+
+    /// <summary>The objects that this owner controls, and the orphans that it selects.</summary>
+    public IEnumerable<TChild> WithOrphans(TOwner owner)
+    {
+        IEnumerable<TChild> own = Of(owner);
+        return Adoption is { Selected: var selected }
+            && children.Indexer.Count(ControllerIndex.Name, ControllerIndex.OrphansIn(owner.Metadata.Namespace)) > 0
+                ? own.Concat(selected(owner).Where(static child => OwnerReferences.ControllerOf(child) is null))
+                : own;
+    }
 
     /// <summary>Null if the object belongs to nobody, or to another kind of owner, or to one that is gone.</summary>
     public TOwner? OwnerOf(TChild child) =>
@@ -70,11 +77,11 @@ internal sealed class Children<TOwner, TChild>(
 
     private void AddAdopters(TChild child)
     {
-        if (Matches is { } matches && OwnerReferences.ControllerOf(child) is null)
+        if (Adoption is { Owners: var selectors } && OwnerReferences.ControllerOf(child) is null)
         {
-            foreach (TOwner owner in owners.List(child.Metadata.Namespace).Where(owner => matches(owner, child)))
+            foreach (ObjectKey owner in selectors.Find(child.Metadata.Namespace, child.Metadata.Labels))
             {
-                queue.Add(ObjectKey.Of(owner));
+                queue.Add(owner);
             }
         }
     }

@@ -29,6 +29,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly IController _controller;
     private readonly ApiClient _client;
     private readonly PlanClock _clock;
+    private readonly PlanPacing _pacing;
     private readonly QueryRunner _queries;
     private readonly PlanExecutor _executor;
     private readonly EventRecorder _recorder;
@@ -46,6 +47,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         _ownWrites = new OwnWrites(_watches);
         _controller = create(_watches);
         _clock = new PlanClock(services.Time);
+        _pacing = new PlanPacing(services.Time);
         ApiClient client = _client = services.ClientOf(name);
         _recorder = new EventRecorder(
             client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
@@ -95,6 +97,12 @@ internal sealed class ControllerLoop : IAsyncDisposable
 
     private async Task HandleAsync(ObjectKey key, CancellationToken stop)
     {
+        if (_pacing.DelayOf(key) is { } delay)
+        {
+            _queue.AddAfter(key, delay);
+            return;
+        }
+
         try
         {
             await _ownWrites.SettleAsync(key, write => _executor.ReadVersionAsync(
@@ -136,7 +144,9 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private async Task PlanAsync(ObjectKey key, CancellationToken stop)
     {
         await _controller.MeasureAsync(key, _client, stop);
-        Plan plan = await _queries.RunAsync(_clock.PlanFor(_controller, key), stop);
+        Plan first = _clock.PlanFor(_controller, key);
+        _pacing.Record(key, first);
+        Plan plan = await _queries.RunAsync(first, stop);
         List<(Write Write, long Version)> written = [];
         Outcome outcome;
         try

@@ -48,15 +48,40 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         where T : KubernetesObject => informer.AddHandler(new KeyHandler<T>(keysOf, queue));
 
     /// <summary>Objects that belong to others.</summary>
-    /// <param name="matches">Whether an owner may adopt an object; null if it never does.</param>
+    /// <param name="selectorOf">Which objects an owner may adopt; null if it never does.</param>
     public Children<TOwner, TChild> FollowChildren<TOwner, TChild>(
-        ILister<TOwner> owners, Func<TOwner, TChild, bool>? matches)
+        ILister<TOwner> owners, Func<TOwner, LabelSelector?>? selectorOf)
         where TOwner : KubernetesObject, IDescribedKind
         where TChild : KubernetesObject, IDescribedKind
     {
-        var children = new Children<TOwner, TChild>(owners, ReadByController<TChild>(), queue) { Matches = matches };
+        ReadByController<TChild>();
+        LabelIndex<TChild>? labelled = selectorOf is null ? null : new(Read<TChild>());
+        var children = new Children<TOwner, TChild>(owners, Read<TChild>(), queue)
+        {
+            Adoption = selectorOf is null ? null : (
+                FollowSelectors(selectorOf, ObjectKey.Of),
+                owner => labelled!.Select(owner.Metadata.Namespace, selectorOf(owner))),
+        };
         Read<TChild>().AddHandler(children);
         return children;
+    }
+
+    /// <summary>Indexes the selectors of a kind. An object's key is queued when it can be found there.</summary>
+    public SelectorCache<T> FollowSelectors<T>(Func<T, LabelSelector?> selectorOf, Func<T, ObjectKey> keyOf)
+        where T : KubernetesObject, IDescribedKind
+    {
+        var selectors = new SelectorCache<T>(selectorOf, value => queue.Add(keyOf(value)));
+        Read<T>().AddHandler(selectors);
+        return selectors;
+    }
+
+    /// <summary>Like <c>Follow</c>, but ignores the updates that leave some fields as they are.</summary>
+    public ILister<T> FollowFields<T>(Func<T, IEnumerable<object?>> fieldsOf, Func<IEnumerable<ObjectKey>> keys)
+        where T : KubernetesObject, IDescribedKind
+    {
+        SharedInformer<T> informer = Read<T>();
+        informer.AddHandler(new FieldHandler<T>(fieldsOf, _ => keys().ToList().ForEach(queue.Add)));
+        return informer.Lister;
     }
 
     /// <summary>A cache whose changes queue no key.</summary>

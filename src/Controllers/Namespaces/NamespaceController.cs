@@ -34,14 +34,17 @@ internal sealed class NamespaceController : IController, IKindVisitor
 
     public void Remove(IWatchedCache cache) => _caches.Remove(cache);
 
-    public Plan PlanFor(ObjectKey key, Moment now) =>
-        _namespaces.Find("", key.Name) is { Metadata.DeletionTimestamp: not null } ns
-            ? NamespacePlan.Of(
-                ns,
-                [.. _caches.All.Where(IsServed).SelectMany(cache => cache.List(key.Name))],
-                [.. _watches.Kinds.All.Where(IsInNamespaces)],
-                now)
-            : Plan.Nothing;
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        if (_namespaces.Find("", key.Name) is not { Metadata.DeletionTimestamp: not null } ns)
+        {
+            return Plan.Nothing;
+        }
+
+        KubernetesObject[] contents = [.. _caches.All.Where(IsServed).SelectMany(cache => cache.List(key.Name))];
+        Plan plan = NamespacePlan.Of(ns, contents, [.. _watches.Kinds.All.Where(IsInNamespaces)], now);
+        return plan with { Size = contents.Length };
+    }
 
     private static bool IsInNamespaces(KindDescription kind) => kind.IsNamespaced && DeletableKinds.Contains(kind);
 

@@ -1,6 +1,6 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using System.Numerics;
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Controllers.Plans;
@@ -16,6 +16,9 @@ internal static class PodRangePlan
 {
     /// <summary>Simulated nodes choose the addresses of their pods themselves, and may be thousands.</summary>
     private const string SimulatedLabel = "simulated.keelson/node";
+
+    /// <summary>For the newest nodes. Thousands may wait if the cluster's range is too small.</summary>
+    private const int EventsMax = 100;
 
     public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
@@ -33,9 +36,10 @@ internal static class PodRangePlan
         return new Plan
         {
             Writes = writes,
+            Size = nodes.Count,
             Events =
             [
-                .. waiting.Skip(writes.Length).Select(static node => PlannedEvent.Normal(
+                .. waiting.Skip(writes.Length).TakeLast(EventsMax).Select(static node => PlannedEvent.Normal(
                     node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
             ],
             RequeueAfter = writes.Length < waiting.Length ? RetryDelays.WithoutEvent : null,
@@ -46,25 +50,44 @@ internal static class PodRangePlan
         .Select(static text => IPText.TryParseNetwork(text, out IPNetwork range) ? range : (IPNetwork?)null)
         .OfType<IPNetwork>();
 
-    private static IEnumerable<IPNetwork> Free(IPNetwork cluster, IPNetwork[] taken) =>
-        Split(cluster).Where(range => !Array.Exists(taken, other => Overlap(range, other)));
-
     private static bool Overlap(IPNetwork one, IPNetwork other) =>
-        one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+        one.BaseAddress.AddressFamily == other.BaseAddress.AddressFamily
+        && (one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress));
 
     /// <summary>
     /// Splits the network into upstream's sizes, /24 and /64, and like upstream into at most 65,536 ranges.
     /// </summary>
-    private static IEnumerable<IPNetwork> Split(IPNetwork cluster)
+    private static IEnumerable<IPNetwork> Free(IPNetwork cluster, IPNetwork[] taken)
     {
         (int bits, int prefix) = cluster.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? (32, 24) : (128, 64);
         prefix = Math.Max(prefix, cluster.PrefixLength);
-        var first = new BigInteger(cluster.BaseAddress.GetAddressBytes(), isUnsigned: true, isBigEndian: true);
-        for (int index = 0; index < 1 << Math.Min(prefix - cluster.PrefixLength, 16); index++)
+        bool[] isTaken = new bool[1 << Math.Min(prefix - cluster.PrefixLength, 16)];
+        UInt128 first = NumberOf(cluster.BaseAddress);
+        foreach (IPNetwork range in taken.Where(range => Overlap(range, cluster)))
         {
-            byte[] digits = (first + ((BigInteger)index << (bits - prefix))).ToByteArray(true, isBigEndian: true);
-            yield return new IPNetwork(new IPAddress([.. new byte[(bits / 8) - digits.Length], .. digits]), prefix);
+            UInt128 offset = (UInt128.Max(NumberOf(range.BaseAddress), first) - first) >> (128 - prefix);
+            Span<bool> rest = isTaken.AsSpan((int)UInt128.Min(offset, (uint)isTaken.Length));
+            rest[..Math.Min(rest.Length, 1 << Math.Clamp(prefix - range.PrefixLength, 0, 16))].Fill(true);
         }
+
+        return Enumerable.Range(0, isTaken.Length).Where(index => !isTaken[index])
+            .Select(index => new IPNetwork(AddressOf(first + ((UInt128)index << (128 - prefix)), bits), prefix));
+    }
+
+    /// <summary>An IPv4 address fills the highest bits.</summary>
+    private static UInt128 NumberOf(IPAddress address)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        bytes.Clear();
+        address.TryWriteBytes(bytes, out _);
+        return BinaryPrimitives.ReadUInt128BigEndian(bytes);
+    }
+
+    private static IPAddress AddressOf(UInt128 number, int bits)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        BinaryPrimitives.WriteUInt128BigEndian(bytes, number);
+        return new IPAddress(bytes[..(bits / 8)]);
     }
 
     private static Write Assign(Node node, IPNetwork[] ranges) => new Write.Patch(

@@ -14,6 +14,12 @@ internal sealed record Plan
     /// <summary>When to plan again although no object has changed; null for never.</summary>
     public TimeSpan? RequeueAfter { get; init; }
 
+    /// <summary>
+    /// How many objects were read for it, if that can be thousands. Changes are then batched, so that each does not
+    /// cost a whole plan.
+    /// </summary>
+    public int Size { get; init; }
+
     /// <summary>If there is one, the plan that follows from its result replaces this one.</summary>
     public ServerQuery? Query { get; init; }
 

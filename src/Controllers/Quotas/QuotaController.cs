@@ -57,8 +57,11 @@ internal sealed class QuotaController : IController, IKindVisitor
             .Where(cache => Counts(quota, cache.Kind) && !_watches.Kinds.IsStale(cache.Kind))
             .ToLookup(static cache => cache.HasReached(1));
         // Check the version before listing the objects, so that they are at least that new.
-        IEnumerable<CountedKind> kinds = isFilled[true]
-            .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace)));
+        CountedKind[] kinds =
+        [
+            .. isFilled[true]
+                .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace))),
+        ];
         var count = new QuotaPlan(quota, kinds, now);
         TimeSpan timeLeft = MismatchTimeout - (now.Elapsed - since);
         if (count.HasMismatch && timeLeft > TimeSpan.Zero)
@@ -66,7 +69,7 @@ internal sealed class QuotaController : IController, IKindVisitor
             _mismatchSince[key] = since;
         }
 
-        Plan plan = count.Decide(timeLeft);
+        Plan plan = count.Decide(timeLeft) with { Size = kinds.Sum(static kind => kind.Objects.Count) };
         return isFilled.Contains(false) ? plan with { RequeueAfter = MismatchTimeout } : plan;
     }
 

@@ -13,7 +13,7 @@ internal static class ReplicaPlan
     private const int ChangesMax = 500;
 
     /// <param name="owner">Who wants the pods.</param>
-    /// <param name="pods">At least its own, and those in its namespace without a controller.</param>
+    /// <param name="pods">At least its own, and the orphans that it selects.</param>
     /// <param name="related">Pods of the same Deployment, its own among them; they decide which pods go first.</param>
     public static Plan Of(
         ReplicaOwner owner, IEnumerable<Pod> pods, IEnumerable<Pod> related, Moment now)

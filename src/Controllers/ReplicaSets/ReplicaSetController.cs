@@ -4,7 +4,6 @@ using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.ReplicaSets;
 
@@ -19,13 +18,15 @@ internal sealed class ReplicaSetController : IController
     {
         _sets = watches.Follow<ReplicaSet>();
         _siblings = watches.ReadByController<ReplicaSet>();
-        _pods = watches.FollowChildren<ReplicaSet, Pod>(_sets, static (set, pod) =>
-            LabelSelectors.Matches(set.Spec.Selector, pod.Metadata.Labels));
+        _pods = watches.FollowChildren<ReplicaSet, Pod>(_sets, static set => set.Spec.Selector);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now) =>
         _sets.Find(key.Namespace, key.Name) is { } set
-            ? ReplicaPlan.Of(ReplicaOwner.Of(set), _pods.WithOrphans(set), RelatedPods(set), now)
+            ? ReplicaPlan.Of(ReplicaOwner.Of(set), _pods.WithOrphans(set), RelatedPods(set), now) with
+            {
+                Size = _pods.CountOf(set),
+            }
             : Plan.Nothing;
 
     /// <summary>All pods of the Deployment that the ReplicaSet belongs to.</summary>

@@ -1,4 +1,5 @@
 using Keelson.Client.Caches;
+using Keelson.Controllers.Loop;
 using Keelson.Controllers.Pods;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -6,27 +7,27 @@ using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Services;
 
-/// <summary>The pods behind services.</summary>
-internal sealed class ServicePods(ILister<Service> services, ILister<Pod> pods)
+/// <summary>The pods behind services. A change to one queues its services.</summary>
+internal sealed class ServicePods
 {
-    /// <summary>Empty for a service without a selector: somebody else manages its endpoints.</summary>
-    public IEnumerable<Pod> Of(Service service)
+    private readonly LabelIndex<Pod> _pods;
+
+    public ServicePods(Watches watches)
     {
-        IReadOnlyList<LabelRequirement> selector = Read(service);
-        return selector.Count == 0 ? [] : pods.List(service.Metadata.Namespace)
-            .Where(pod => Matches(selector, pod) && IsReachable(pod))
-            .OrderBy(static pod => pod.Metadata.Name, StringComparer.Ordinal);
+        _pods = new LabelIndex<Pod>(watches.Read<Pod>());
+        SelectorCache<Service> services = watches.FollowSelectors<Service>(SelectorOf, ObjectKey.Of);
+
+        // The last state of a deleted pod may be the first in which it has ended and lost its address.
+        watches.Follow<Pod>(pod => pod.Status is { PodIP: "", Phase: "Pending" } && PodStates.IsActive(pod)
+            ? []
+            : services.Find(pod.Metadata.Namespace, pod.Metadata.Labels));
     }
 
-    public IEnumerable<ObjectKey> ServicesOf(Pod pod) => services.List(pod.Metadata.Namespace)
-        .Where(service => Read(service) is { Count: > 0 } selector && Matches(selector, pod))
-        .Select(ObjectKey.Of);
+    /// <summary>Empty for a service without a selector: somebody else manages its endpoints.</summary>
+    public IEnumerable<Pod> Of(Service service) => _pods.Select(service.Metadata.Namespace, SelectorOf(service))
+        .Where(IsReachable).OrderBy(static pod => pod.Metadata.Name, StringComparer.Ordinal);
 
-    private static IReadOnlyList<LabelRequirement> Read(Service service) =>
-        LabelSelectors.Read(new LabelSelector { MatchLabels = service.Spec.Selector });
-
-    private static bool Matches(IReadOnlyList<LabelRequirement> selector, Pod pod) =>
-        selector.All(requirement => requirement.Matches(pod.Metadata.Labels));
+    private static LabelSelector? SelectorOf(Service service) => LabelSelectors.OfLabels(service.Spec.Selector);
 
     /// <summary>Includes terminating pods: connections may have nowhere else to go.</summary>
     private static bool IsReachable(Pod pod) => !PodStates.HasEnded(pod) && pod.Status.PodIP.Length > 0;

@@ -4,7 +4,6 @@ using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.StatefulSets;
 
@@ -22,8 +21,8 @@ internal sealed class StatefulSetController : IController
         _sets = watches.Follow<StatefulSet>();
         _claims = watches.Follow<PersistentVolumeClaim>(SetsNamedIn);
         _allRevisions = watches.Read<ControllerRevision>().Lister;
-        _revisions = watches.FollowChildren<StatefulSet, ControllerRevision>(_sets, Selects);
-        _pods = watches.FollowChildren<StatefulSet, Pod>(_sets, Selects);
+        _revisions = watches.FollowChildren<StatefulSet, ControllerRevision>(_sets, static set => set.Spec.Selector);
+        _pods = watches.FollowChildren<StatefulSet, Pod>(_sets, static set => set.Spec.Selector);
     }
 
     public Plan PlanFor(ObjectKey key, Moment now)
@@ -35,11 +34,10 @@ internal sealed class StatefulSetController : IController
 
         var history = RevisionHistory.Of(
             StatefulSetPlan.OwnerOf(set), _revisions.WithOrphans(set), name => _allRevisions.Find(key.Namespace, name));
-        return StatefulSetPlan.Of(set, history, _pods.WithOrphans(set), name => _claims.Find(key.Namespace, name), now);
+        Plan plan =
+            StatefulSetPlan.Of(set, history, _pods.WithOrphans(set), name => _claims.Find(key.Namespace, name), now);
+        return plan with { Size = _pods.CountOf(set) };
     }
-
-    private static bool Selects(StatefulSet set, KubernetesObject value) =>
-        LabelSelectors.Matches(set.Spec.Selector, value.Metadata.Labels);
 
     /// <summary>A claim is called template-set-ordinal, and the first two may have dashes of their own.</summary>
     private IEnumerable<ObjectKey> SetsNamedIn(PersistentVolumeClaim claim)

@@ -14,7 +14,7 @@ internal static class StatefulSetPlan
     public static RevisionOwner OwnerOf(StatefulSet set) => new(
         set, set.Spec.Selector!, set.Spec.Template, "controller.kubernetes.io/hash", set.Status.CollisionCount ?? 0);
 
-    /// <param name="candidates">At least its pods, and those in its namespace without a controller.</param>
+    /// <param name="candidates">At least its pods, and the orphans that it selects.</param>
     /// <param name="findClaim">Any volume claim in its namespace, by name.</param>
     public static Plan Of(
         StatefulSet set,

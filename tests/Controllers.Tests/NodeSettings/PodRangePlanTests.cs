@@ -13,6 +13,9 @@ public sealed class PodRangePlanTests
     [TestCase("10.244.0.0/16", "10.244.1.0/24", "10.244.0.0/24 10.244.2.0/24", 0)]
     [TestCase("10.244.0.0/16", "10.244.0.0/23", "10.244.2.0/24 10.244.3.0/24", 0)]
     [TestCase("10.244.0.0/23", "10.244.0.128/25", "10.244.1.0/24", 1)]
+    [TestCase("fd00::/48", "fd00::/63", "fd00:0:0:2::/64 fd00:0:0:3::/64", 0)]
+    [TestCase("fd00::/16", "fd00:ffff::/64", "fd00::/64 fd00:0:0:1::/64", 0)]
+    [TestCase("10.244.0.0/16", "10.0.0.0/8", "", 2)]
     [TestCase("fd00::/48", "10.244.0.0/24", "fd00::/64 fd00:0:0:1::/64", 0)]
     public void TwoNewNodes_GetTheFirstFreeRanges(string cluster, string taken, string expected, int left)
     {
@@ -22,7 +25,7 @@ public sealed class PodRangePlanTests
         Assert.That(
             plan.Writes.Cast<Write.Patch>()
                 .Select(static write => $"{JsonNode.Parse(write.Json)!["spec"]!["podCIDR"]}"),
-            Is.EqualTo(expected.Split(' ')));
+            Is.EqualTo(expected.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
         Assert.That(plan.Events, Has.Count.EqualTo(left));
     }
 
