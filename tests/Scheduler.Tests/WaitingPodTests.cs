@@ -122,6 +122,8 @@ public sealed class WaitingPodTests
         FillNodes();
         Terminate(Preempt(Samples.Pod("cpu=1", "'priority':9")).Victims.Single().Pod);
         AddNodes(Samples.Node("a", cpu: "1"));
+        Assert.That(WaitForNext(), Is.Null, "a heartbeat wakes no pod");
+        AddNodes(Samples.Node("a", cpu: "1", labels: "disk=ssd"));
         Assert.That((WaitForNext() as Decision.Wait)?.Node, Is.EqualTo("a"), "its victim still has time");
         if (isDeleted)
         {
