@@ -35,6 +35,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public SharedInformers Informers { get; }
 
+    public Etcd.IKeyValueStore Store => _server.Store;
+
     public NodePods Pods { get; }
 
     public ILister<Service> Services { get; }

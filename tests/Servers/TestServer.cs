@@ -33,6 +33,8 @@ public sealed class TestServer : IAsyncDisposable
 
     public CertificateFiles Certificates => _certificates;
 
+    public Etcd.IKeyValueStore Store => _store.KeyValues!;
+
     public string Address => _node.Address;
 
     public static async Task<TestServer> StartAsync()

@@ -139,7 +139,8 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     {
         if (Objects.Remove(ObjectKey.Of(value)) is { } before)
         {
-            Notify(value, new Delta<T>(last ?? before, null));
+            // Of an object that the server cannot decode, it sends only the name.
+            Notify(value, new Delta<T>(last?.Metadata.Uid == before.Metadata.Uid ? last : before, null));
         }
     }
 

@@ -78,7 +78,7 @@ internal sealed class PodAdmission(AgentContext agent)
     /// pkg/kubelet/kubelet_pods.go: GetActivePods).
     /// </summary>
     private Pod[] OthersThan(PodWorker worker) =>
-        [.. Running().Where(other => other != worker && !other.IsDeleted)
+        [.. Running().Where(other => other != worker && !other.IsDeleted && !other.IsMissing)
             .Select(static worker => worker.AllocatedPod)];
 
     private IReadOnlyList<Rejection> Take(PodWorker worker, Node node)

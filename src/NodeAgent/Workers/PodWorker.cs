@@ -57,6 +57,9 @@ internal sealed class PodWorker
     /// <summary>The API server has no such pod any more. Its containers may still run.</summary>
     public bool IsDeleted => Volatile.Read(ref _isDeleted);
 
+    /// <summary>The cache lacks the pod. Its deletion may be unconfirmed, but its successor needs room.</summary>
+    public bool IsMissing { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The pod has succeeded or failed: its containers have ended.</summary>
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 

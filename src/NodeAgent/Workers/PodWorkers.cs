@@ -16,6 +16,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     private readonly List<Pod> _lostMirrors = [];
     private readonly PodReporter _reporter = new(agent);
     private readonly PodAdmission _admission = new(agent);
+    private readonly MissingPods _missing = new(agent);
     private readonly Dictionary<string, (PodWorker Worker, Task Task)> _workers = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
 
@@ -30,9 +31,14 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
 
         lock (_gate)
         {
+            if (!isDeleted)
+            {
+                _missing.Cancel(pod.Metadata.Uid);
+            }
+
             if (_workers.TryGetValue(pod.Metadata.Uid, out (PodWorker Worker, Task Task) known))
             {
-                known.Worker.Update(pod, isDeleted);
+                Update(known.Worker, pod, isDeleted);
             }
             else if (!isDeleted)
             {
@@ -140,13 +146,14 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
             {
                 bool wasStatic = left.Name.Length > 0
                     && known.Any(pod => StaticPodAnnotations.MirrorOf(pod) == left.Uid);
-                lock (_gate)
+                if (known.Any(pod => pod.Metadata.Name == left.Name && pod.Metadata.Namespace == left.Namespace)
+                    || await _missing.IsGoneAsync(left, cancellation))
                 {
-                    if (!_workers.ContainsKey(left.Uid))
-                    {
-                        agent.Orphans.Add(left.Uid);
-                        Start(PlaceholderOf(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
-                    }
+                    RemoveOrphan(left, wasStatic);
+                }
+                else
+                {
+                    _missing.Confirm(left, () => RemoveOrphan(left, wasStatic), _stop.Token);
                 }
             }
         }
@@ -174,6 +181,31 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         pod.Metadata.Uid = left.Uid;
         pod.Metadata.DeletionGracePeriodSeconds = 1;
         return pod;
+    }
+
+    private void Update(PodWorker worker, Pod pod, bool isDeleted)
+    {
+        worker.IsMissing = isDeleted;
+        if (isDeleted && agent.Settings.KeepsFiles && !worker.IsStatic && pod.Metadata.DeletionTimestamp is null)
+        {
+            _missing.Confirm(PodIdentity.Of(pod), () => worker.Update(pod, isDeleted: true), _stop.Token);
+        }
+        else
+        {
+            worker.Update(pod, isDeleted);
+        }
+    }
+
+    private void RemoveOrphan(PodIdentity left, bool wasStatic)
+    {
+        lock (_gate)
+        {
+            if (!_workers.ContainsKey(left.Uid) && !_stop.IsCancellationRequested)
+            {
+                agent.Orphans.Add(left.Uid);
+                Start(PlaceholderOf(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
+            }
+        }
     }
 
     /// <summary>If somebody changed or deleted a mirror, its pod's worker writes it anew.</summary>

@@ -30,6 +30,34 @@ public sealed class AdoptionTests
     }
 
     [Test]
+    public async Task Pod_ThatTheServerCannotDecode_KeepsItsFiles_UntilItIsDeleted(
+        [Values("watch", "relist", "restart")] string occasion)
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        await node.RunWithAsync("app", "'emptyDir':{}");
+        Pod pod = await node.RunningAsync("app");
+        string file = Path.Combine(node.FolderOf(pod).VolumeOf("v"), "data");
+        await File.WriteAllTextAsync(file, "");
+        await node.Cluster.Store.PutAsync(new("/registry/pods/default/app"u8.ToArray(), "?"u8.ToArray()), default);
+        // Once this one runs, the node has all earlier events.
+        Pod other = await node.RunWithAsync("other", "'emptyDir':{}");
+        await node.RunningAsync("other");
+
+        await (occasion == "restart" ? node.StopAgentAsync() : Task.CompletedTask);
+        if (occasion != "watch")
+        {
+            node.Cluster.Pods.Deleted(pod);
+        }
+
+        await (occasion == "restart" ? node.StartAgentAsync() : Task.CompletedTask);
+        await node.DeleteAsync(other);
+        Assert.That(file, Does.Exist);
+
+        await node.Cluster.Client.DeleteAsync(new Pod { Metadata = { Namespace = "default", Name = "app" } });
+        await TestClaims.UntilAsync(() => !File.Exists(file));
+    }
+
+    [Test]
     public async Task Pod_FromAnotherDataDirectory_IsRestartedWithTheNewFiles()
     {
         await using VolumeNode node = await VolumeNode.StartAsync();
