@@ -35,6 +35,11 @@ public static class NodeDirectories
     /// <summary>On a volume whose directory has existed, so that a missing one means missing data.</summary>
     public const string CreatedAnnotation = "volumes.keelson/created";
 
+    /// <summary>
+    /// A volume's name follows. Set with a removal request: the volume's path, if that is not in the node's directory.
+    /// </summary>
+    internal const string FormerPathPrefix = "path.volumes.keelson/";
+
     /// <summary>Set by a node whose pods miss directories: for each, a line "NAMESPACE/CLAIM PATH".</summary>
     internal const string MissingAnnotation = "volumes.keelson/missing";
 }

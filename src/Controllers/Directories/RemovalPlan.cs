@@ -113,6 +113,22 @@ internal static class RemovalPlan
             changes[NodeDirectories.RemovalPrefix + next] = NodeDirectories.Requested;
         }
 
+        foreach ((string key, JsonNode? request) in changes.ToArray())
+        {
+            string name = key[NodeDirectories.RemovalPrefix.Length..];
+            string? path = request is null ? null : FormerPathOf(node, due.First(item => item.Metadata.Name == name));
+            if (path != node.Annotation(NodeDirectories.FormerPathPrefix + name))
+            {
+                changes[NodeDirectories.FormerPathPrefix + name] = path;
+            }
+        }
+
         return Annotate(node, changes);
     }
+
+    /// <summary>Null unless the node has got another data directory since, as by a restore.</summary>
+    private static string? FormerPathOf(Node node, PersistentVolume volume) =>
+        (volume.Spec.Local?.Path ?? volume.Spec.HostPath?.Path) is { } path
+        && Path.GetFileName(path) == volume.Metadata.Name
+        && path != DirectoryRoot.Of(node)?.PathOf(volume.Metadata.Name) ? path : null;
 }

@@ -42,6 +42,11 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         .Select(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..])
         .Where(PathSegment.IsValid);
 
+    /// <summary>Empty unless the provisioner could have made it: an annotation must not erase anything else.</summary>
+    private static string FormerPathOf(Node node, string name) => DirectoryVolume.IsProvisionedName(name)
+        && node.Metadata.Annotations!.GetValueOrDefault(NodeDirectories.FormerPathPrefix + name) is ['/', ..] path
+        && path.EndsWith($"/volumes/{name}", StringComparison.Ordinal) ? path : "";
+
     /// <summary>What fails or has to wait is tried again with the next heartbeat.</summary>
     private async Task RemoveAsync(string name, CancellationToken cancellation)
     {
@@ -50,7 +55,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             // Removing the others took time, and the request may have been withdrawn.
             Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
             if (RequestsOf(node).Contains(name)
-                && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(name), cancellation)))
+                && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(node, name), cancellation)))
             {
                 string key = NodeDirectories.RemovalPrefix + name;
                 await agent.Node.AnnotateAsync(key, NodeDirectories.Done, cancellation);
@@ -64,14 +69,14 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     }
 
     /// <summary>A pod that was deleted by force, or while the node was away, may still be writing.</summary>
-    private bool TryRemove(string name)
+    private bool TryRemove(Node node, string name)
     {
         if (PodFolder.All(agent.Settings.DataDirectory).Any(pod => File.Exists(pod.MarkOf(name))))
         {
             return false;
         }
 
-        MountPoints.RemoveTree(PathSegment.Of(name).In(DirectoryVolume.FolderOf(agent.Settings)));
+        MountPoints.RemoveTree(DirectoryVolume.PathOf(agent.Settings, name, FormerPathOf(node, name)));
         return true;
     }
 }

@@ -10,8 +10,6 @@ namespace Keelson.NodeAgent.Volumes;
 /// </summary>
 internal sealed class DirectoryReports(AgentContext agent)
 {
-    private const string NamePrefix = "pvc-";
-
     /// <summary>All annotations of an object share 256 KiB.</summary>
     private const int ReportedMax = 100;
 
@@ -40,8 +38,8 @@ internal sealed class DirectoryReports(AgentContext agent)
 
     private IEnumerable<string> FindAll() =>
         new DirectoryInfo(DirectoryVolume.FolderOf(agent.Settings)) is { Exists: true } folder
-            ? folder.EnumerateDirectories($"{NamePrefix}*").Select(static volume => volume.Name)
-                .Where(static name => Guid.TryParse(name[NamePrefix.Length..], out Guid id) && name == NamePrefix + id)
+            ? folder.EnumerateDirectories().Select(static volume => volume.Name)
+                .Where(DirectoryVolume.IsProvisionedName)
             : [];
 
     /// <summary>A batch waits until the provisioner has taken the one before it.</summary>

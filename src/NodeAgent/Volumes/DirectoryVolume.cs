@@ -22,6 +22,16 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
     public static string FolderOf(NodeSettings settings) =>
         settings.KeepsFiles ? Path.Combine(settings.DataDirectory, "volumes") : "/simulated";
 
+    /// <summary>After a restore into a new data directory, the data is still where the volume says.</summary>
+    public static string PathOf(NodeSettings settings, string name, string recorded)
+    {
+        string own = PathSegment.Of(name).In(FolderOf(settings));
+        return !Directory.Exists(own) && Directory.Exists(recorded) ? recorded : own;
+    }
+
+    public static bool IsProvisionedName(string name) =>
+        name.Split('-', 2) is [_, var uid] && Guid.TryParse(uid, out Guid id) && name == $"pvc-{id}";
+
     public bool Serves(PodVolume volume) => !volume.IsBlock
         && volume.Persistent?.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.ProvisionedByAnnotation)
             == NodeDirectories.Provisioner
@@ -48,11 +58,9 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
         ShowInPodFolder(volume, root.Path);
     }
 
-    /// <summary>After a restore into a new data directory, the data is still where the volume says.</summary>
     public VolumeRoot RootOf(PodVolume volume)
     {
-        string own = PathSegment.Of(volume.Name).In(FolderOf(agent.Settings));
-        string path = !Directory.Exists(own) && Directory.Exists(RecordedPathOf(volume)) ? RecordedPathOf(volume) : own;
+        string path = PathOf(agent.Settings, volume.Name, RecordedPathOf(volume));
         return new VolumeRoot(path)
         {
             MayBeRelabelled = true,

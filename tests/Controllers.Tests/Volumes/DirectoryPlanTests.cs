@@ -137,6 +137,21 @@ public sealed class DirectoryPlanTests
     }
 
     [Test]
+    public void Request_ForAVolumeInAFormerDirectory_HasItsPath_UntilItIsWithdrawn()
+    {
+        Node node = Able();
+        PersistentVolume volume = VolumeSamples.Volume(Released);
+        volume.Spec.Local = new() { Path = "/former/a" };
+        Plan plan = RemovalPlan.Of("able", node, [volume], static _ => null);
+        Assert.That(VolumeSamples.Describe(plan), Does.Contain("\"path.volumes.keelson/a\":\"/former/a\""));
+
+        node.Metadata.Annotations![NodeDirectories.RemovalPrefix + "a"] = NodeDirectories.Done;
+        node.Metadata.Annotations["path.volumes.keelson/a"] = "/former/a";
+        plan = RemovalPlan.Of("able", node, [], static _ => null);
+        Assert.That(VolumeSamples.Describe(plan), Does.Contain("\"path.volumes.keelson/a\":null"));
+    }
+
+    [Test]
     public void Requests_AreBounded()
     {
         Node node = Able();

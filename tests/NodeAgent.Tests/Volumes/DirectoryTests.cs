@@ -47,6 +47,23 @@ public sealed class DirectoryTests
         });
     }
 
+    [TestCase("volumes", "pvc-8d5f0c1e-3b1a-4c57-9f0e-2a6b7c8d9e0f", false)]
+    [TestCase("copies", "pvc-8d5f0c1e-3b1a-4c57-9f0e-2a6b7c8d9e0f", true)]
+    [TestCase("volumes", "photos", true)]
+    public async Task Directory_AtAFormerPath_IsRemoved_OnlyIfItWasProvisioned(string folder, string name, bool stays)
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        string path = Directory.CreateDirectory($"{node.Folder}/former/{folder}/{name}").FullName;
+        await node.StopAgentAsync();
+        await AnnotateAsync(
+            node.Cluster.Client,
+            new Node { Metadata = { Name = VolumeNode.Name } },
+            $"'{NodeDirectories.RemovalPrefix}{name}':'requested','path.volumes.keelson/{name}':'{path}'");
+        await node.StartAgentAsync();
+        await UntilAnnotatedAsync(node, NodeDirectories.RemovalPrefix + name, NodeDirectories.Done);
+        Assert.That(Directory.Exists(path), Is.EqualTo(stays));
+    }
+
     [TestCase("local")]
     [TestCase("hostPath")]
     public async Task Directory_ThatHasVanished_IsNotMadeAgain_AndItsPodWaits(string type)
