@@ -58,6 +58,23 @@ internal sealed class OneMachineTests
     }
 
     [Test]
+    public async Task WhereListingsFail_TheProxySaysSo_AndNoSyncFails()
+    {
+        string nft = Path.Combine(_cluster.Folder, "nft");
+        const string Script = "#!/bin/sh\ncase \" $*\" in *' list '*) exit 1; esac\nPATH=${PATH#*:} exec nft \"$@\"";
+        _cluster.Outside.Execute("sh", ["-ec", "echo \"$1\" >$0; chmod +x $0", nft, Script]);
+        using var proxy = KeelsonProcess.StartWrapped("nsenter", [
+            $"--net={_cluster.Outside.Path}", "env",
+            $"PATH={_cluster.Folder}:{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin",
+            .. KeelsonProcess.Program, "proxy", "--kubeconfig", Kubeconfig]);
+
+        Assert.That(await proxy.WaitForLineAsync("nft exited"), Does.Contain("cannot be checked"));
+        await _cluster.UntilAsync(
+            () => _cluster.Outside.GetAsync("127.0.0.1", 10249, "/metrics"),
+            static () => Does.Match("duration_seconds_count [1-9]").And.Not.Match("sync_failures_total [1-9]"));
+    }
+
+    [Test]
     public async Task ASecondProxyOnTheMachine_LeavesTheTableAlone()
     {
         using KeelsonProcess first = PacketCluster.Start(_cluster.Outside, "proxy", "--kubeconfig", Kubeconfig);

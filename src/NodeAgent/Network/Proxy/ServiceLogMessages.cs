@@ -40,4 +40,8 @@ internal static partial class ServiceLogMessages
     [LoggerMessage(4311, LogLevel.Warning, "pods will have no DNS while this process is stopped: other nodes can "
         + "serve it only if this kernel has the module nft_socket and conntrack zones")]
     public static partial void NoDnsFailover(this ILogger logger, string reason);
+
+    [LoggerMessage(4312, LogLevel.Warning, "this machine's rules cannot be checked; retrying. Services are still "
+        + "updated. If `nft list ruleset` fails too, upgrade nftables")]
+    public static partial void RulesNotChecked(this ILogger logger, string check, string reason);
 }

@@ -30,6 +30,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TableLock _lock = new();
     private readonly HashSet<IPAddress> _relayAddresses = [];
+    private readonly HashSet<string> _failingChecks = [];
 
     /// <summary>The settings that the current plans were made for; null if they have yet to be made.</summary>
     private (string Zone, bool HasPodNetwork)? _planned;
@@ -185,13 +186,32 @@ internal sealed class ServiceProxy : IAsyncDisposable
         if (_lock.IsHeld && IsDue(_firewallCheckedAt, FirewallPeriod))
         {
             _firewallCheckedAt = Time.GetTimestamp();
-            await CheckFirewallAsync(cancellation);
+            await TryCheckAsync("firewall", CheckFirewallAsync(cancellation));
         }
 
         if (_lock.IsHeld && IsDue(_checkedAt, CheckPeriod))
         {
             _checkedAt = Time.GetTimestamp();
-            await CheckAsync(cancellation);
+            await TryCheckAsync("tables", CheckAsync(cancellation));
+        }
+    }
+
+    /// <summary>
+    /// A listing can fail for another program's rules while ours can be written, so it causes no backoff.
+    /// </summary>
+    private async Task TryCheckAsync(string name, Task check)
+    {
+        try
+        {
+            await check;
+            _failingChecks.Remove(name);
+        }
+        catch (IOException exception)
+        {
+            if (_failingChecks.Add(name))
+            {
+                _options.Logger.RulesNotChecked(name, exception.Message);
+            }
         }
     }
 
