@@ -15,6 +15,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     private const string Security = "docs/operations/security.md";
     private const string Backups = "docs/operations/backups.md";
     private const string Recovery = "docs/operations/recovery.md";
+    private const string Upgrading = "docs/operations/upgrading.md";
     private const string Ready = "Ctrl+C";
     private const string AsAdministrator = "export KUBECONFIG=/var/lib/keelson/admin.kubeconfig";
     private const string InClone = "export KUBECONFIG=data/admin.kubeconfig";
@@ -112,6 +113,52 @@ internal sealed partial class ClusterPageTests : PageFixture
 
         machine.Follow(ManualPage.Read(Running).Section("Shell completion"));
         Assert.That(machine.Run("COMP_LINE='keelson bac' COMP_POINT=11 keelson-complete"), Is.EqualTo("backup\n"));
+    }
+
+    [Test]
+    [Follows(Upgrading, "Convert a hostPath volume")]
+    public void HostPathVolume_BecomesLocal_AndKeepsItsClaimAndData()
+    {
+        PageMachine machine = BootWithRuntime();
+        machine.Start("keelson up --data-dir /var/lib/keelson", Ready);
+        machine.Write("old.yaml", """
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata:
+              name: old
+              finalizers: [volumes.keelson/directory]
+              annotations:
+                pv.kubernetes.io/provisioned-by: volumes.keelson/directory
+                volume.kubernetes.io/selected-node: m1
+            spec:
+              accessModes: [ReadWriteOnce]
+              capacity: {storage: 1Gi}
+              hostPath: {path: /var/lib/keelson/node/volumes/old, type: DirectoryOrCreate}
+              persistentVolumeReclaimPolicy: Delete
+              nodeAffinity:
+                required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [m1]}]}]}
+            ---
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: db}
+            spec: {accessModes: [ReadWriteOnce], storageClassName: "", resources: {requests: {storage: 1Gi}}}
+            """);
+        const string UntilBound = "kubectl wait pv/old pvc/db --for=jsonpath={.status.phase}=Bound";
+        string[] convert =
+            [AsAdministrator, "pv=old", .. ManualPage.Read(Upgrading).Section("Convert a hostPath volume").Commands];
+        machine.Run(
+            AsAdministrator, "mkdir -p /var/lib/keelson/node/volumes/old/db", "kubectl create -f old.yaml", UntilBound);
+
+        machine.Run(convert);
+
+        Assert.That(machine.Try(convert).ExitCode, Is.Not.Zero, "a second run changes nothing");
+        Assert.That(
+            machine.Run(
+                AsAdministrator,
+                UntilBound,
+                "ls -d $(kubectl get pv old -o jsonpath={.spec.local.path})/db",
+                "kubectl get pv old -o yaml"),
+            Does.Contain("ReclaimPolicy: Delete").And.Contain("volumes.keelson/created: \"true\""));
     }
 
     [Test]
