@@ -30,6 +30,10 @@ internal sealed class AddressClaim
     private int _conflicts;
     private DateTimeOffset _conflictAt;
     private DateTimeOffset _takenAt;
+    private DateTimeOffset _becameFirstAt;
+
+    /// <summary>It became first, but its announcement crossed that of a node that was first a moment earlier.</summary>
+    private bool _lostTie;
 
     /// <summary>When the first node may begin to ask.</summary>
     private DateTimeOffset _vacantAt;
@@ -47,6 +51,7 @@ internal sealed class AddressClaim
         (Candidacy? before, _candidacy) = (_candidacy, candidacy);
         if (candidacy.Rank == 0 && before?.Rank != 0)
         {
+            _becameFirstAt = now;
             return Take(now);
         }
 
@@ -93,7 +98,9 @@ internal sealed class AddressClaim
     public ClaimMessage Receive(ClaimMessage message, bool winsTie, DateTimeOffset now) => (message, IsHeld) switch
     {
         (ClaimMessage.Announce, true) when winsTie && now - _takenAt < Step => ClaimMessage.Announce,
-        (ClaimMessage.Announce, _) or (ClaimMessage.Heartbeat, false) => StandBy(now + SilenceMax, Queries),
+        (ClaimMessage.Announce, true) => Yield(now),
+        (ClaimMessage.Heartbeat, false) when _lostTie && Rank == 0 && now - _takenAt > SilenceMax => Take(now),
+        (ClaimMessage.Announce or ClaimMessage.Heartbeat, false) => StandBy(now + SilenceMax, Queries),
         (ClaimMessage.Heartbeat, true) => Resolve(now),
         (ClaimMessage.Query, true) => ClaimMessage.Heartbeat,
         (ClaimMessage.Release, true) => Take(now),
@@ -104,7 +111,14 @@ internal sealed class AddressClaim
     private ClaimMessage Take(DateTimeOffset now)
     {
         (IsHeld, _takenAt, DueAt, _announcementsLeft) = (true, now, now + HeartbeatPeriod, Announcements);
+        _lostTie = false;
         return ClaimMessage.Announce;
+    }
+
+    private ClaimMessage Yield(DateTimeOffset now)
+    {
+        _lostTie = now - _becameFirstAt < SilenceMax;
+        return StandBy(now + SilenceMax, Queries);
     }
 
     private ClaimMessage StandBy(DateTimeOffset vacantAt, int queries)

@@ -58,8 +58,10 @@ internal sealed class BalancerPacketTests
         string address = Spread[family];
         await _cluster.SetEndpointsAsync("spread", _pods);
         await UntilAllAnswerAsync(address);
-        PacketNode owner = _nodes.Single(node => MacOf(node) == FindNeighbour(address));
-        PacketNode heir = _nodes.Single(node => node != owner);
+
+        // By the hash of their names. While the nodes become ready, the other one may hold the address.
+        (PacketNode owner, PacketNode heir) = (_nodes[family], _nodes[1 - family]);
+        await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(owner)));
 
         await owner.Proxy.KillAsync();
 

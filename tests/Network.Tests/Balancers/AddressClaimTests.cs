@@ -40,6 +40,20 @@ public sealed class AddressClaimTests
     }
 
     [Test]
+    public void NodesThatBecomeFirstInQuickSuccession_LeaveTheAddressWithTheLast([Values(1, 2)] int last)
+    {
+        var link = new ModelLink(3);
+        int earlier = 3 - last;
+
+        link.Set(earlier, new Candidacy(0, NodeFitness.Ready));
+        link.Set(last, new Candidacy(0, NodeFitness.Ready));
+        link.Set(earlier, new Candidacy(1, NodeFitness.Ready));
+        link.Run(6);
+
+        Assert.That(link.Holders, Is.EqualTo([last]));
+    }
+
+    [Test]
     public void AnyPartitionsAndRanks_EndWithOneHolder([Range(1, 20)] int seed)
     {
         var random = new Random(seed);
