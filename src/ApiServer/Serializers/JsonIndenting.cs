@@ -41,7 +41,7 @@ internal static class JsonIndenting
             index += json[index] == '\\' ? 2 : 1;
         }
 
-        return index < json.Length ? index + 1 : throw new ObjectFormatException("a string has no end");
+        return index < json.Length ? index + 1 : throw new ObjectFormatException("unterminated string");
     }
 
     private static void BreakLine(PooledBuffer output, int depth)

@@ -50,7 +50,7 @@ internal sealed class AttributesReader(KindDescription kind, SelectionPredicate?
         var reader = new Utf8JsonReader(json, JsonObjectReader.Options);
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
         {
-            throw new ObjectFormatException("it is no object");
+            throw new ObjectFormatException("expected a JSON object");
         }
 
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
@@ -99,7 +99,7 @@ internal sealed class AttributesReader(KindDescription kind, SelectionPredicate?
 
             if (reader.TokenType != JsonTokenType.StartObject)
             {
-                throw new ObjectFormatException("the labels are no object");
+                throw new ObjectFormatException("metadata.labels must be an object");
             }
 
             _pairs.Clear();
