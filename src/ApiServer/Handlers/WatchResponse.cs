@@ -40,7 +40,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        var watcher = new WatchSignal(source.Scope);
+        var watcher = new WatchSignal(source.Scope) { IsRemote = http.Connection.RemotePort > 0 };
         source.Cache.Log.Register(watcher);
         try
         {
@@ -57,6 +57,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         finally
         {
             source.Cache.Log.Unregister(watcher);
+            source.Cacher.Deadlines.Set(watcher, null);
             _frames.Release();
         }
     }
@@ -92,7 +93,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
             if (source.IsIdle && last == long.MaxValue)
             {
-                await watcher.WaitAsync(Math.Min(_bookmarkAt, EndsAt));
+                source.Cacher.Deadlines.Set(watcher, _wantsBookmarks ? Math.Min(_bookmarkAt, EndsAt) : EndsAt);
+                await watcher.WaitAsync();
             }
         }
     }

@@ -132,6 +132,12 @@ internal sealed class WatchSource(
     /// <summary>Reads a piece of the store's history, or finds that nothing happened until the log begins.</summary>
     private async ValueTask<StatusError?> ReadHistoryAsync()
     {
+        if (Cache.Backfill.ReachBack(Position, cacher.Stopping) is { } filling)
+        {
+            await filling.WaitAsync(call.Cancellation);
+            return null;
+        }
+
         var request = new CatchUpRequest(Scope, Position);
         if (await Cache.CatchUp.ReadAsync(request, call.Cancellation, cacher.Stopping) is { } error)
         {

@@ -23,7 +23,7 @@ internal sealed class Cacher : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _applyLock = new();
-    private readonly Queue<(EventLog Log, int Bytes)> _kept = new();
+    private readonly EventWindow _window;
     private readonly RevisionWaiters _waiters;
     private readonly LateObjects _late;
     private readonly CancellationTokenSource _stopping = new();
@@ -32,11 +32,12 @@ internal sealed class Cacher : IAsyncDisposable
     private volatile Dictionary<string, KindCache> _caches;
     private CacheListeners _listeners = new();
     private Task _running = Task.CompletedTask;
-    private long _keptBytes;
     private long _reached;
     private long _writtenBytes;
 
-    public Cacher(ObjectStorage storage, IEnumerable<ServedKind> kinds, TimeProvider time, ILogger logger)
+    /// <param name="windowBytesMax">Memory for events. Watches read older ones from the store's history.</param>
+    public Cacher(
+        ObjectStorage storage, IEnumerable<ServedKind> kinds, long windowBytesMax, TimeProvider time, ILogger logger)
     {
         _storage = storage;
         _time = time;
@@ -44,15 +45,13 @@ internal sealed class Cacher : IAsyncDisposable
         _logger = logger;
         _late =
             new LateObjects(storage, _applyLock, (cache, storeEvent) => _listeners.Apply(cache.Kind, storeEvent), time);
+        _window = new EventWindow(windowBytesMax, () => _caches!.Values.Select(static cache => cache.Log));
         _caches = kinds.GroupBy(kind => ObjectKeys.PrefixOf(kind.Description)).ToDictionary(
             group => group.Key,
-            group => new KindCache(group.First(), storage, default));
+            group => new KindCache(group.First(), storage, _window, default));
     }
 
-    /// <summary>
-    /// Memory for events. Watches that resume before the oldest one read the store's history instead.
-    /// </summary>
-    public required long WindowBytesMax { get; init; }
+    public WatchDeadlines Deadlines { get; } = new();
 
     public FrameCache Frames { get; } = new();
 
@@ -174,8 +173,6 @@ internal sealed class Cacher : IAsyncDisposable
 
         lock (_applyLock)
         {
-            _kept.Clear();
-            _keptBytes = 0;
             foreach (KindCache cache in _caches.Values)
             {
                 cache.Reset(now.Revision);
@@ -193,7 +190,7 @@ internal sealed class Cacher : IAsyncDisposable
     {
         foreach (KindCache cache in _caches.Values)
         {
-            cache.Log.WakeAll();
+            cache.Log.WakeAll(_time);
         }
     }
 
@@ -207,7 +204,7 @@ internal sealed class Cacher : IAsyncDisposable
                 return cache;
             }
 
-            cache = new KindCache(kind, _storage, Reached);
+            cache = new KindCache(kind, _storage, _window, Reached);
             if (!kind.IsWithdrawn)
             {
                 _caches = new(_caches) { [prefix] = cache };
@@ -231,13 +228,13 @@ internal sealed class Cacher : IAsyncDisposable
         foreach (WatchEvent change in batch.Events)
         {
             _writtenBytes += change.Current.Key.Length + change.Current.Value.Length;
-            var storeEvent = new StoreEvent(change);
+            StoreEvent storeEvent = batch.Events.Count > 1 ? StoreEvent.CopyOf(change) : new(change);
             if (FindCache(storeEvent.KeyText) is { } cache)
             {
                 storeEvent = storeEvent.DecryptNow(_storage.Transformer);
                 _late.Take(cache, storeEvent, _stopping.Token);
                 cache.Log.Add(storeEvent);
-                Keep(cache.Log, storeEvent.Bytes);
+                _window.Add(storeEvent.Bytes);
                 if (!byCache.TryGetValue(cache, out List<StoreEvent>? events))
                 {
                     byCache.Add(cache, events = []);
@@ -255,7 +252,7 @@ internal sealed class Cacher : IAsyncDisposable
         Publish(batch.Events.Count == 0 ? batch.Header.Revision : batch.Events[^1].Current.ModRevision);
         foreach (KindCache cache in byCache.Keys)
         {
-            cache.Log.WakeConcerned();
+            cache.Log.WakeConcerned(_time);
         }
     }
 
@@ -263,18 +260,6 @@ internal sealed class Cacher : IAsyncDisposable
     {
         Volatile.Write(ref _reached, Math.Max(_reached, revision.Value));
         _waiters.Release(Reached);
-    }
-
-    private void Keep(EventLog log, int bytes)
-    {
-        _kept.Enqueue((log, bytes));
-        _keptBytes += bytes;
-        while (_keptBytes > WindowBytesMax)
-        {
-            (EventLog oldest, int freed) = _kept.Dequeue();
-            oldest.RemoveFirst();
-            _keptBytes -= freed;
-        }
     }
 
     /// <summary>A prefix has two or three segments: "/registry/pods/", "/registry/services/specs/".</summary>
@@ -302,10 +287,7 @@ internal sealed class Cacher : IAsyncDisposable
         using var timer = new PeriodicTimer(Tick, _time);
         while (await timer.WaitForNextTickAsync(cancellation))
         {
-            foreach (KindCache cache in _caches.Values)
-            {
-                cache.Log.WakeDue(Now);
-            }
+            Deadlines.WakeDue(Now);
         }
     }
 }

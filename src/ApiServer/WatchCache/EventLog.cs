@@ -4,7 +4,6 @@ namespace Keelson.ApiServer.WatchCache;
 /// The latest events of a kind. Each watched scope has a ring with its share of them, so an event costs nothing for the
 /// watches of other scopes, and a watch stays current however many of their events are dropped.
 /// </summary>
-/// <remarks>Only the watch cache adds and removes events; any number of watches read.</remarks>
 internal sealed class EventLog
 {
     private readonly Lock _lock = new();
@@ -22,12 +21,25 @@ internal sealed class EventLog
     /// <summary>The log has every event after this revision, up to the watch cache's.</summary>
     public Revision CompleteAfter => _all.CompleteAfter;
 
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether it begins where memory ran out, rather than where the watch cache began.</summary>
+    public bool HasDropped { get; private set; }
+
     /// <inheritdoc cref="EventRing.Collect"/>
     public Revision? Collect(WatchScope scope, Revision after, Revision reached, List<StoreEvent> into)
     {
         lock (_lock)
         {
-            return _rings.Find(scope)!.Collect(after, reached, into);
+            EventRing ring = _rings.Find(scope)!;
+            if (after < ring.CompleteAfter && after >= CompleteAfter)
+            {
+                var alone = new ScopeMap<EventRing>(_index);
+                alone.Add(scope, ring);
+                ring.Reset(after, [.. _all.After(after).Where(storeEvent => alone.ConcernedBy(storeEvent).Count > 0)]);
+            }
+
+            return ring.Collect(after, reached, into);
         }
     }
 
@@ -35,6 +47,7 @@ internal sealed class EventLog
     {
         lock (_lock)
         {
+            Bytes += storeEvent.Bytes;
             foreach (EventRing ring in _rings.ConcernedBy(storeEvent))
             {
                 ring.Add(storeEvent);
@@ -43,20 +56,37 @@ internal sealed class EventLog
         }
     }
 
-    /// <inheritdoc cref="EventRing.RemoveFirst"/>
-    public void RemoveFirst()
+    /// <summary>Puts the events of an earlier log before its own, if it still begins where that one ends.</summary>
+    public void Prepend(EventLog earlier, Revision end)
     {
         lock (_lock)
         {
-            _rings.ConcernedBy(_all[0]).ForEach(static ring => ring.RemoveFirst());
+            if (!HasDropped && CompleteAfter == end)
+            {
+                _all.Reset(earlier.CompleteAfter, [.. earlier._all.After(default), .. _all.After(default)]);
+                (Bytes, HasDropped) = (Bytes + earlier.Bytes, earlier.HasDropped);
+            }
         }
     }
 
-    /// <inheritdoc cref="EventRing.Reset"/>
+    /// <summary>Drops the oldest events, until that has freed this much.</summary>
+    public void Drop(long bytes)
+    {
+        lock (_lock)
+        {
+            for (long left = Bytes - bytes; Bytes > left && _all.Count > 0;)
+            {
+                DropFirst(_all[0]);
+            }
+        }
+    }
+
+    /// <summary>Drops all events, because some after them were missed.</summary>
     public void Reset(Revision completeAfter)
     {
         lock (_lock)
         {
+            (Bytes, HasDropped) = (0, false);
             foreach (EventRing ring in _rings.Values)
             {
                 ring.Reset(completeAfter);
@@ -78,8 +108,7 @@ internal sealed class EventLog
         lock (_lock)
         {
             EventRing ring = _rings.Find(watcher.Scope)!;
-            ring.Watchers.Remove(watcher);
-            if (ring.Watchers.Count == 0 && ring != _all)
+            if (ring.Watchers.Remove(watcher) == 0 && ring != _all)
             {
                 _rings.Remove(watcher.Scope);
             }
@@ -87,35 +116,36 @@ internal sealed class EventLog
     }
 
     /// <summary>Wakes the watchers of the events that were added since the last call.</summary>
-    public void WakeConcerned()
+    public void WakeConcerned(TimeProvider time)
     {
         lock (_lock)
         {
-            ForEach(_changed, static watcher => watcher.Wake());
+            foreach (EventRing ring in _changed)
+            {
+                ring.Watchers.Wake(time);
+            }
+
             _changed.Clear();
         }
     }
 
-    /// <summary>Wakes the watchers whose deadline has passed.</summary>
-    public void WakeDue(long now) => ForEach(_rings.Values, watcher => watcher.WakeIfDue(now));
-
-    public void WakeAll() => ForEach(_rings.Values, static watcher => watcher.Wake());
-
-    private EventRing AddRing(WatchScope scope)
+    public void WakeAll(TimeProvider time)
     {
-        var ring = new EventRing(CompleteAfter);
-        var alone = new ScopeMap<EventRing>(_index);
-        alone.Add(scope, ring);
-        for (int index = 0; index < _all.Count; index++)
+        lock (_lock)
         {
-            if (alone.ConcernedBy(_all[index]).Count > 0)
+            foreach (EventRing ring in _rings.Values)
             {
-                ring.Add(_all[index]);
+                ring.Watchers.Wake(time);
             }
         }
+    }
 
+    /// <summary>It gets the earlier events only as far back as a watch asks for them.</summary>
+    private EventRing AddRing(WatchScope scope)
+    {
+        var ring = new EventRing(_all.Count > 0 ? _all[_all.Count - 1].Revision : CompleteAfter);
         _rings.Add(scope, ring);
-        // The watch cache may not have published the last of these events yet.
+        // The watch cache may not have published the last of those events yet.
         if (_changed.Count > 0)
         {
             _changed.Add(ring);
@@ -124,16 +154,14 @@ internal sealed class EventLog
         return ring;
     }
 
-    private void ForEach(IEnumerable<EventRing> rings, Action<WatchSignal> action)
+    private void DropFirst(StoreEvent first)
     {
-        lock (_lock)
+        (Bytes, HasDropped) = (Bytes - first.Bytes, true);
+        foreach (EventRing ring in _rings.ConcernedBy(first))
         {
-            foreach (EventRing ring in rings)
+            if (ring.Count > 0 && ring[0] == first)
             {
-                foreach (WatchSignal watcher in ring.Watchers)
-                {
-                    action(watcher);
-                }
+                ring.RemoveFirst();
             }
         }
     }

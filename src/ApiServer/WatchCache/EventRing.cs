@@ -15,7 +15,7 @@ internal sealed class EventRing(Revision completeAfter)
     /// <summary>The ring has every event of its scope after this revision, up to the watch cache's.</summary>
     public Revision CompleteAfter { get; private set; } = completeAfter;
 
-    public HashSet<WatchSignal> Watchers { get; } = [];
+    public WatcherSet Watchers { get; } = new();
 
     public int Count => (int)(_next - _first);
 
@@ -58,6 +58,14 @@ internal sealed class EventRing(Revision completeAfter)
         return last > reached ? last : reached;
     }
 
+    public IEnumerable<StoreEvent> After(Revision revision)
+    {
+        for (long index = FindAfter(revision); index < _next; index++)
+        {
+            yield return At(index);
+        }
+    }
+
     public void Add(StoreEvent storeEvent)
     {
         if (Count == _ring.Length)
@@ -80,11 +88,15 @@ internal sealed class EventRing(Revision completeAfter)
         }
     }
 
-    /// <summary>Drops all events, because some after them were missed.</summary>
-    public void Reset(Revision revision)
+    /// <summary>Replaces its events by all those after a revision.</summary>
+    public void Reset(Revision revision, params ReadOnlySpan<StoreEvent> events)
     {
         Array.Clear(_ring);
         (_first, CompleteAfter) = (_next, revision);
+        foreach (StoreEvent storeEvent in events)
+        {
+            Add(storeEvent);
+        }
     }
 
     private ref StoreEvent At(long index) => ref _ring[index & (_ring.Length - 1)];

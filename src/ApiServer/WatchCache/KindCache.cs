@@ -6,12 +6,13 @@ namespace Keelson.ApiServer.WatchCache;
 /// <summary>The watch cache's data for the objects below one prefix.</summary>
 internal sealed class KindCache
 {
-    public KindCache(ServedKind kind, ObjectStorage storage, Revision completeAfter)
+    public KindCache(ServedKind kind, ObjectStorage storage, EventWindow window, Revision completeAfter)
     {
         Kind = kind;
         Index = new SelectorIndex(kind, storage);
         Log = new EventLog(Index, completeAfter);
         CatchUp = new WatchCatchUp(storage, Index, Log);
+        Backfill = new LogBackfill(storage, Index, Log, window);
     }
 
     /// <summary>One of the served kinds whose objects these are.</summary>
@@ -20,6 +21,8 @@ internal sealed class KindCache
     public SelectorIndex Index { get; }
 
     public EventLog Log { get; }
+
+    public LogBackfill Backfill { get; }
 
     public WatchCatchUp CatchUp { get; }
 

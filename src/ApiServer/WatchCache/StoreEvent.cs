@@ -51,6 +51,15 @@ internal sealed class StoreEvent
     public int Bytes =>
         _change.Current.Value.Length + (_change.Previous?.Value.Length ?? 0) + _change.Current.Key.Length;
 
+    /// <summary>With bytes of its own: those of a batch would keep the whole batch in memory.</summary>
+    public static StoreEvent CopyOf(WatchEvent change)
+    {
+        byte[] key = change.Current.Key.ToArray();
+        StoredValue Copy(StoredValue stored) => stored with { Key = key, Value = stored.Value.ToArray() };
+        return new(
+            new WatchEvent(change.IsDelete, Copy(change.Current), change.Previous is { } old ? Copy(old) : null));
+    }
+
     /// <summary>
     /// The object after the change; for a deletion its last state. The version is the event's revision.
     /// </summary>

@@ -11,9 +11,14 @@ internal sealed class WatchSignal(WatchScope scope) : IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _source = new() { RunContinuationsAsynchronously = true };
     private bool _isWaiting;
     private bool _isWoken;
-    private long _due = long.MaxValue;
 
     public WatchScope Scope => scope;
+
+    /// <summary>Whether its events are sent over a network connection.</summary>
+    public bool IsRemote { get; init; }
+
+    /// <summary>Belongs to <see cref="WatchDeadlines"/>.</summary>
+    public long? Due { get; set; }
 
     public void Wake()
     {
@@ -31,21 +36,9 @@ internal sealed class WatchSignal(WatchScope scope) : IValueTaskSource
         _source.SetResult(true);
     }
 
-    public void WakeIfDue(long now)
+    /// <summary>Completes on the next wake-up, or at once if there was one since the last wait.</summary>
+    public ValueTask WaitAsync()
     {
-        if (now >= Volatile.Read(ref _due))
-        {
-            Wake();
-        }
-    }
-
-    /// <summary>
-    /// Completes on the next wake-up, or at once if there was one since the last wait; also at the deadline.
-    /// </summary>
-    /// <param name="due">The deadline, in the watch cache's milliseconds.</param>
-    public ValueTask WaitAsync(long due)
-    {
-        Volatile.Write(ref _due, due);
         lock (_lock)
         {
             if (_isWoken)

@@ -107,10 +107,7 @@ public sealed class HistoryCompactorTests
     {
         var storage = new ObjectStorage(_server.Store, TimeProvider.System);
         ServedKinds kinds = KindTable.Create(_time);
-        await using var cacher = new Cacher(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
-        {
-            WindowBytesMax = 0,
-        };
+        await using var cacher = new Cacher(storage, kinds.All, 0, TimeProvider.System, NullLogger.Instance);
         cacher.Start();
         await cacher.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
         HistoryCompactor compactor = Create(() => cacher.WrittenBytes);

@@ -33,10 +33,7 @@ public sealed class CacheListenerTests
         var storage = new ObjectStorage(store, TimeProvider.System);
         ServedKinds kinds = KindTable.Create(TimeProvider.System);
         _rbac = new RbacCache(storage, kinds, TimeProvider.System, NullLogger.Instance);
-        _cacher = new Cacher(storage, kinds.All, TimeProvider.System, NullLogger.Instance)
-        {
-            WindowBytesMax = 1 << 20,
-        };
+        _cacher = new Cacher(storage, kinds.All, 1 << 20, TimeProvider.System, NullLogger.Instance);
         _cacher.Start(_rbac);
         await _cacher.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
     }
@@ -112,7 +109,7 @@ public sealed class CacheListenerTests
         EventLog log = _cacher.CacheOf(_server.Kinds.Current.Find("", "v1", "pods")!).Log;
         var watch = new WatchSignal(new WatchScope("/registry/pods/"));
         log.Register(watch);
-        Task woken = watch.WaitAsync(long.MaxValue).AsTask();
+        Task woken = watch.WaitAsync().AsTask();
         _store.Interrupt(EtcdErrors.Compacted);
         Assert.That(async () => await woken.WaitAsync(TestTimeout), Throws.Nothing);
     }

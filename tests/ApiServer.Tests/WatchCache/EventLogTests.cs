@@ -58,7 +58,7 @@ public sealed class EventLogTests
     public void Collect_BehindWhatIsKept_IsRefused()
     {
         EventLog log = Fill([11, 12]);
-        log.RemoveFirst();
+        log.Drop(1);
         Assert.That(log.Collect(All, Begin, new Revision(12), []), Is.Null);
         Assert.That(log.Collect(All, new Revision(11), new Revision(12), []), Is.EqualTo(new Revision(12)));
     }
@@ -76,12 +76,12 @@ public sealed class EventLogTests
         ];
         Array.ForEach(watchers, log.Register);
         log.Add(CreateEvent(11));
-        log.WakeConcerned();
-        log.RemoveFirst();
+        log.WakeConcerned(TimeProvider.System);
+        log.Drop(1);
 
         string[] concerned = ["n11", "/registry/pods/n/p11"];
         Assert.That(
-            from watcher in watchers where watcher.WaitAsync(0).AsTask().IsCompleted select watcher.Scope.Value,
+            from watcher in watchers where watcher.WaitAsync().AsTask().IsCompleted select watcher.Scope.Value,
             Is.EqualTo(concerned));
         Assert.That(
             from watcher in watchers
@@ -96,8 +96,18 @@ public sealed class EventLogTests
         EventLog log = Fill([11]);
         var watcher = new WatchSignal(new WatchScope("n11", IsNode: true));
         log.Register(watcher);
-        log.WakeConcerned();
-        Assert.That(watcher.WaitAsync(0).AsTask().IsCompleted, Is.True);
+        log.WakeConcerned(TimeProvider.System);
+        Assert.That(watcher.WaitAsync().AsTask().IsCompleted, Is.True);
+    }
+
+    [Test]
+    public void Window_ThatIsFull_TakesFromTheLargestLog()
+    {
+        EventLog[] logs = [Fill([11]), Fill([12, 13, 14, 15, 16])];
+
+        new EventWindow(4 * ValueBytes, () => logs).Add(logs.Sum(static log => log.Bytes));
+
+        Assert.That(logs.Select(static log => log.CompleteAfter.Value), Is.EqualTo([10, 14]));
     }
 
     private static EventLog Fill(IEnumerable<long> revisions)

@@ -75,6 +75,7 @@ public sealed class ScopedWatchTests
         var cache = new KindCache(
             server.Kinds.Current.Find(Pod.Definition),
             new ObjectStorage(store, TimeProvider.System),
+            new EventWindow(0, static () => []),
             new Revision(pods.Changes[^1].Revision));
         CatchUpRequest[] Requests(Revision after, int count) =>
             [.. Enumerable.Range(0, count).Select(node => new CatchUpRequest(new($"n{node}", IsNode: true), after))];
@@ -91,6 +92,39 @@ public sealed class ScopedWatchTests
         Assert.That((await all[1].Done)?.Reason, Is.EqualTo("Expired"));
         Assert.That(await Task.WhenAll(all[2..].Select(static request => request.Done)), Is.All.Null);
         Assert.That(all[2..].Select(static request => request.Position), Is.All.EqualTo(compacted));
+    }
+
+    [Test]
+    public async Task History_BeforeARestart_IsReadIntoTheLog_AsFarAsItFits([Values] bool fits)
+    {
+        await using TestApiServer server = await TestApiServer.StartAsync();
+        var pods = new RandomPods(server.Store, seed: 1);
+        await pods.ChangeAsync(30);
+        Revision[] at = [.. pods.Changes.Select(static change => new Revision(change.Revision))];
+        var cache = new KindCache(
+            server.Kinds.Current.Find(Pod.Definition),
+            new ObjectStorage(server.Store, TimeProvider.System),
+            new EventWindow(fits ? 1 << 20 : 100_000, static () => []),
+            at[25]);
+        var node = new WatchSignal(new("n1", IsNode: true));
+        cache.Log.Register(node);
+
+        await cache.Backfill.ReachBack(at[22], default)!.WaitAsync(TestTimeout);
+        await cache.Backfill.ReachBack(at[1], default)!.WaitAsync(TestTimeout);
+
+        Revision first = cache.Log.CompleteAfter;
+        Assert.That(first, fits ? Is.EqualTo(at[1]) : Is.InRange(at[2], at[21]));
+        Assert.That(cache.Log.HasDropped, Is.EqualTo(!fits));
+        List<StoreEvent> seen = [];
+        for (Revision position = first; position < at[25];)
+        {
+            position = cache.Log.Collect(node.Scope, position, at[25], seen)!.Value;
+        }
+
+        Assert.That(
+            seen.Select(static happened => happened.Revision.Value),
+            Is.Not.Empty.And.EqualTo(pods.EventsOf(Queries[6], first.Value).Select(static change => change.Revision)
+                .TakeWhile(revision => revision <= at[25].Value)));
     }
 
     private static async Task<Stream> WatchAsync(TestApiServer server, Query query, long after, bool isProtobuf)

@@ -9,7 +9,7 @@ public sealed class UptimeTests
     [Test]
     public async Task Now_AfterALongUptime_IsInMilliseconds([Values(107, 3650)] int days)
     {
-        await using var cacher = new Cacher(null!, [], new Uptime(days), NullLogger.Instance) { WindowBytesMax = 0 };
+        await using var cacher = new Cacher(null!, [], 0, new Uptime(days), NullLogger.Instance);
         Assert.That(cacher.Now, Is.EqualTo(days * TimeSpan.MillisecondsPerDay).Within(1));
     }
 

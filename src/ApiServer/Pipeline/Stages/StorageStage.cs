@@ -20,7 +20,7 @@ internal sealed class StorageStage
         Kinds = new KindCatalog(BuiltIn);
         Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
         Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
-        Cacher = new Cacher(Objects, BuiltIn.All, time, logger) { WindowBytesMax = options.EventWindowBytes };
+        Cacher = new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger);
         Kinds.Withdrawn += Cacher.Keep;
         Counts = new ObjectCounts(context.Meter, Objects, Kinds);
         Compactor = new HistoryCompactor(store, time, logger)

@@ -1,0 +1,89 @@
+using System.Text;
+using Keelson.ApiServer.Storage;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.WatchCache;
+
+/// <summary>
+/// Extends a log into the time before the watch cache began. After a restart, every watch resumes from there, and they
+/// come over a minute or more; the history is read for the first few and kept for all the others.
+/// </summary>
+internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, EventLog log, EventWindow window)
+{
+    /// <summary>No event may come to show that a pass has reached the log.</summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _lock = new();
+    private Task _reading = Task.CompletedTask;
+
+    /// <summary>The history after this revision and after earlier ones could not be read.</summary>
+    private long _failedAt;
+
+    /// <summary>After the task, the watch tries the log again. Null if the log will never reach back so far.</summary>
+    /// <param name="stopping">Of the server: a pass outlives the watch that began it.</param>
+    public Task? ReachBack(Revision after, CancellationToken stopping)
+    {
+        lock (_lock)
+        {
+            return log.HasDropped || after.Value <= Volatile.Read(ref _failedAt) ? null
+                : _reading.IsCompleted ? _reading = ReadAsync(after, log.CompleteAfter, stopping)
+                : _reading;
+        }
+    }
+
+    private async Task ReadAsync(Revision after, Revision end, CancellationToken stopping)
+    {
+        // The caller holds the lock, so continue outside it.
+        await Task.Yield();
+        if (after < end && await TryPrependAsync(after, end, stopping) is { } failedAt)
+        {
+            Volatile.Write(ref _failedAt, Math.Max(after.Value, failedAt));
+        }
+    }
+
+    /// <returns>Null on success; else a revision after which the history is known to be incomplete, or 0.</returns>
+    private async Task<long?> TryPrependAsync(Revision after, Revision end, CancellationToken stopping)
+    {
+        var earlier = new EventLog(index, after);
+        bool isCreated = false;
+        await foreach (WatchReply batch in
+            storage.WatchAsync(Encoding.UTF8.GetBytes(index.Prefix), after, ProgressInterval, stopping))
+        {
+            if (batch.End is not null || !TryAdd(earlier, batch, end))
+            {
+                // The events of the compacted revision itself are still there.
+                return Math.Max(0, batch.CompactRevision.Value - 2);
+            }
+
+            // The first reply only confirms the watch. Later ones without events report its progress.
+            Revision reached = batch.Events is [.., var last] ? last.Current.ModRevision : batch.Header.Revision;
+            if ((isCreated || batch.Events.Count > 0) && reached >= end)
+            {
+                log.Prepend(earlier, end);
+                window.Add(earlier.Bytes);
+                return null;
+            }
+
+            isCreated = true;
+        }
+
+        return 0;
+    }
+
+    private bool TryAdd(EventLog earlier, WatchReply batch, Revision end)
+    {
+        foreach (WatchEvent change in batch.Events.TakeWhile(change => change.Current.ModRevision <= end))
+        {
+            StoreEvent storeEvent = StoreEvent.CopyOf(change).DecryptNow(storage.Transformer);
+            if (storeEvent.LacksPrevious)
+            {
+                return false;
+            }
+
+            earlier.Add(storeEvent);
+        }
+
+        earlier.Drop(earlier.Bytes - (window.BytesMax / 2));
+        return true;
+    }
+}
