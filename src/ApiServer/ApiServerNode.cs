@@ -136,6 +136,7 @@ public sealed class ApiServerNode : IAsyncDisposable
         ServerCertificateContext = serving,
         // Certificates are optional: clients without one are anonymous. They are verified for each request.
         ClientCertificateRequired = true,
+        CertificateChainPolicy = ChainPolicies.Unverified(),
         RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is null or X509Certificate2,
     };
 }

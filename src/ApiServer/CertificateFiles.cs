@@ -141,6 +141,7 @@ public sealed class CertificateFiles : IDisposable
         {
             ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
+            CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
                 && StoreClients.HasSigned(presented, Authority.ClientAuthentication, Now),
         };
@@ -167,6 +168,7 @@ public sealed class CertificateFiles : IDisposable
         {
             ServerCertificateContext = serving.Context,
             ClientCertificateRequired = true,
+            CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
                 && NodeClients.HasSigned(presented, Authority.ClientAuthentication, Now),
         };
@@ -192,6 +194,7 @@ public sealed class CertificateFiles : IDisposable
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 CustomTrustStore = { Servers.Certificate },
                 RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
             },
         };
     }

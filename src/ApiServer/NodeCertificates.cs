@@ -72,6 +72,7 @@ public sealed class NodeCertificates : IDisposable
     {
         ServerCertificateContext = _own(),
         ClientCertificateRequired = true,
+        CertificateChainPolicy = ChainPolicies.Unverified(),
         RemoteCertificateValidationCallback = static (_, presented, _, _) => presented is null or X509Certificate2,
     };
 

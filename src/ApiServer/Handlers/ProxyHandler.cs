@@ -4,6 +4,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.ApiServer.Transport;
+using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Objects.CoreV1;
 using Microsoft.AspNetCore.Http;
 
@@ -25,6 +26,7 @@ internal sealed class ProxyHandler(
     private readonly HttpMessageInvoker _client = Dialer.CreateClient(
         new SslClientAuthenticationOptions
         {
+            CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null,
         },
         connect: connect);

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Keelson.Client.Connections;
 using Keelson.NodeAgent.Values;
+using Keelson.Rpc.Certificates;
 
 namespace Keelson.NodeAgent.Probes;
 
@@ -25,7 +26,12 @@ internal sealed class HttpGet : IDisposable
         MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
         // Each probe connects anew: that the server accepts connections is part of the check.
         PooledConnectionLifetime = TimeSpan.Zero,
-        SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
+        SslOptions =
+        {
+            // By default, .NET would download from the URLs that the pod's certificate names.
+            CertificateChainPolicy = new CertificateTrust([]).CreatePolicy(),
+            RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+        },
     });
 
     public async Task<ProbeAnswer> ProbeAsync(ProbeTarget target, HTTPGetAction get, CancellationToken cancellation)

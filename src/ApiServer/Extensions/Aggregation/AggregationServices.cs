@@ -26,6 +26,7 @@ internal sealed record AggregationServices(
         var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ClientSelector() };
         if (spec.InsecureSkipTLSVerify)
         {
+            tls.CertificateChainPolicy = ChainPolicies.Unverified();
             tls.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
         }
 
