@@ -15,6 +15,9 @@ namespace Keelson.Rpc.Server;
 /// </summary>
 internal static class TlsConnection
 {
+    /// <summary>One for all servers of the process, as the thread pool is.</summary>
+    private static readonly HandshakeQueue Handshakes = new(16 * Environment.ProcessorCount);
+
     public static async Task RunAsync(
         ConnectionContext connection,
         Func<SslServerAuthenticationOptions> tls,
@@ -56,6 +59,6 @@ internal static class TlsConnection
     {
         options.ApplicationProtocols ??= [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
         using var timeout = new CancellationTokenSource(timeLimit);
-        await stream.AuthenticateAsServerAsync(options, timeout.Token);
+        await Handshakes.RunAsync(() => stream.AuthenticateAsServerAsync(options, timeout.Token), timeout.Token);
     }
 }
