@@ -127,7 +127,7 @@ bench-api: ## Measure the cost of API requests
 
 bench-scale: ## Measure a whole control plane under many nodes and pods
 ## NODES=100,1000 PODS=3000 MODE=kubelet,agent KUBERNETES=folder
-## IDLE=20 STEADY=20 CHURN=0 RESTART=1 DEADLINE=1800
+## IDLE=20 STEADY=20 CHURN=0 MASTERS=1 RESTART=1 DEADLINE=1800
 ## SERVER=path RESULTS=folder
 	@eng/bench-scale.sh
 

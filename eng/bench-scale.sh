@@ -10,11 +10,12 @@ arguments=()
 for name in NODES MODE; do
     [ -z "${!name:-}" ] || { IFS=', ' read -ra values <<<"${!name}" && arguments+=("--${name,,}" "${values[@]}"); }
 done
-for name in PODS IDLE STEADY CHURN DEADLINE SERVER KUBERNETES RESULTS; do
+for name in MASTERS PODS IDLE STEADY CHURN DEADLINE SERVER KUBERNETES RESULTS; do
     [ -z "${!name:-}" ] || arguments+=("--${name,,}" "${!name}")
 done
 [ "${RESTART:-0}" = 0 ] || arguments+=(--restart)
 
 # Each node has two connections.
 ulimit -n "$(ulimit -Hn)"
+export OPENSSL_CONF=$PWD/bench/Scale/openssl.cnf
 exec dotnet "$(output_folder Keelson.Bench.Scale)/Keelson.Bench.Scale.dll" "${arguments[@]}" "$@"

@@ -27,7 +27,10 @@ internal static class ScaleCommand
     private static readonly Option<int> Idle = Flag("--idle", Defaults.IdleSeconds, "seconds without pods");
     private static readonly Option<int> Steady = Flag("--steady", Defaults.SteadySeconds, "seconds with all pods");
     private static readonly Option<int> Churn = Flag("--churn", 0, "pod deletions plus creations in each of those");
-    private static readonly Option<bool> Restart = Flag("--restart", false, "then kill and restart the control plane");
+    private static readonly Option<int> Masters = Flag("--masters", Defaults.Masters, "Keelson's masters");
+    private static readonly Option<bool> Restart =
+        Flag("--restart", false, "then kill and restart the control plane, or kill the leader of several masters");
+
     private static readonly Option<int> Deadline = Flag("--deadline", Defaults.DeadlineSeconds, "seconds for each run");
     private static readonly Option<string> Server = Flag("--server", "out/keelson/keelson", "the program to measure");
     private static readonly Option<string?> Kubernetes =
@@ -44,7 +47,7 @@ internal static class ScaleCommand
         RootCommand root = new("scale: what many nodes and pods cost a whole control plane")
         {
             Nodes, Pods, Modes, ServiceEvery, ConfigEvery, Idle, Steady, Churn, Restart, Deadline, Server, Kubernetes,
-            DataRoot, Results, PerfFile, PerfPhase,
+            Masters, DataRoot, Results, PerfFile, PerfPhase,
         };
         root.SetAction(static (line, _) => RunAsync(line));
         return root;
@@ -92,6 +95,7 @@ internal static class ScaleCommand
         select new ScaleOptions
         {
             Mode = mode,
+            Masters = line.GetValue(Masters),
             Nodes = nodes,
             Pods = line.GetValue(Pods),
             ServiceEvery = line.GetValue(ServiceEvery),
@@ -108,8 +112,9 @@ internal static class ScaleCommand
     private static IEnumerable<(string Name, Func<ControlPlane> Create)> ServersOf(ParseResult line)
     {
         string root = line.GetRequiredValue(DataRoot);
-        yield return ("keelson", () => ControlPlane.OfKeelson(Path.GetFullPath(line.GetRequiredValue(Server)), root));
-        if (line.GetValue(Kubernetes) is { } folder)
+        KeelsonMasters keelson = new(Path.GetFullPath(line.GetRequiredValue(Server)), root);
+        yield return ("keelson", () => keelson.Create(line.GetValue(Masters)));
+        if (line.GetValue(Kubernetes) is { } folder && line.GetValue(Masters) == 1)
         {
             yield return ("kubernetes", new KubernetesPrograms(folder, root).Create);
         }
@@ -129,6 +134,7 @@ internal static class ScaleCommand
         { Nodes: < 1 or > ControlPlane.NodesMax } => $"expected 1 to {ControlPlane.NodesMax} nodes, not {load.Nodes}",
         _ when load.Pods < 1 || load.Pods > load.Nodes * PodsPerNodeMax =>
             $"expected 1 to {load.Nodes * PodsPerNodeMax} pods for {load.Nodes} nodes, not {load.Pods}",
+        { Masters: not (1 or 3 or 5) } => $"expected 1, 3 or 5 masters, not {load.Masters}",
         { Churn: < 0 } or { IdleSeconds: < 0 } or { SteadySeconds: < 0 } =>
             "--churn, --idle and --steady cannot be negative",
         _ when load.DeadlineSeconds <= (long)load.IdleSeconds + load.SteadySeconds =>

@@ -22,11 +22,11 @@ public sealed class ScaleRunTests
         ? named
         : Path.Combine(AppContext.BaseDirectory, "keelson.dll");
 
-    [TestCase("kubelet")]
-    [TestCase("agent")]
-    public async Task Run_WithChurnAndRestart_StartsEveryPod(string mode)
+    [TestCase("kubelet", 1)]
+    [TestCase("agent", 3)]
+    public async Task Run_WithChurnAndRestart_StartsEveryPod(string mode, int masters)
     {
-        RunResult run = await MeasureAsync(Small with { Mode = mode, Restart = true });
+        RunResult run = await MeasureAsync(Small with { Mode = mode, Masters = masters, Restart = true });
 
         Assert.That(run.Error, Is.Null);
         Assert.That(
@@ -47,5 +47,8 @@ public sealed class ScaleRunTests
     }
 
     private static Task<RunResult> MeasureAsync(ScaleOptions options) => ScaleRun.MeasureAsync(
-        "keelson", static () => ControlPlane.OfKeelson(Server, Path.GetTempPath()), options, TestContext.Out.WriteLine);
+        "keelson",
+        () => new KeelsonMasters(Server, Path.GetTempPath()).Create(options.Masters),
+        options,
+        TestContext.Out.WriteLine);
 }

@@ -1,4 +1,4 @@
-using System.Net;
+using System.Text;
 using Keelson.Bench.Scale.Clients;
 using Keelson.Bench.Scale.Wire;
 
@@ -33,7 +33,7 @@ public sealed class WatchLoopTests
     private static async Task ExpectAsync((int Code, string Body)[] responses, string[] queries)
     {
         using ScriptedServer server = new(responses);
-        using ApiSession session = new(new(IPAddress.Loopback, 1), server, new Traffic()) { Format = WireFormat.Json };
+        using ApiSession session = new(server, WireFormat.Json, new Traffic());
 
         await Assert.ThatAsync(
             () => new WatchLoop(session, "/api/v1/pods").RunAsync(CancellationToken.None),
@@ -42,16 +42,29 @@ public sealed class WatchLoopTests
     }
 
     /// <summary>After its script it responds with 400, which ends the loop.</summary>
-    private sealed class ScriptedServer((int Code, string Body)[] responses) : HttpMessageHandler
+    private sealed class ScriptedServer((int Code, string Body)[] responses) : IExchanger
     {
         public List<string> Queries { get; } = [];
 
-        protected override Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken)
+        public void Send(Exchange exchange)
         {
-            (int code, string body) = Queries.Count < responses.Length ? responses[Queries.Count] : (400, "");
-            Queries.Add(request.RequestUri!.Query[1..].Split("&timeoutSeconds")[0]);
-            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)code) { Content = new StringContent(body) });
+            (exchange.Code, string body) = Queries.Count < responses.Length ? responses[Queries.Count] : (400, "");
+            Queries.Add(exchange.Path.Split('?')[1].Split("&timeoutSeconds")[0]);
+            foreach (char[] part in body.Chunk(7))
+            {
+                Encoding.UTF8.GetBytes(part, exchange.Body);
+                exchange.Progress?.Invoke(exchange);
+            }
+
+            exchange.End();
+        }
+
+        public void Cancel(Exchange exchange)
+        {
+        }
+
+        public void Dispose()
+        {
         }
     }
 }

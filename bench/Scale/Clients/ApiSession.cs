@@ -1,9 +1,5 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Http.Headers;
-using System.Net.Security;
 using System.Text;
-using Keelson.Base.Codec;
 using Keelson.Bench.Scale.Wire;
 using Keelson.Objects;
 using Keelson.Objects.MetaV1;
@@ -11,36 +7,13 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Bench.Scale.Clients;
 
 /// <summary>One program's HTTP/2 connection to the API server.</summary>
-internal sealed class ApiSession(IPEndPoint server, HttpMessageHandler handler, Traffic traffic) : IDisposable
+internal sealed class ApiSession(IExchanger connection, WireFormat format, Traffic traffic) : IDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly string _origin = $"https://{server}";
-    private readonly HttpMessageInvoker _http = new(handler);
-
-    public ApiSession(IPEndPoint server, SslClientAuthenticationOptions tls, Traffic traffic)
-        : this(server, CreateHandler(tls), traffic)
-    {
-    }
-
-    public WireFormat Format { get; init; } = WireFormat.Protobuf;
-
-    public string UserAgent { get; init; } = "bench-scale";
-
-    public string? ImpersonatedUser { get; init; }
+    public WireFormat Format => format;
 
     public Traffic Traffic => traffic;
-
-    /// <summary>
-    /// Includes 403, because the node authorizer may learn of a pod later than its node does. A request that the server
-    /// finds invalid ends the run.
-    /// </summary>
-    public static bool IsTransient(Exception error) => error switch
-    {
-        HttpRequestException { StatusCode: { } code } => (int)code is 403 or 410 or 429 or >= 500,
-        _ => error is HttpRequestException or IOException or OperationCanceledException,
-    };
 
     /// <returns>Null if it does not exist.</returns>
     public async Task<T?> GetAsync<T>(string path, CancellationToken stop)
@@ -59,28 +32,21 @@ internal sealed class ApiSession(IPEndPoint server, HttpMessageHandler handler, 
     /// <returns>The response's body; null for 404 and 409.</returns>
     public async Task<byte[]?> CallAsync(HttpMethod method, string path, byte[]? body, CancellationToken stop)
     {
+        string type = method == HttpMethod.Patch ? "application/strategic-merge-patch+json" : Format.MediaType;
         while (true)
         {
             long began = Stopwatch.GetTimestamp();
-            try
+            Exchange call = new(method, path) { Content = body is null ? null : (type, body) };
+            await SendAsync(call, stop);
+            traffic.Calls.RecordSince(began);
+            if (call.IsSuccess || call.Code is 404 or 409)
             {
-                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                timeout.CancelAfter(CallTimeout);
-                using HttpResponseMessage response = await SendAsync(method, path, body, timeout.Token);
-                byte[] content = await response.Content.ReadAsByteArrayAsync(timeout.Token);
-                return response.IsSuccessStatusCode ? content
-                    : response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict ? null
-                    : throw ErrorOf(response, content);
-            }
-            catch (Exception error) when (IsTransient(error) && !stop.IsCancellationRequested)
-            {
-                traffic.RecordError(path, error);
-            }
-            finally
-            {
-                traffic.Calls.RecordSince(began);
+                byte[]? content = call.IsSuccess ? call.Body.Written.ToArray() : null;
+                call.Body.Release();
+                return content;
             }
 
+            RecordFailure(call, stop);
             await Task.Delay(RetryDelay * (0.5 + Random.Shared.NextDouble()), stop);
         }
     }
@@ -88,96 +54,71 @@ internal sealed class ApiSession(IPEndPoint server, HttpMessageHandler handler, 
     /// <summary>Reads all pages of a list, in one attempt.</summary>
     /// <param name="query">A path with a query.</param>
     /// <param name="version">The least resource version; null for the newest.</param>
-    /// <returns>The list's resource version.</returns>
-    public async Task<long> ListAsync(
+    /// <returns>The list's resource version, which is null after a transient error, and the last status code.</returns>
+    public async Task<(long? Version, int Code)> ListAsync(
         string query, long? version, Action<ReadOnlySpan<byte>>? each, CancellationToken stop)
     {
         long began = Stopwatch.GetTimestamp();
         string position = version is null ? "" : $"&resourceVersion={version}";
-        PooledBuffer page = new();
-        try
+        while (true)
         {
-            while (true)
+            Exchange page = new(HttpMethod.Get, query + position);
+            await SendAsync(page, stop);
+            if (!page.IsSuccess)
             {
-                using HttpResponseMessage response = await OpenAsync(query + position, stop);
-                Stream body = await response.Content.ReadAsStreamAsync(stop);
-                page.Clear();
-                while (await body.ReadAsync(page.GetMemory(4096), stop) is > 0 and int count)
-                {
-                    page.Advance(count);
-                }
-
-                (long listed, string next) = Format.ReadList(page.Written, each);
-                if (next.Length == 0)
-                {
-                    return listed;
-                }
-
-                position = $"&continue={Uri.EscapeDataString(next)}";
+                traffic.Lists.RecordSince(began);
+                RecordFailure(page, stop);
+                return (null, page.Code);
             }
-        }
-        finally
-        {
-            page.Release();
-            traffic.Lists.RecordSince(began);
-        }
-    }
 
-    /// <summary>A successful response to a GET, whose body is still to be read.</summary>
-    public async Task<HttpResponseMessage> OpenAsync(string path, CancellationToken stop)
-    {
-        HttpResponseMessage response = await SendAsync(HttpMethod.Get, path, null, stop);
-        if (response.IsSuccessStatusCode)
-        {
-            return response;
-        }
+            (long listed, string next) = Format.ReadList(page.Body.Written, each);
+            page.Body.Release();
+            if (next.Length == 0)
+            {
+                traffic.Lists.RecordSince(began);
+                return (listed, page.Code);
+            }
 
-        using (response)
-        {
-            throw ErrorOf(response, await response.Content.ReadAsByteArrayAsync(stop));
+            position = $"&continue={Uri.EscapeDataString(next)}";
         }
     }
 
-    public void Dispose() => _http.Dispose();
-
-    private static SocketsHttpHandler CreateHandler(SslClientAuthenticationOptions tls) => new()
+    /// <summary>Returns when the exchange has ended, however it did.</summary>
+    public async Task SendAsync(Exchange exchange, CancellationToken stop)
     {
-        SslOptions = tls,
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-        ActivityHeadersPropagator = null,
-        EnableMultipleHttp2Connections = true,
-        InitialHttp2StreamWindowSize = 4 << 20,
-        KeepAlivePingDelay = TimeSpan.FromSeconds(30),
-        KeepAlivePingTimeout = TimeSpan.FromSeconds(15),
-    };
-
-    private static HttpRequestException ErrorOf(HttpResponseMessage response, byte[] body)
-    {
-        string message = ObjectProtobuf.IsProtobuf(body)
-            ? WireFormat.Protobuf.Decode<Status>(body).Message
-            : Encoding.UTF8.GetString(body).ReplaceLineEndings(" ");
-        return new HttpRequestException($"{(int)response.StatusCode} {message}", null, response.StatusCode);
+        connection.Send(exchange);
+        await using CancellationTokenRegistration cancelling = stop.Register(() => connection.Cancel(exchange));
+        await exchange.Done;
     }
 
-    private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, byte[]? body, CancellationToken stop)
+    public void Cancel(Exchange exchange) => connection.Cancel(exchange);
+
+    /// <inheritdoc cref="RecordError"/>
+    public void RecordFailure(Exchange exchange, CancellationToken stop)
     {
-        HttpRequestMessage request = new(method, new Uri(_origin + path))
+        if (!stop.IsCancellationRequested)
         {
-            Version = HttpVersion.Version20,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = body is null ? null : new ByteArrayContent(body),
-        };
-        request.Content?.Headers.ContentType = new MediaTypeHeaderValue(
-            method == HttpMethod.Patch ? "application/strategic-merge-patch+json" : Format.MediaType);
-        request.Headers.TryAddWithoutValidation("Accept", Format.MediaType);
-        request.Headers.TryAddWithoutValidation("User-Agent", UserAgent);
-        if (ImpersonatedUser is not null)
+            RecordError(exchange.Path, exchange.Code, exchange.Error ?? MessageOf(exchange.Body.Written));
+        }
+    }
+
+    /// <summary>
+    /// 403 is transient too, because the node authorizer may learn of a pod later than its node does.
+    /// </summary>
+    /// <exception cref="HttpRequestException">The server finds the request invalid, which ends the run.</exception>
+    public void RecordError(string path, int code, string message)
+    {
+        if (code is not (< 300 or 403 or 410 or 429 or >= 500))
         {
-            request.Headers.TryAddWithoutValidation("Impersonate-User", ImpersonatedUser);
+            throw new HttpRequestException($"{path}: {code} {message}");
         }
 
-        return _http.SendAsync(request, stop);
+        traffic.RecordError(path, code < 300 ? message : $"{code} {message}");
     }
+
+    public void Dispose() => connection.Dispose();
+
+    private static string MessageOf(ReadOnlySpan<byte> body) => ObjectProtobuf.IsProtobuf(body)
+        ? WireFormat.Protobuf.Decode<Status>(body).Message
+        : Encoding.UTF8.GetString(body).ReplaceLineEndings(" ");
 }

@@ -32,10 +32,10 @@ internal sealed class Traffic
 
     public string? LastError { get; private set; }
 
-    public void RecordError(string path, Exception error)
+    public void RecordError(string path, string error)
     {
         Errors.Add();
-        LastError = $"{path}: {error.Message}";
+        LastError = $"{path}: {error}";
     }
 
     /// <returns>Whether the node is ready.</returns>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
-using System.IO.Pipelines;
 using System.Net;
+using Keelson.Bench.Scale.Wire;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.Bench.Scale.Clients;
@@ -20,14 +20,13 @@ internal sealed class WatchLoop(ApiSession session, string path)
     private static readonly TimeSpan BackoffReset = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ShortWatch = TimeSpan.FromSeconds(1);
 
-    /// <summary>With zero-byte reads, a quiet watch holds no buffer.</summary>
-    private static readonly StreamPipeReaderOptions Reading = new(bufferSize: 1 << 16, useZeroByteReads: true);
-
     private readonly string _query = path + (path.Contains('?', StringComparison.Ordinal) ? '&' : '?');
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _version;
     private TimeSpan _backoff = BackoffMin;
     private long _backedOffAt;
+    private bool _isOpen;
+    private Status? _error;
 
     /// <summary>Gets each object that is listed, added, modified or deleted.</summary>
     public Action<ReadOnlySpan<byte>>? OnObject { get; init; }
@@ -44,10 +43,10 @@ internal sealed class WatchLoop(ApiSession session, string path)
         try
         {
             bool mustList = true;
-            while (true)
+            while (!stop.IsCancellationRequested)
             {
-                mustList = await ListAndWatchAsync(mustList, stop);
-                await Task.Delay(NextBackoff(), stop);
+                mustList = (mustList && !await ListAsync(stop)) || await WatchAsync(stop);
+                await Task.Delay(NextBackoff(), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         finally
@@ -56,89 +55,84 @@ internal sealed class WatchLoop(ApiSession session, string path)
         }
     }
 
-    /// <returns>Whether the next attempt must list. It need not if the server was only down or busy.</returns>
-    private async Task<bool> ListAndWatchAsync(bool mustList, CancellationToken stop)
+    private async Task<bool> ListAsync(CancellationToken stop)
     {
-        try
-        {
-            if (mustList)
-            {
-                await ListAsync(stop);
-                mustList = false;
-            }
-
-            while (!mustList)
-            {
-                mustList = !await WatchAsync(stop);
-            }
-
-            return true;
-        }
-        catch (Exception error) when (ApiSession.IsTransient(error))
-        {
-            stop.ThrowIfCancellationRequested();
-            session.Traffic.RecordError(path, error);
-            return mustList || error is not HttpRequestException { StatusCode: null or HttpStatusCode.TooManyRequests };
-        }
-    }
-
-    private async Task ListAsync(CancellationToken stop)
-    {
+        // A relist asks for no pages, so that the watch cache can serve it.
         string paged = _query + "limit=500";
-        try
-        {
-            // A relist asks for no pages, so that the watch cache can serve it.
-            _version = Synced.IsCompleted
-                ? await session.ListAsync(_query + "limit=0", _version, OnObject, stop)
-                : await session.ListAsync(paged, StartsConsistent ? null : 0, OnObject, stop);
-        }
-        catch (HttpRequestException error)
-            when (error.StatusCode is HttpStatusCode.Gone or HttpStatusCode.GatewayTimeout)
+        (long? version, int code) = Synced.IsCompleted
+            ? await session.ListAsync(_query + "limit=0", _version, OnObject, stop)
+            : await session.ListAsync(paged, StartsConsistent ? null : 0, OnObject, stop);
+        if ((HttpStatusCode)code is HttpStatusCode.Gone or HttpStatusCode.GatewayTimeout)
         {
             // The version is too old or too new for this server.
-            _version = await session.ListAsync(paged, null, OnObject, stop);
+            (version, _) = await session.ListAsync(paged, null, OnObject, stop);
         }
 
-        session.Traffic.Relists.Add(_synced.TrySetResult() ? 0 : 1);
+        _version = version ?? _version;
+        session.Traffic.Relists.Add(version is null || _synced.TrySetResult() ? 0 : 1);
+        return version is not null;
     }
 
-    /// <returns>False if the watch ended at once and without an event.</returns>
+    /// <summary>Watches until that fails. A broken connection ends a watch as its timeout does.</summary>
+    /// <returns>Whether the next attempt must list. It need not if the server was only down or busy.</returns>
     private async Task<bool> WatchAsync(CancellationToken stop)
     {
-        (long began, long from) = (Stopwatch.GetTimestamp(), _version);
-        int seconds = Random.Shared.Next(TimeoutSecondsMin, 2 * TimeoutSecondsMin);
-        using HttpResponseMessage response = await session.OpenAsync(
-            $"{_query}watch=true&allowWatchBookmarks=true&resourceVersion={from}&timeoutSeconds={seconds}", stop);
-        PipeReader reader = PipeReader.Create(await response.Content.ReadAsStreamAsync(stop), Reading);
-        session.Traffic.OpenWatches.Add();
-        try
+        while (!stop.IsCancellationRequested)
         {
-            ReadResult read;
-            do
+            (long began, long from) = (Stopwatch.GetTimestamp(), _version);
+            int seconds = Random.Shared.Next(TimeoutSecondsMin, 2 * TimeoutSecondsMin);
+            string query = $"watch=true&allowWatchBookmarks=true&resourceVersion={from}&timeoutSeconds={seconds}";
+            Exchange watch = new(HttpMethod.Get, _query + query) { Progress = Receive };
+            await session.SendAsync(watch, stop);
+            SetOpen(false);
+            if (Interlocked.Exchange(ref _error, null) is { } status)
             {
-                read = await reader.ReadAsync(stop);
-                ReadOnlySequence<byte> rest = read.Buffer;
-                while (session.Format.TryReadFrame(ref rest, out ReadOnlySequence<byte> frame))
-                {
-                    Handle(frame.IsSingleSegment ? frame.FirstSpan : frame.ToArray());
-                }
-
-                reader.AdvanceTo(rest.Start, rest.End);
+                session.RecordError(path, status.Code, status.Message);
+                return status.Code != (int)HttpStatusCode.TooManyRequests;
             }
-            while (!read.IsCompleted);
-        }
-        catch (IOException error)
-        {
-            // A broken connection ends a watch as its timeout does.
-            session.Traffic.RecordError(path, error);
-        }
-        finally
-        {
-            session.Traffic.OpenWatches.Add(-1);
-            await reader.CompleteAsync();
+
+            if (!watch.IsSuccess)
+            {
+                session.RecordFailure(watch, stop);
+            }
+
+            if (watch.Code != (int)HttpStatusCode.OK
+                || (_version == from && Stopwatch.GetElapsedTime(began) < ShortWatch))
+            {
+                return watch.Code is not (0 or (int)HttpStatusCode.TooManyRequests);
+            }
         }
 
-        return _version != from || Stopwatch.GetElapsedTime(began) >= ShortWatch;
+        return false;
+    }
+
+    private void SetOpen(bool isOpen)
+    {
+        if (Interlocked.Exchange(ref _isOpen, isOpen) != isOpen)
+        {
+            session.Traffic.OpenWatches.Add(isOpen ? 1 : -1);
+        }
+    }
+
+    private void Receive(Exchange watch)
+    {
+        if (!watch.IsSuccess)
+        {
+            return;
+        }
+
+        SetOpen(true);
+        ReadOnlySequence<byte> rest = new(watch.Body.WrittenMemory);
+        while (_error is null && session.Format.TryReadFrame(ref rest, out ReadOnlySequence<byte> frame))
+        {
+            Handle(frame.FirstSpan);
+        }
+
+        watch.Body.KeepLast((int)rest.Length);
+        if (_error is not null)
+        {
+            session.Cancel(watch);
+        }
     }
 
     private void Handle(ReadOnlySpan<byte> frame)
@@ -146,8 +140,8 @@ internal sealed class WatchLoop(ApiSession session, string path)
         ReadOnlySpan<byte> item = session.Format.ReadEvent(frame, out ReadOnlySpan<byte> type);
         if (type.SequenceEqual("ERROR"u8))
         {
-            Status status = session.Format.Decode<Status>(item);
-            throw new HttpRequestException($"{status.Code} {status.Message}", null, (HttpStatusCode)status.Code);
+            _error = session.Format.Decode<Status>(item);
+            return;
         }
 
         _version = session.Format.VersionOf(item);

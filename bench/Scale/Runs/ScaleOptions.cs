@@ -5,6 +5,8 @@ internal sealed record ScaleOptions
 {
     public string Mode { get; init; } = "kubelet";
 
+    public int Masters { get; init; } = 1;
+
     public int Nodes { get; init; }
 
     public int Pods { get; init; } = 3000;

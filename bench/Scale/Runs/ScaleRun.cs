@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.Bench.Scale.Clients;
 using Keelson.Bench.Scale.Nodes;
 using Keelson.Bench.Scale.Servers;
+using Keelson.Bench.Scale.Wire;
 
 namespace Keelson.Bench.Scale.Runs;
 
@@ -91,8 +92,8 @@ internal sealed class ScaleRun : IAsyncDisposable
 
     private async Task RunPhasesAsync()
     {
-        ApiSession administrator = new(_plane.Address, _plane.Pki.TlsFor(ControlPlane.Administrator), _traffic);
-        _sessions.Enqueue(administrator);
+        ApiSession administrator =
+            Connect(_plane.Pki.Issue(ControlPlane.Administrator), WireFormat.Protobuf, ("user-agent", "bench-scale"));
         Workload workload = new(_options, administrator, _scope, _pods);
         await _plane.StartAsync(_scope.Stop);
         await workload.PrepareAsync(Profile);
@@ -129,12 +130,11 @@ internal sealed class ScaleRun : IAsyncDisposable
 
     private async Task JoinAsync()
     {
-        SslClientAuthenticationOptions proxy = _plane.Pki.TlsFor($"CN={Profile.NetworkUser}");
+        X509Certificate2 proxy = _plane.Pki.Issue($"CN={Profile.NetworkUser}");
         ParallelOptions limits = new() { MaxDegreeOfParallelism = JoinsAtOnce, CancellationToken = _scope.Stop };
         await Parallel.ForAsync(0, _options.Nodes, limits, async (number, _) =>
         {
-            SslClientAuthenticationOptions own =
-                _plane.Pki.TlsFor($"CN=system:node:{NodeContext.NameOf(number)}, O=system:nodes");
+            X509Certificate2 own = _plane.Pki.Issue($"CN=system:node:{NodeContext.NameOf(number)}, O=system:nodes");
             ApiSession network = Profile.ImpersonatesNetworkUser ? Connect(own, Profile.NetworkUser) : Connect(proxy);
             await new PlayedNode(new NodeContext(number, Profile, Connect(own), _scope, _pods), network).JoinAsync();
             _joined.Add();
@@ -148,21 +148,23 @@ internal sealed class ScaleRun : IAsyncDisposable
     /// <summary>Lasts until a new pod has run, which needs every component, and all watches are open again.</summary>
     private async Task RestartAsync(Workload workload)
     {
-        _plane.Kill();
-        await _plane.StartAsync(_scope.Stop);
+        await _plane.InterruptAsync(_scope.Stop);
         await workload.ReplacePodAsync();
         await workload.WaitForPodsAsync();
         await WaitForWatchesAsync();
     }
 
-    private ApiSession Connect(SslClientAuthenticationOptions tls, string? impersonatedUser = null)
+    private ApiSession Connect(X509Certificate2 certificate, string? impersonatedUser = null) =>
+        impersonatedUser is null
+            ? Connect(certificate, Profile.Format, ("user-agent", Profile.Name))
+            : Connect(
+                certificate, Profile.Format, ("user-agent", Profile.Name), ("impersonate-user", impersonatedUser));
+
+    private ApiSession Connect(X509Certificate2 certificate, WireFormat format, params (string, string)[] headers)
     {
-        ApiSession session = new(_plane.Address, tls, _traffic)
-        {
-            Format = Profile.Format,
-            UserAgent = Profile.Name,
-            ImpersonatedUser = impersonatedUser,
-        };
+        Http2Client client =
+            new(_plane.Addresses, _plane.Pki.TlsFor(certificate), [("accept", format.MediaType), .. headers]);
+        ApiSession session = new(client, format, _traffic);
         _sessions.Enqueue(session);
         return session;
     }

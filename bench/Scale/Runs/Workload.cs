@@ -176,16 +176,12 @@ internal sealed class Workload(ScaleOptions options, ApiSession session, RunScop
             int count = 0;
             void Count(ReadOnlySpan<byte> item) =>
                 count += matches is null || matches(session.Format.Decode<T>(item)) ? 1 : 0;
-            try
+            if (await session.ListAsync($"{path}?limit=500", null, Count, scope.Stop) is { Version: not null })
             {
-                await session.ListAsync($"{path}?limit=500", null, Count, scope.Stop);
                 return count;
             }
-            catch (Exception error) when (ApiSession.IsTransient(error) && !scope.Stop.IsCancellationRequested)
-            {
-                session.Traffic.RecordError(path, error);
-                await Task.Delay(PollPeriod, scope.Stop);
-            }
+
+            await Task.Delay(PollPeriod, scope.Stop);
         }
     }
 

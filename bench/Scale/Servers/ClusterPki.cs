@@ -47,11 +47,11 @@ internal sealed class ClusterPki(string folder) : IDisposable
     }
 
     /// <summary>Without resumption: every connection costs the server a whole handshake.</summary>
-    public SslClientAuthenticationOptions TlsFor(string subject) => new()
+    public SslClientAuthenticationOptions TlsFor(X509Certificate2 certificate) => new()
     {
         AllowTlsResume = false,
         ClientCertificateContext = SslStreamCertificateContext.Create(
-            Issue(subject), null, offline: true, SslCertificateTrust.CreateForX509Collection([_clientCa])),
+            certificate, null, offline: true, SslCertificateTrust.CreateForX509Collection([_clientCa])),
         CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,

@@ -1,14 +1,14 @@
 using System.Net;
 using Keelson.Bench.Load.Servers;
-using Keelson.Bench.Scale.Clients;
 
 namespace Keelson.Bench.Scale.Servers;
 
 /// <summary>The processes of a whole control plane on loopback.</summary>
 /// <param name="etcd">Null if the API server has its own store.</param>
-/// <param name="components">Started once the API server is ready.</param>
-internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, ServerProcess[] components, ClusterPki pki)
-    : IDisposable
+/// <param name="masters">The processes that serve the API.</param>
+/// <param name="components">Started once the API is ready.</param>
+internal sealed class ControlPlane(
+    ServerProcess? etcd, ServerProcess[] masters, ServerProcess[] components, ClusterPki pki) : IDisposable
 {
     public const string Administrator = "CN=bench, O=system:masters";
 
@@ -19,35 +19,21 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
 
     private static readonly TimeSpan ProbePeriod = TimeSpan.FromMilliseconds(100);
 
-    private readonly ServerProcess[] _all = etcd is null ? [api, .. components] : [etcd, api, .. components];
+    private readonly ServerProcess[] _all =
+        etcd is null ? [.. masters, .. components] : [etcd, .. masters, .. components];
+
     private readonly Lock _lock = new();
     private readonly List<ServerProcess> _started = [];
     private double _cpuSecondsOfKilled;
 
-    public IPEndPoint Address => api.Client;
+    public IReadOnlyList<IPEndPoint> Addresses { get; } = [.. masters.Select(static master => master.Client)];
+
+    /// <summary>Null if there is only one master.</summary>
+    public Func<ServerProcess>? FindLeader { get; init; }
 
     public ClusterPki Pki => pki;
 
-    public IEnumerable<int> ProcessIds => _all.Select(static process => process.Id);
-
-    /// <param name="program">The executable, or keelson.dll.</param>
-    public static ControlPlane OfKeelson(string program, string root)
-    {
-        ServerKind kind = program.EndsWith(".dll", StringComparison.Ordinal)
-            ? new("keelson", "dotnet", [program, "up"])
-            : new("keelson", program, ["up"]);
-        ServerProcess server = ServerProcess.StartFresh(() =>
-        {
-            IPEndPoint address = MemberPlan.FreePorts(1)[0];
-            string[] flags =
-            [
-                "--data-dir=data", $"--api-port={address.Port}", "--simulated-nodes=0", $"--cluster-cidr={PodRange}",
-                $"--quota-backend-bytes={8L << 30}",
-            ];
-            return new ServerProcess(kind, root, new FlagPlan(address, flags) { ReadyLine = "ready" });
-        });
-        return new ControlPlane(null, server, [], new ClusterPki($"{server.Folder}/data/pki"));
-    }
+    public IEnumerable<int> ProcessIds => _started.Select(static process => process.Id);
 
     /// <summary>Starts the processes that do not run yet.</summary>
     public async Task StartAsync(CancellationToken stop)
@@ -55,23 +41,31 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
         if (etcd is not null)
         {
             // Older versions have no /readyz.
-            using HttpClient plain = new(new SocketsHttpHandler { UseProxy = false });
-            await StartAsync(etcd, () => plain.GetStringAsync(new Uri($"http://{etcd.Client}/health"), stop), stop);
+            await StartAsync(etcd, new Uri($"http://{etcd.Client}/health"), stop);
         }
 
-        using ApiSession probe = new(Address, pki.TlsFor(Administrator), new Traffic());
-        await StartAsync(api, async () => (await probe.OpenAsync("/readyz", stop)).Dispose(), stop);
+        foreach (ServerProcess master in masters)
+        {
+            await StartAsync(master, new Uri($"https://{master.Client}/readyz"), stop);
+        }
+
         Array.ForEach(components, Launch);
     }
 
-    public void Kill()
+    /// <summary>
+    /// Kills the leader of several masters for good, or else kills all processes and starts them again.
+    /// </summary>
+    public Task InterruptAsync(CancellationToken stop)
     {
+        ServerProcess[] victims = FindLeader is null ? _all : [FindLeader()];
         lock (_lock)
         {
-            _cpuSecondsOfKilled = Sample().CpuSeconds;
-            _started.Clear();
-            Array.ForEach(_all, static process => process.Kill());
+            _cpuSecondsOfKilled += victims.Sum(static process => process.Sample().CpuSeconds);
+            _started.RemoveAll(victims.Contains);
+            Array.ForEach(victims, static process => process.Kill());
         }
+
+        return FindLeader is null ? StartAsync(stop) : Task.CompletedTask;
     }
 
     /// <summary>CPU time since the first start, and resident memory.</summary>
@@ -115,17 +109,19 @@ internal sealed class ControlPlane(ServerProcess? etcd, ServerProcess api, Serve
         }
     }
 
-    private async Task StartAsync(ServerProcess server, Func<Task> probe, CancellationToken stop)
+    private async Task StartAsync(ServerProcess server, Uri health, CancellationToken stop)
     {
+        using HttpClient probe =
+            new(new SocketsHttpHandler { UseProxy = false, SslOptions = pki.TlsFor(pki.Issue(Administrator)) });
         Launch(server);
         while (true)
         {
             try
             {
-                await probe();
+                await probe.GetStringAsync(health, stop);
                 return;
             }
-            catch (Exception error) when (ApiSession.IsTransient(error))
+            catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
             {
                 RequireRunning();
                 await Task.Delay(ProbePeriod, stop);

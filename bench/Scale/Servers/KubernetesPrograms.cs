@@ -32,7 +32,7 @@ internal sealed class KubernetesPrograms(string folder, string root)
             "--allocate-node-cidrs", $"--cluster-cidr={ControlPlane.PodRange}", "--flex-volume-plugin-dir=plugins",
         ];
         ServerProcess controllers = CreateComponent("kube-controller-manager", api, pki, controllerFlags);
-        return new ControlPlane(etcd, api, [controllers, CreateComponent("kube-scheduler", api, pki, [])], pki);
+        return new ControlPlane(etcd, [api], [controllers, CreateComponent("kube-scheduler", api, pki, [])], pki);
     }
 
     private static string[] ApiFlags(IPEndPoint address, IPEndPoint etcd) =>
