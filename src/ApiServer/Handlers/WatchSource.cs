@@ -29,7 +29,10 @@ internal sealed class WatchSource(
 
     public string Prefix { get; } = ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace);
 
-    public WatchScope Scope { get; } = WatchScope.Of(kind.Description, call.Info.Namespace, selection);
+    public WatchScope Scope { get; } = WatchScope.Of(kind.Description, call.Info.Namespace, selection) with
+    {
+        View = selection.IsEmpty && call.Info.Namespace.Length == 0 ? call.Serializer.SharedView : null,
+    };
 
     /// <summary>The events of the last read.</summary>
     public IReadOnlyList<StoreEvent> Events => _events;

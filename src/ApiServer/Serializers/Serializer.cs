@@ -20,6 +20,9 @@ internal abstract class Serializer
     /// </summary>
     public virtual string? SharedFormat => null;
 
+    /// <summary>The part of an object that it shows, if that is the same for all requests; otherwise null.</summary>
+    public virtual Func<StoredObject, StoredObject>? SharedView => null;
+
     /// <summary>Parts of a list can be sent before the list is complete.</summary>
     public virtual bool IsStreamed => true;
 

@@ -1,3 +1,5 @@
+using Keelson.ApiServer.Registry.Resources;
+
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
@@ -9,13 +11,19 @@ internal sealed class ScopeMap<T>(SelectorIndex index)
 {
     private readonly Dictionary<string, T> _byKey = [];
     private readonly Dictionary<string, T> _byNode = [];
+    private readonly Dictionary<string, T> _byView = [];
     private readonly List<T> _found = [];
+    private Func<StoredObject, StoredObject>? _view;
 
-    public IEnumerable<T> Values => _byKey.Values.Concat(_byNode.Values);
+    public IEnumerable<T> Values => _byKey.Values.Concat(_byNode.Values).Concat(_byView.Values);
 
     public T? Find(WatchScope scope) => TableOf(scope).GetValueOrDefault(scope.Value);
 
-    public void Add(WatchScope scope, T value) => TableOf(scope).Add(scope.Value, value);
+    public void Add(WatchScope scope, T value)
+    {
+        _view ??= scope.View;
+        TableOf(scope).Add(scope.Value, value);
+    }
 
     public void Remove(WatchScope scope) => TableOf(scope).Remove(scope.Value);
 
@@ -34,6 +42,11 @@ internal sealed class ScopeMap<T>(SelectorIndex index)
         if (_byNode.Count > 0)
         {
             TakeNodes(storeEvent);
+        }
+
+        if (_byView.Count > 0 && storeEvent.Changes(index.Kind, _view!))
+        {
+            _found.AddRange(_byView.Values);
         }
 
         return _found;
@@ -62,5 +75,6 @@ internal sealed class ScopeMap<T>(SelectorIndex index)
         }
     }
 
-    private Dictionary<string, T> TableOf(WatchScope scope) => scope.IsNode ? _byNode : _byKey;
+    private Dictionary<string, T> TableOf(WatchScope scope) =>
+        scope.IsNode ? _byNode : scope.View is null ? _byKey : _byView;
 }

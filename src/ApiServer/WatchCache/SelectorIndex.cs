@@ -21,6 +21,8 @@ internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
     private List<StoreEvent>? _pending;
     private Task _building = Task.CompletedTask;
 
+    public ServedKind Kind => kind;
+
     /// <summary>Null until the index is built.</summary>
     public IndexSnapshot? Snapshot => _snapshot;
 

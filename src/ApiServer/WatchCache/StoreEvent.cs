@@ -10,6 +10,7 @@ namespace Keelson.ApiServer.WatchCache;
 internal sealed class StoreEvent
 {
     private readonly WatchEvent _change;
+    private bool? _changesView;
 
     public StoreEvent(WatchEvent change)
     {
@@ -106,6 +107,22 @@ internal sealed class StoreEvent
                 IsDelete,
                 _change.Current with { Value = current.Value },
                 before is null ? null : before with { Value = previous.Value }));
+    }
+
+    /// <summary>False if the kind's <see cref="WatchScope.View"/> is known to be the same before and after.</summary>
+    public bool Changes(ServedKind kind, Func<StoredObject, StoredObject> view)
+    {
+        try
+        {
+            return _changesView ??= IsDelete || IsEncrypted || WasEncrypted || _change.Previous is not { } previous
+                || !view(new StoredObject(kind, previous.Value, previous.ModRevision)).Value.Span
+                    .SequenceEqual(view(ObjectOf(kind)).Value.Span);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // An unreadable object must not stop the watch cache. The watches report it.
+            return _changesView ??= true;
+        }
     }
 
     /// <summary>Reads the attributes before and after. Safe for concurrent callers, which compute the same.</summary>

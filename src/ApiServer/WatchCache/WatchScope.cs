@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.WatchCache;
@@ -9,8 +10,11 @@ namespace Keelson.ApiServer.WatchCache;
 /// <param name="Value">A prefix, which ends with a slash; a key; or the name of a node.</param>
 internal readonly record struct WatchScope(string Value, bool IsNode = false)
 {
-    /// <summary>Whether it has few of the kind's objects, however many there are.</summary>
-    public bool IsNarrow => IsNode || !Value.EndsWith('/');
+    /// <summary>For a whole kind: the part of its objects whose changes count. A kind has at most one view.</summary>
+    public Func<StoredObject, StoredObject>? View { get; init; }
+
+    /// <summary>Whether it gets few of the kind's events, however many there are.</summary>
+    public bool IsNarrow => IsNode || View is not null || !Value.EndsWith('/');
 
     /// <summary>The narrowest scope that covers a request.</summary>
     public static WatchScope Of(KindDescription kind, string ns, SelectionPredicate selection) =>

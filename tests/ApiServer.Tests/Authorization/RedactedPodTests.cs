@@ -80,6 +80,52 @@ public sealed class RedactedPodTests
         Assert.That(line, Does.Not.Contain("hidden"));
     }
 
+    [TestCase("nodes", "/api/v1/nodes", """{"podCIDR":"10.1.0.0/24"}""")]
+    [TestCase("pods", Pods, """{"containers":[{"name":"a","image":"a"}]}""")]
+    public async Task Watch_OfAWholeKind_GetsOnlyChangesOfWhatItShows(string kind, string path, string spec)
+    {
+        await _server.SendAsync(HttpMethod.Post, path, $$"""{"metadata":{"name":"buoy"},"spec":{{spec}} }""");
+        using var events = new StreamReader(await _network.GetStreamAsync($"/api/v1/{kind}?watch=true"));
+        async Task<string> NextAsync() =>
+            await events.ReadLineAsync() is var line && line!.Contains("buoy") ? line : await NextAsync();
+        Assert.That(await NextAsync(), Does.Contain("ADDED").And.Not.Contain("managedFields"));
+
+        HttpClient admin = _server.CreateUser("admin", "system:masters");
+        foreach (string patch in (string[])[
+            """{"status":{"conditions":[{"type":"Other","status":"True"}]}}""",
+            """{"metadata":{"annotations":{"a":"hidden"}}}""",
+            """{"metadata":{"labels":{"a":"shown"}}}"""])
+        {
+            using var body = new StringContent(patch, Encoding.UTF8, "application/merge-patch+json");
+            string part = patch.Contains("status") ? "/status" : "";
+            using HttpResponseMessage response = await admin.PatchAsync($"{path}/buoy{part}", body);
+            response.EnsureSuccessStatusCode();
+        }
+
+        await _server.SendAsync(HttpMethod.Delete, $"{path}/buoy");
+        Assert.That(await NextAsync(), Does.Contain("MODIFIED").And.Contain("shown").And.Not.Contain("hidden"));
+        while (!(await NextAsync()).Contains("DELETED"))
+        {
+            // A pod may be marked for deletion first.
+        }
+    }
+
+    [Test]
+    public async Task Nodes_KeepWhatTheNetworkReads()
+    {
+        await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """
+            {"metadata":{"name":"mole"},"spec":{"podCIDR":"10.2.0.0/24","unschedulable":true,
+            "taints":[{"key":"ToBeDeletedByClusterAutoscaler","effect":"NoSchedule"}]},
+            "status":{"addresses":[{"type":"InternalIP","address":"192.0.2.7"}],"images":[{"names":["hidden"]}],
+            "conditions":[{"type":"Ready","status":"True","reason":"hidden"}]}}
+            """);
+        Assert.That(
+            await _network.GetStringAsync("/api/v1/nodes"),
+            Does.Contain("\"podCIDRs\":[\"10.2.0.0/24\"]").And.Contain("\"unschedulable\":true")
+                .And.Contain("ToBeDeleted").And.Contain("192.0.2.7").And.Contain("\"Ready\",\"status\":\"True\"")
+                .And.Not.Contain("hidden"));
+    }
+
     /// <summary>With an inherited default, a long protobuf list would stay in memory, for example.</summary>
     [Test]
     public void Redaction_ForwardsEveryMemberOfTheFormat() => Assert.That(

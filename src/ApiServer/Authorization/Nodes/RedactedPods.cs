@@ -9,10 +9,9 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 /// </summary>
 internal static class RedactedPods
 {
-    private const int CachedBytesMax = 4096;
-
-    /// <summary>Every node gets the same events at about the same time; this saves decoding them for each.</summary>
-    private static readonly RedactedPod?[] Recent = new RedactedPod?[1024];
+    /// <summary>Every node gets the same events at about the same time, so few entries are enough.</summary>
+    private static readonly RedactionCache Recent =
+        new(1024, static pod => (Redact((Pod)pod), ((Pod)pod).Spec.NodeName));
 
     /// <summary>Whether a field selector tells no more than the redacted pods do.</summary>
     public static bool HasField(string field) => field is "metadata.name" or "metadata.namespace" or "spec.nodeName"
@@ -22,16 +21,8 @@ internal static class RedactedPods
     /// <param name="reader">The node whose own pods stay whole; null for none.</param>
     public static StoredObject Of(in StoredObject pod, string? reader)
     {
-        ulong hash = Hash64.Compute(pod.Value.Span);
-        ref RedactedPod? slot = ref Recent[hash % (ulong)Recent.Length];
-        if (Volatile.Read(ref slot) is not { } entry || entry.Hash != hash || entry.Revision != pod.Revision)
-        {
-            Pod redacted = Redact((Pod)pod.Decode());
-            entry = new RedactedPod(hash, pod.Revision, redacted.Spec.NodeName, StorageCodec.Encode(redacted));
-            Volatile.Write(ref slot, entry.Value.Length <= CachedBytesMax ? entry : null);
-        }
-
-        return entry.Node == reader ? pod : pod with { Value = entry.Value };
+        (ReadOnlyMemory<byte> value, string node) = Recent.Of(pod);
+        return node == reader ? pod : pod with { Value = value };
     }
 
     /// <summary>The times and the phase decide which of two pods has an address that both show.</summary>
@@ -66,6 +57,4 @@ internal static class RedactedPods
             Protocol = port.Protocol,
             ContainerPortValue = port.ContainerPortValue,
         };
-
-    private sealed record RedactedPod(ulong Hash, Revision Revision, string Node, ReadOnlyMemory<byte> Value);
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Authorization.Nodes;
 
-/// <summary>Gives a response format only <see cref="RedactedPods"/>, so that no format can show more.</summary>
+/// <summary>Gives a response format only redacted pods and nodes, so that no format can show more.</summary>
 internal sealed class RedactingSerializer : Serializer
 {
     /// <summary>Every node may impersonate this user.</summary>
@@ -25,15 +25,22 @@ internal sealed class RedactingSerializer : Serializer
     public override string? SharedFormat =>
         field ??= _reader is null && _inner.SharedFormat is { } format ? $"{format};redacted" : null;
 
+    public override Func<StoredObject, StoredObject>? SharedView => _reader is null ? RedactForAll : null;
+
     public override bool IsStreamed => _inner.IsStreamed;
 
     public override long BufferedBytes => _inner.BufferedBytes;
 
     public override ReadOnlySpan<byte> Terminator => _inner.Terminator;
 
-    /// <summary>The format itself, unless the request could show a node the pods of others.</summary>
+    /// <summary>The format itself, unless the request could show a node other nodes or their pods.</summary>
     public static ApiResult<Serializer> Wrap(Serializer form, RequestInfo info, UserInfo user, HttpRequest http)
     {
+        if (info is { Group: "", Resource: "nodes", Verb: "list" or "watch" } && user.Name == NetworkUser)
+        {
+            return new RedactingSerializer(form, null);
+        }
+
         if (info is not { Group: "", Resource: "pods" })
         {
             return form;
@@ -50,23 +57,28 @@ internal sealed class RedactingSerializer : Serializer
     public override void StopBuffering() => _inner.StopBuffering();
 
     public override void WriteObject(PooledBuffer output, in StoredObject value) =>
-        _inner.WriteObject(output, RedactedPods.Of(value, _reader));
+        _inner.WriteObject(output, Redact(value, _reader));
 
     public override void BeginList(PooledBuffer output, ServedKind kind) => _inner.BeginList(output, kind);
 
     public override void WriteItem(PooledBuffer output, in StoredObject value) =>
-        _inner.WriteItem(output, RedactedPods.Of(value, _reader));
+        _inner.WriteItem(output, Redact(value, _reader));
 
     public override void EndList(PooledBuffer output, ListMetadata facts) => _inner.EndList(output, facts);
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
-        _inner.WriteEvent(output, type, RedactedPods.Of(value, _reader));
+        _inner.WriteEvent(output, type, Redact(value, _reader));
 
     public override void WriteBookmark(
         PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents) =>
         _inner.WriteBookmark(output, kind, revision, endsInitialEvents);
 
     public override void WriteError(PooledBuffer output, StatusError error) => _inner.WriteError(output, error);
+
+    private static StoredObject RedactForAll(StoredObject value) => Redact(value, null);
+
+    private static StoredObject Redact(in StoredObject value, string? reader) =>
+        value.Kind.Description.Plural == "nodes" ? RedactedNodes.Of(value) : RedactedPods.Of(value, reader);
 
     private static string? FindHiddenField(string selector)
     {
