@@ -22,7 +22,7 @@ internal sealed class ProxyInputs
     private readonly SharedInformer<NetworkPolicy>? _policies;
     private readonly SandboxAddresses? _sandboxes;
     private readonly Lock _lock = new();
-    private SharedInformer<Pod>? _pods;
+    private PolicyPods? _pods;
     private SharedInformer<Namespace>? _namespaces;
     private Changes _changes = new();
     private Waiter<bool> _changed = new();
@@ -147,12 +147,13 @@ internal sealed class ProxyInputs
             return;
         }
 
-        _pods = _options.Informers.For<Pod>();
+        SharedInformer<Pod> pods = _options.Informers.For<Pod>();
+        _pods = new PolicyPods(_options.NodeName, pods, MarkPolicies);
         _namespaces = _options.Informers.For<Namespace>();
-        _pods.AddHandler(new FieldHandler<Pod>(FieldsOf, _ => MarkPolicies()));
+        pods.AddHandler(_pods);
         _namespaces.AddHandler(new ChangeHandler<Namespace>(_ => MarkPolicies()));
         _options.Informers.Start();
-        await ((IInformer)_pods).WaitForSyncAsync(cancellation);
+        await ((IInformer)pods).WaitForSyncAsync(cancellation);
         await ((IInformer)_namespaces).WaitForSyncAsync(cancellation);
     }
 
@@ -160,18 +161,17 @@ internal sealed class ProxyInputs
 
     private static IEnumerable<IPNetwork> RangesOf(Node? node) => Addresses.ParseNetworks(node?.Spec.PodCIDRs);
 
-    /// <summary>The fields that matter here; heartbeats and container states change none of them.</summary>
-    private static IEnumerable<object?> FieldsOf(Node node) =>
+    /// <summary>The fields that matter here; heartbeats change none of them.</summary>
+    private IEnumerable<object?> FieldsOf(Node node) =>
     [
-        node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [], .. node.Spec.PodCIDRs ?? [],
-        .. node.Spec.Taints?.Select(static taint => taint.Key) ?? [], .. Addresses.OfNode(node),
-        RoutedNode.IsReady(node), node.Spec.Unschedulable,
+        .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node), RoutedNode.IsReady(node), RoutedNode.IsSimulated(node),
+        node.Spec.Unschedulable, .. node.Metadata.Name == _options.NodeName ? OwnFieldsOf(node) : [],
     ];
 
-    private static IEnumerable<object?> FieldsOf(Pod pod) =>
+    private static IEnumerable<object?> OwnFieldsOf(Node node) =>
     [
-        pod.Metadata.Uid, pod.Metadata.DeletionTimestamp, pod.Spec.NodeName, PodAddresses.IsInNetwork(pod),
-        .. pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [], .. pod.Metadata.Labels ?? [],
+        node.Metadata.DeletionTimestamp, .. node.Metadata.Labels ?? [],
+        .. node.Spec.Taints?.Select(static taint => taint.Key) ?? [],
     ];
 
     private void PlanPorts(FamilyRules rules, Changes changes, bool hasPodNetwork)
@@ -212,8 +212,7 @@ internal sealed class ProxyInputs
             return null;
         }
 
-        return new PolicyInputs(policies, _pods.Lister.List(), _namespaces!.Lister.List())
-            .With(_sandboxes?.TakeForPlan() ?? []);
+        return _pods.Read(_policies!.Lister, _namespaces!.Lister.List(), _sandboxes?.TakeForPlan() ?? []);
     }
 
     private void MarkHostPorts(Pod pod)

@@ -14,6 +14,12 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     /// <summary>How often to check for changes that others made on the machine.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
+    /// <summary>A sync reads all nodes and routes. So syncs become rarer, in steps of this many nodes.</summary>
+    private const int NodesPerStep = 500;
+
+    /// <summary>For how long changes are batched, for each such step.</summary>
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Another plugin's file may be missing for a while during its upgrade.</summary>
     private static readonly TimeSpan ReturnDelay = TimeSpan.FromSeconds(40);
 
@@ -63,7 +69,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         while (Sync(_options.Nodes.HasSynced ? _options.Nodes.Lister.List() : []) || !_hasEnded)
         {
             folder.TryStart();
-            await _signal.WaitAsync(_clock.Now + Period, cancellation);
+            int steps = _options.Nodes.Lister.List().Count / NodesPerStep;
+            await Task.Delay(steps * BatchTime, _options.Time, cancellation);
+            await _signal.WaitAsync(_clock.Now + (Math.Max(1, steps) * Period), cancellation);
         }
     }
 
