@@ -51,6 +51,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             NodeName = options.NodeName,
             Client = options.Client,
             Node = new OwnNode(options.Client, options.NodeName),
+            Watches = new ObjectWatches(options.Client, options.Time),
             Runtime = options.Runtime,
             Prober = options.Prober,
             Time = options.Time,
@@ -105,6 +106,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _plugins;
         await _agent.Drivers.Loops.StopAllAsync();
         await _agent.Drivers.Unstagings.StopAllAsync();
+        await _agent.Watches.DisposeAsync();
         await _events.DisposeAsync();
         _stop.Dispose();
         _stopPlugins.Dispose();

@@ -80,6 +80,10 @@ public sealed class NodePods : IObjectHandler<Pod>
             }
 
             entry.Receiver?.Receive(pod, isDeleted);
+            if (entry is { Receiver: null, Pods.Count: 0 })
+            {
+                _nodes.Remove(pod.Spec.NodeName);
+            }
         }
     }
 

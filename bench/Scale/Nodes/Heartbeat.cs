@@ -40,11 +40,10 @@ internal sealed class Heartbeat(NodeContext node)
         using PeriodicTimer timer = new(Period);
         for (int beat = node.Number; ; beat++)
         {
-            Node? own = node.Profile.ReadsNodeAtHeartbeat ? await ReadAsync<Node>(_nodePath) : null;
             await RenewAsync();
-            if (!(own is null ? _isReady : _session.Traffic.Observe(own)) || beat % BeatsPerStatus == 0)
+            if (!_isReady || beat % BeatsPerStatus == 0)
             {
-                await ReportAsync(own);
+                await ReportAsync();
             }
 
             await timer.WaitForNextTickAsync(node.Stop);
@@ -70,7 +69,7 @@ internal sealed class Heartbeat(NodeContext node)
         return stored is not null;
     }
 
-    private async Task ReportAsync(Node? own)
+    private async Task ReportAsync()
     {
         (string path, string ready) = ($"{_nodePath}/status", NodeDocuments.ReadyNode());
         if (node.Profile.PatchesStatus)
@@ -79,7 +78,7 @@ internal sealed class Heartbeat(NodeContext node)
             return;
         }
 
-        own ??= await ReadAsync<Node>(_nodePath);
+        Node own = await ReadAsync<Node>(_nodePath);
         own.Status.Conditions = WireFormat.Parse<Node>(ready).Status.Conditions;
         await _session.WriteAsync(HttpMethod.Put, path, own, node.Stop);
     }

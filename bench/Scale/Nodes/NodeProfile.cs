@@ -24,19 +24,19 @@ internal sealed record NodeProfile
         Watches = [AddressedServices, "/apis/node.k8s.io/v1/runtimeclasses", "/apis/storage.k8s.io/v1/csidrivers"],
         NetworkUser = "system:kube-proxy",
         NetworkWatches = [OwnNode, $"{AddressedServices}&{Proxied}", $"{Slices}?{Proxied}", ServiceRanges],
-        WatchesVolumeSources = true,
+        WatchesSourcesAtOnce = true,
         PatchesStatus = true,
     };
 
     /// <summary>
     /// <c>keelson node</c> with its default network, one master and no network policy. Keep it in step with NodeHost,
-    /// NodeNetwork, NodeReports and InputsReader.
+    /// NodeNetwork, NodeReports, InputsReader and ObjectWatches.
     /// </summary>
     public static NodeProfile Agent { get; } = new()
     {
         Name = "agent",
         Format = WireFormat.Json,
-        Watches = ["/api/v1/services"],
+        Watches = ["/api/v1/services", OwnNode],
         NetworkUser = "system:keelson-network",
         NetworkWatches =
         [
@@ -45,7 +45,6 @@ internal sealed record NodeProfile
         ],
         ImpersonatesNetworkUser = true,
         ListsPodsConsistently = true,
-        ReadsNodeAtHeartbeat = true,
     };
 
     public required string Name { get; init; }
@@ -64,10 +63,8 @@ internal sealed record NodeProfile
 
     public bool ListsPodsConsistently { get; init; }
 
-    public bool ReadsNodeAtHeartbeat { get; init; }
-
-    /// <summary>Otherwise each pod reads its ConfigMaps and Secrets once a minute.</summary>
-    public bool WatchesVolumeSources { get; init; }
+    /// <summary>Otherwise each pod reads its ConfigMaps and Secrets, which are watched from a minute later.</summary>
+    public bool WatchesSourcesAtOnce { get; init; }
 
     /// <summary>Otherwise it sends the whole object.</summary>
     public bool PatchesStatus { get; init; }

@@ -24,6 +24,7 @@ internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bou
     private Pod? _bound = bound;
 
     private volatile Pod? _deleted;
+    private bool _isWatching;
 
     private string Path => $"{_namespacePath}/pods/{_name}";
 
@@ -40,6 +41,7 @@ internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bou
             await StartAsync();
             for (int refreshes = 1; await _refresh.WaitForNextTickAsync(node.Stop); refreshes++)
             {
+                await WatchSourcesAsync();
                 await RefreshAsync(needsToken: refreshes % RefreshesPerToken == 0);
             }
         }
@@ -50,14 +52,18 @@ internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bou
     private async Task StartAsync()
     {
         Pod pod = await ReportAsync(Interlocked.Exchange(ref _bound, null)!, "Pending");
-        if (node.Profile.WatchesVolumeSources)
+        if (node.Profile.WatchesSourcesAtOnce)
         {
-            await Task.WhenAll(_sources.Select(watches.AcquireAsync));
+            await WatchSourcesAsync();
         }
 
         await RefreshAsync(needsToken: true);
         await Task.WhenAll(RecordAsync(pod, "Pulled", "Created", "Started"), ReportRunningAsync(pod));
     }
+
+    private Task WatchSourcesAsync() => Interlocked.Exchange(ref _isWatching, true)
+        ? Task.CompletedTask
+        : Task.WhenAll(_sources.Select(watches.AcquireAsync));
 
     private async Task ReportRunningAsync(Pod pod)
     {
@@ -67,7 +73,7 @@ internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bou
 
     private async Task RefreshAsync(bool needsToken)
     {
-        foreach (VolumeSource source in node.Profile.WatchesVolumeSources ? [] : _sources)
+        foreach (VolumeSource source in _isWatching ? [] : _sources)
         {
             _ = await node.Session.CallAsync(HttpMethod.Get, source.Path, null, node.Stop)
                 ?? throw new InvalidDataException($"{source.Path} has disappeared");
@@ -85,7 +91,7 @@ internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bou
     {
         await RecordAsync(pod, "Killing");
         await ReportAsync(pod, "Succeeded");
-        if (node.Profile.WatchesVolumeSources)
+        if (_isWatching)
         {
             Array.ForEach(_sources, watches.Release);
         }

@@ -19,6 +19,8 @@ internal sealed record AgentContext
 
     public required OwnNode Node { get; init; }
 
+    public required ObjectWatches Watches { get; init; }
+
     public required IContainerRuntime Runtime { get; init; }
 
     public required IProber Prober { get; init; }

@@ -17,7 +17,7 @@ internal sealed class InputsReader(AgentContext agent)
     public async Task<PodInputs> ReadAsync(PodSituation now, Container container, CancellationToken cancellation)
     {
         PodInputs inputs = await ReadAsync(
-            now, PodReferences.ConfigMapsOf(container), PodReferences.SecretsOf(container), cancellation);
+            now, PodReferences.ConfigMapsOf(container), PodReferences.SecretsOf(container), false, cancellation);
         // Without KUBERNETES_SERVICE_HOST, a container finds no API server. A static pod may be that server.
         if (!StaticPodAnnotations.IsStatic(now.Pod))
         {
@@ -30,14 +30,17 @@ internal sealed class InputsReader(AgentContext agent)
 
     /// <param name="maps">The names of ConfigMaps.</param>
     /// <param name="secrets">The names of Secrets.</param>
+    /// <param name="isRefresh">A watch is current enough. A start has to see what was written just before it.</param>
     public async Task<PodInputs> ReadAsync(
         PodSituation now,
         IEnumerable<string> maps,
         IEnumerable<string> secrets,
-        CancellationToken cancellation) => new()
+        bool isRefresh,
+        CancellationToken cancellation) =>
+        new()
         {
-            ConfigMaps = await ReadAsync<ConfigMap>(now.Pod, maps, cancellation),
-            Secrets = await ReadAsync<Secret>(now.Pod, secrets, cancellation),
+            ConfigMaps = await ReadAsync<ConfigMap>(now.Pod, maps, isRefresh, cancellation),
+            Secrets = await ReadAsync<Secret>(now.Pod, secrets, isRefresh, cancellation),
             PodAddresses = now.Spec.HostNetwork ? agent.Addresses : now.Runtime.ReadySandbox?.Addresses ?? [],
             HostAddresses = agent.Addresses,
             Allocatable = agent.Allocatable,
@@ -61,9 +64,13 @@ internal sealed class InputsReader(AgentContext agent)
             await ReadAsync<ConfigMap>(
                 pod,
                 PodReferences.ConfigMapsOf(pod.Spec).Where(name => IsDue(ConfigMap.Definition, name)),
+                isRefresh: true,
                 cancellation);
             await ReadAsync<Secret>(
-                pod, PodReferences.SecretsOf(pod.Spec).Where(name => IsDue(Secret.Definition, name)), cancellation);
+                pod,
+                PodReferences.SecretsOf(pod.Spec).Where(name => IsDue(Secret.Definition, name)),
+                isRefresh: true,
+                cancellation);
         }
         catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
@@ -74,13 +81,18 @@ internal sealed class InputsReader(AgentContext agent)
     }
 
     /// <returns>Null if the pod's namespace has no such object.</returns>
-    public async Task<T?> FindAsync<T>(Pod pod, string name, CancellationToken cancellation)
+    public Task<T?> FindAsync<T>(Pod pod, string name, CancellationToken cancellation)
+        where T : KubernetesObject, IDescribedKind => FindAsync<T>(pod, name, isRefresh: false, cancellation);
+
+    private async Task<T?> FindAsync<T>(Pod pod, string name, bool isRefresh, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind
     {
         (KindDescription, string) key = (T.Definition, name);
         try
         {
-            T? found = await agent.Client.FindAsync<T>(pod.Metadata.Namespace, name, cancellation);
+            T? found = isRefresh && _last.GetValueOrDefault(key).Found is T known
+                ? await agent.Watches.RefreshAsync(known, cancellation)
+                : await agent.Client.FindAsync<T>(pod.Metadata.Namespace, name, cancellation);
             _last[key] = new LastRead(found, agent.Clock.Now);
         }
         catch (Exception exception) when (ApiException.IsTransient(exception) && _last.ContainsKey(key))
@@ -96,13 +108,13 @@ internal sealed class InputsReader(AgentContext agent)
         ns != "default" && agent.Services?.Find("default", "kubernetes") is { } server ? [server] : [];
 
     private async Task<Dictionary<string, T>> ReadAsync<T>(
-        Pod pod, IEnumerable<string> names, CancellationToken cancellation)
+        Pod pod, IEnumerable<string> names, bool isRefresh, CancellationToken cancellation)
         where T : KubernetesObject, IDescribedKind
     {
         Dictionary<string, T> found = new(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            if (await FindAsync<T>(pod, name, cancellation) is { } value)
+            if (await FindAsync<T>(pod, name, isRefresh, cancellation) is { } value)
             {
                 found[name] = value;
             }

@@ -27,6 +27,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private readonly NodeLease _lease = new(agent);
     private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
+    private DateTimeOffset _beatAt;
     private bool _awaitsRuntime;
     private (string Error, DateTimeOffset At)? _lastResponse;
 
@@ -66,11 +67,20 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         // Jitter, so that nodes that started together do not report together.
         ulong hash = Hash64.Compute(System.Text.Encoding.UTF8.GetBytes(agent.NodeName));
         await WaitAsync(Period * ((hash % 1000) / 1000.0), cancellation);
+        await using var watch = new ObjectWatches(agent.Client, agent.Time);
         while (true)
         {
             try
             {
-                await HeartbeatAsync(cancellation);
+                DateTimeOffset start = agent.Clock.Now;
+                if (start - _beatAt >= 2 * Period)
+                {
+                    // The last heartbeat failed or was slow, and the watch may have been cut off unnoticed.
+                    await watch.ResetAsync();
+                }
+
+                await HeartbeatAsync(watch, cancellation);
+                _beatAt = start;
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
@@ -122,12 +132,12 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     }
 
     /// <summary>
-    /// The node is read each time, because others change it: after a gap, the controller declares it unreachable. Its
+    /// The node is watched, because others change it: after a gap, the controller declares it unreachable. Its
     /// pods are evicted unless the node corrects that soon.
     /// </summary>
-    private async Task HeartbeatAsync(CancellationToken cancellation)
+    private async Task HeartbeatAsync(ObjectWatches watch, CancellationToken cancellation)
     {
-        if (await agent.Client.FindAsync<Node>("", agent.NodeName, cancellation) is not { } node)
+        if (await watch.RefreshAsync(agent.Node.Latest, cancellation) is not { } node)
         {
             await RegisterAsync(cancellation);
             return;

@@ -29,8 +29,9 @@ internal sealed class PodVolumes(
         Volume[] volumes =
             [.. VolumePlan.Needed(now)
                 .Where(volume => !VolumePlan.OutlivesPod(volume) || !roots.ContainsKey(volume.Name))];
+        bool isRefresh = now.State.Volumes is { Failures: 0 } last && last.ResyncAt <= now.Now;
         PodInputs inputs = await reader.ReadAsync(
-            now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), cancellation);
+            now, VolumeFiles.ConfigMapsOf(volumes), VolumeFiles.SecretsOf(volumes), isRefresh, cancellation);
         bool isInUse = now.Runtime.Containers.Any(static container => container.IsRunning);
         bool hasFailed = false;
         foreach (Volume source in volumes)

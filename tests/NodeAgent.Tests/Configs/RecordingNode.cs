@@ -82,6 +82,7 @@ internal sealed class RecordingNode : IAsyncDisposable
             NodeName = Name,
             Client = _cluster.Client,
             Node = new OwnNode(_cluster.Client, Name),
+            Watches = new ObjectWatches(_cluster.Client, TimeProvider.System),
             Runtime = RecordingRuntime.Over(runtime, _recorded),
             Prober = runtime,
             Time = TimeProvider.System,

@@ -7,6 +7,8 @@ internal sealed class InterceptedConnection(IApiConnection connection, Func<ApiR
 {
     public Func<ObjectList<KubernetesObject>, ObjectList<KubernetesObject>> ChangeList { get; init; } = list => list;
 
+    public bool RefusesWatches { get; init; }
+
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
     {
         await before(request);
@@ -17,5 +19,6 @@ internal sealed class InterceptedConnection(IApiConnection connection, Func<ApiR
         ChangeList(await connection.ListAsync(request, cancellation));
 
     public IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
-        ListRequest request, CancellationToken cancellation) => connection.WatchAsync(request, cancellation);
+        ListRequest request, CancellationToken cancellation) =>
+        RefusesWatches ? throw new HttpRequestException("refused") : connection.WatchAsync(request, cancellation);
 }

@@ -62,7 +62,8 @@ public sealed class OutageTests
     private Task<NodeAgentHost> StartAgentAsync(TestCluster cluster) => NodeAgentHost.StartAsync(new NodeAgentOptions
     {
         NodeName = Name,
-        Client = new ApiClient(new InterceptedConnection(cluster.ClientOf(Name).Connection, InterceptAsync)),
+        Client = new ApiClient(
+            new InterceptedConnection(cluster.ClientOf(Name).Connection, InterceptAsync) { RefusesWatches = true }),
         Pods = cluster.Pods,
         Runtime = _runtime,
         Prober = _runtime,
