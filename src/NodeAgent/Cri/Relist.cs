@@ -7,39 +7,46 @@ namespace Keelson.NodeAgent.Cri;
 /// </summary>
 internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    /// <summary>Sandboxes rarely end by themselves, and these lists are much of what an idle node does.</summary>
+    private const int RoundsPerSandboxList = 5;
 
-    private Dictionary<string, (string PodUid, ContainerRunState State)> _known = new(StringComparer.Ordinal);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     public async Task RunAsync(Action<string> changed, CancellationToken cancellation)
     {
-        while (true)
+        HashSet<Item> containers = [];
+        HashSet<Item> sandboxes = [];
+        for (long round = 0; ; round++)
         {
-            await CompareAsync(changed, cancellation);
+            HashSet<string> pods = [];
+            containers = Compare(containers, pods, (await runtime.ListContainersAsync("", cancellation))
+                .Select(static container => new Item(container.Id, container.PodUid, container.State)));
+            if (pods.Count > 0 || round % RoundsPerSandboxList == 0)
+            {
+                sandboxes =
+                    Compare(sandboxes, pods, (await runtime.ListPodSandboxAsync("", cancellation)).Select(ItemOf));
+            }
+
+            foreach (string pod in pods)
+            {
+                changed(pod);
+            }
+
             await Task.Delay(Period, time, cancellation);
         }
     }
 
-    private async Task CompareAsync(Action<string> changed, CancellationToken cancellation)
+    private static Item ItemOf(RuntimeSandbox sandbox) =>
+        new(sandbox.Id, sandbox.Pod.Uid, sandbox.IsReady ? ContainerRunState.Running : ContainerRunState.Exited);
+
+    /// <summary>Adds the pods whose items differ, and returns the set that replaces <paramref name="known"/>.</summary>
+    private static HashSet<Item> Compare(HashSet<Item> known, HashSet<string> pods, IEnumerable<Item> listed)
     {
-        Dictionary<string, (string PodUid, ContainerRunState State)> now = new(StringComparer.Ordinal);
-        foreach (RuntimeContainer container in await runtime.ListContainersAsync("", cancellation))
-        {
-            now[container.Id] = (container.PodUid, container.State);
-        }
-
-        foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync("", cancellation))
-        {
-            now[sandbox.Id] = (sandbox.Pod.Uid, sandbox.IsReady ? ContainerRunState.Running : ContainerRunState.Exited);
-        }
-
-        IEnumerable<string> pods =
-            now.Except(_known).Concat(_known.Except(now)).Select(static pair => pair.Value.PodUid);
-        foreach (string pod in pods.Distinct().ToArray())
-        {
-            changed(pod);
-        }
-
-        _known = now;
+        HashSet<Item> now = [.. listed];
+        known.SymmetricExceptWith(now);
+        pods.UnionWith(known.Select(static item => item.PodUid));
+        return now;
     }
+
+    private sealed record Item(string Id, string PodUid, ContainerRunState State);
 }
