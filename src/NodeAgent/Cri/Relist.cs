@@ -14,13 +14,13 @@ internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
 
     public async Task RunAsync(Action<string> changed, CancellationToken cancellation)
     {
-        HashSet<Item> containers = [];
-        HashSet<Item> sandboxes = [];
+        HashSet<ListedState> containers = [];
+        HashSet<ListedState> sandboxes = [];
         for (long round = 0; ; round++)
         {
             HashSet<string> pods = [];
             containers = Compare(containers, pods, (await runtime.ListContainersAsync("", cancellation))
-                .Select(static container => new Item(container.Id, container.PodUid, container.State)));
+                .Select(static container => new ListedState(container.Id, container.PodUid, container.State)));
             if (pods.Count > 0 || round % RoundsPerSandboxList == 0)
             {
                 sandboxes =
@@ -36,17 +36,18 @@ internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
         }
     }
 
-    private static Item ItemOf(RuntimeSandbox sandbox) =>
+    private static ListedState ItemOf(RuntimeSandbox sandbox) =>
         new(sandbox.Id, sandbox.Pod.Uid, sandbox.IsReady ? ContainerRunState.Running : ContainerRunState.Exited);
 
     /// <summary>Adds the pods whose items differ, and returns the set that replaces <paramref name="known"/>.</summary>
-    private static HashSet<Item> Compare(HashSet<Item> known, HashSet<string> pods, IEnumerable<Item> listed)
+    private static HashSet<ListedState> Compare(
+        HashSet<ListedState> known, HashSet<string> pods, IEnumerable<ListedState> listed)
     {
-        HashSet<Item> now = [.. listed];
+        HashSet<ListedState> now = [.. listed];
         known.SymmetricExceptWith(now);
         pods.UnionWith(known.Select(static item => item.PodUid));
         return now;
     }
 
-    private sealed record Item(string Id, string PodUid, ContainerRunState State);
+    private sealed record ListedState(string Id, string PodUid, ContainerRunState State);
 }

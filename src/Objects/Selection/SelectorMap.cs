@@ -7,7 +7,7 @@ namespace Keelson.Objects.Selection;
 internal sealed class SelectorMap<TKey>
     where TKey : notnull
 {
-    private readonly Dictionary<TKey, Entry> _entries = [];
+    private readonly Dictionary<TKey, IndexedSelector> _entries = [];
     private readonly SetMap<(string Namespace, string Label, string Value), TKey> _byLabel = new();
 
     /// <param name="ns">Where it selects; empty for all namespaces.</param>
@@ -24,13 +24,13 @@ internal sealed class SelectorMap<TKey>
             LabelSelectors.Narrowest(selector, (label, value) => _byLabel[(ns, label, value)].Count) is { } required
                 ? [.. required.Values.Select(value => (ns, required.Key, value))]
                 : [(ns, "", "")];
-        _entries[key] = new Entry(selector, labels);
+        _entries[key] = new IndexedSelector(selector, labels);
         Array.ForEach(labels, label => _byLabel.Add(label, key));
     }
 
     public void Remove(TKey key)
     {
-        if (_entries.Remove(key, out Entry? entry))
+        if (_entries.Remove(key, out IndexedSelector? entry))
         {
             Array.ForEach(entry.Labels, label => _byLabel.Remove(label, key));
         }
@@ -61,5 +61,5 @@ internal sealed class SelectorMap<TKey>
         }
     }
 
-    private sealed record Entry(IReadOnlyList<LabelRequirement> Selector, (string, string, string)[] Labels);
+    private sealed record IndexedSelector(IReadOnlyList<LabelRequirement> Selector, (string, string, string)[] Labels);
 }

@@ -11,16 +11,16 @@ internal sealed class RedactionCache(int capacity, Func<ApiDocument, (Kubernetes
     /// <summary>An object may be in this many slots, and replaces the one with the oldest revision.</summary>
     private const int Ways = 8;
 
-    private readonly Entry?[] _entries = new Entry?[capacity + Ways];
+    private readonly Redacted?[] _entries = new Redacted?[capacity + Ways];
 
     public (ReadOnlyMemory<byte> Value, string Node) Of(in StoredObject stored)
     {
         ulong hash = Hash64.Compute(stored.Value.Span);
-        Span<Entry?> slots = _entries.AsSpan((int)(hash % (ulong)capacity), Ways);
+        Span<Redacted?> slots = _entries.AsSpan((int)(hash % (ulong)capacity), Ways);
         int oldest = 0;
         for (int index = 0; index < Ways; index++)
         {
-            Entry? known = Volatile.Read(ref slots[index]);
+            Redacted? known = Volatile.Read(ref slots[index]);
             if (known?.Hash == hash && known.Revision == stored.Revision.Value)
             {
                 return (known.Value, known.Node);
@@ -30,10 +30,10 @@ internal sealed class RedactionCache(int capacity, Func<ApiDocument, (Kubernetes
         }
 
         (KubernetesObject redacted, string node) = redact(stored.Decode());
-        var entry = new Entry(hash, stored.Revision.Value, node, StorageCodec.Encode(redacted));
+        var entry = new Redacted(hash, stored.Revision.Value, node, StorageCodec.Encode(redacted));
         Volatile.Write(ref slots[oldest], entry.Value.Length <= CachedBytesMax ? entry : null);
         return (entry.Value, node);
     }
 
-    private sealed record Entry(ulong Hash, long Revision, string Node, ReadOnlyMemory<byte> Value);
+    private sealed record Redacted(ulong Hash, long Revision, string Node, ReadOnlyMemory<byte> Value);
 }

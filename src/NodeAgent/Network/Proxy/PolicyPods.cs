@@ -83,12 +83,12 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
         .ParseAll(pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [pod.Status.PodIP])
         .Select(static address => address.ToString());
 
-    private static IEnumerable<Peer> PeersOf(NetworkPolicy policy, IReadOnlyList<Namespace> namespaces)
+    private static IEnumerable<PeerSelector> PeersOf(NetworkPolicy policy, IReadOnlyList<Namespace> namespaces)
     {
         // The set for a named port of a destination has all pods with such a port.
         if (Direction.Egress.RulesOf(policy).Any(static rule => rule.Ports.Any(port => port.Port?.Text is not null)))
         {
-            return [new Peer(null, [])];
+            return [new PeerSelector(null, [])];
         }
 
         HashSet<string> NamespacesOf(NetworkPolicyPeer peer) => peer.NamespaceSelector is not { } selector
@@ -98,10 +98,10 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
         return from rule in Direction.Ingress.RulesOf(policy).Concat(Direction.Egress.RulesOf(policy))
                from peer in rule.Peers
                where peer.IpBlock is null
-               select new Peer(NamespacesOf(peer), LabelSelectors.Read(peer.PodSelector ?? new()));
+               select new PeerSelector(NamespacesOf(peer), LabelSelectors.Read(peer.PodSelector ?? new()));
     }
 
-    private IEnumerable<Pod> Select(Peer peer) =>
+    private IEnumerable<Pod> Select(PeerSelector peer) =>
         peer.Namespaces?.SelectMany(ns => _labelled.Select(ns, peer.Selector)) ?? _pods.List();
 
     private bool Matters(Pod pod)
@@ -113,7 +113,7 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
     }
 
     /// <param name="Namespaces">Null for all pods.</param>
-    private sealed record Peer(HashSet<string>? Namespaces, IReadOnlyList<LabelRequirement> Selector);
+    private sealed record PeerSelector(HashSet<string>? Namespaces, IReadOnlyList<LabelRequirement> Selector);
 
-    private sealed record Interest(Peer[] Peers, ConcurrentDictionary<string, bool> Addresses);
+    private sealed record Interest(PeerSelector[] Peers, ConcurrentDictionary<string, bool> Addresses);
 }
