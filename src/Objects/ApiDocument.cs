@@ -14,6 +14,12 @@ public abstract class ApiDocument
     /// <summary>Deep equality; null and empty lists are equal.</summary>
     public abstract bool DeepEquals(ApiDocument? other);
 
+    /// <param name="normalizes">
+    /// Makes the copy of a generated class what writing and reading its JSON would: times lose their fractions, and
+    /// omitted lists become null.
+    /// </param>
+    internal virtual ApiDocument Clone(bool normalizes) => Clone();
+
     /// <summary>Writes the properties of an object that was already begun, except kind and apiVersion.</summary>
     internal abstract void WriteFields(JsonWriter json);
 

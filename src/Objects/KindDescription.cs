@@ -84,7 +84,7 @@ public sealed class KindDescription
     internal CustomVersion? Custom { get; init; }
 
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
-    public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
+    public string ApiVersion => field ??= Group.Length == 0 ? Version : $"{Group}/{Version}";
 
     /// <summary>Some type in it has custom JSON code, which the tables do not describe.</summary>
     internal bool HasJsonByHand { get; init; }

@@ -10,6 +10,14 @@ public abstract class KubernetesObject : ApiDocument
 
     public abstract override KubernetesObject Clone();
 
+    /// <summary>A copy whose own properties and those of its metadata may be set. It shares all below them.</summary>
+    internal KubernetesObject ShallowClone()
+    {
+        var copy = (KubernetesObject)MemberwiseClone();
+        copy.Metadata = Metadata.ShallowClone();
+        return copy;
+    }
+
     /// <summary>Writes the cells of the object's table row.</summary>
     internal abstract void WriteCells(TableRow row);
 }

@@ -37,12 +37,33 @@ public static class ObjectJson
     /// </exception>
     public static (ListMeta Metadata, IReadOnlyList<ApiDocument> Items) ReadList(
         KindDescription kind, ReadOnlySpan<byte> json) =>
-        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadList(ref reader, kind));
+        ReadList(kind, json, default);
+
+    internal static (ListMeta Metadata, IReadOnlyList<ApiDocument> Items) ReadList(
+        KindDescription kind, ReadOnlySpan<byte> json, CacheDecoding cache) =>
+        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadList(ref reader, kind, cache));
 
     /// <summary>Reads an event of a watch: its type, and an object of the kind, or the Status of an error.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     public static (string Type, ApiDocument Object) ReadEvent(KindDescription kind, ReadOnlySpan<byte> json) =>
-        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadEvent(ref reader, kind));
+        ReadEvent(kind, json, default);
+
+    internal static (string Type, ApiDocument Object) ReadEvent(
+        KindDescription kind, ReadOnlySpan<byte> json, CacheDecoding cache) =>
+        JsonDocumentReader.ReadOuter(json, (ref JsonObjectReader reader) => ReadEvent(ref reader, kind, cache));
+
+    /// <summary>An otherwise empty object with the metadata of a response, less its managedFields.</summary>
+    /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
+    internal static ApiDocument ReadMetadataOnly(KindDescription kind, ReadOnlySpan<byte> json)
+    {
+        if (Read(kind, "{}"u8) is not KubernetesObject value)
+        {
+            return Read(kind, json);
+        }
+
+        value.Metadata = JsonDocumentReader.ReadOwn(json, ReadMetadata, skipsDetails: false);
+        return value;
+    }
 
     /// <summary>Writes an object; kind and apiVersion come first.</summary>
     public static void Write(JsonWriter json, ApiDocument value)
@@ -66,8 +87,17 @@ public static class ObjectJson
         value.WriteFields(json);
     }
 
+    internal static byte[] ToBytes(ApiDocument value)
+    {
+        var buffer = new PooledBuffer();
+        Write(new JsonWriter(buffer), value);
+        byte[] json = buffer.Written.ToArray();
+        buffer.Release();
+        return json;
+    }
+
     private static (ListMeta Metadata, IReadOnlyList<ApiDocument> Items) ReadList(
-        ref JsonObjectReader json, KindDescription kind)
+        ref JsonObjectReader json, KindDescription kind, CacheDecoding cache)
     {
         var metadata = new ListMeta();
         List<ApiDocument> items = [];
@@ -82,6 +112,7 @@ public static class ObjectJson
             {
                 while (json.NextElement())
                 {
+                    json.DecodeFor(cache);
                     items.Add(kind.ReadJson(ref json));
                 }
             }
@@ -95,7 +126,8 @@ public static class ObjectJson
     }
 
     /// <summary>The type comes first, because it decides what the object is.</summary>
-    private static (string Type, ApiDocument Object) ReadEvent(ref JsonObjectReader json, KindDescription kind)
+    private static (string Type, ApiDocument Object) ReadEvent(
+        ref JsonObjectReader json, KindDescription kind, CacheDecoding cache)
     {
         string type = "";
         ApiDocument? value = null;
@@ -108,6 +140,7 @@ public static class ObjectJson
             }
             else if (type.Length > 0 && json.Name.SequenceEqual("object"u8))
             {
+                json.DecodeFor(cache);
                 value = type == "ERROR" ? Status.ReadJson(ref json) : kind.ReadJson(ref json);
             }
             else
@@ -117,5 +150,25 @@ public static class ObjectJson
         }
 
         return (type, value ?? throw new ObjectFormatException("expected an event with a type, then an object"));
+    }
+
+    private static ObjectMeta ReadMetadata(ref JsonObjectReader json)
+    {
+        ObjectMeta? metadata = null;
+        json.DecodeFor(new CacheDecoding(SkipsManagedFields: true, Shared: null));
+        bool isObject = json.BeginObject();
+        while (isObject && json.NextProperty())
+        {
+            if (json.Name.SequenceEqual("metadata"u8))
+            {
+                metadata = ObjectMeta.ReadJson(ref json);
+            }
+            else
+            {
+                json.Skip();
+            }
+        }
+
+        return metadata ?? new ObjectMeta();
     }
 }

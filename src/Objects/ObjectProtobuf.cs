@@ -74,30 +74,36 @@ public static class ObjectProtobuf
     }
 
     /// <summary>
-    /// Converts an object from JSON to its message, without creating it: three times as fast as reading and writing.
+    /// Converts an object from JSON to its message, without creating it.
     /// </summary>
     /// <param name="output">Receives the message's fields.</param>
     /// <param name="kind">The object's kind.</param>
-    /// <param name="json">As <see cref="ObjectJson.Write"/> writes it.</param>
+    /// <param name="json">As <see cref="ObjectJson.Write"/> writes it, or known to decode.</param>
+    /// <param name="version">The resourceVersion, if the JSON lacks it.</param>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
-    internal static void Convert(ProtoBuffer output, KindDescription kind, ReadOnlySpan<byte> json)
+    internal static void Convert(ProtoBuffer output, KindDescription kind, ReadOnlySpan<byte> json, long version = 0)
     {
         if (kind.HasJsonByHand)
         {
-            ObjectJson.Read(kind, json).WriteFields(output);
+            ApiDocument value = ObjectJson.Read(kind, json);
+            if (version != 0)
+            {
+                ((KubernetesObject)value).Metadata.ResourceVersion = version.ToString(CultureInfo.InvariantCulture);
+            }
+
+            value.WriteFields(output);
             return;
         }
 
-        Convert(output, kind.Table, json);
+        Convert(output, kind.Table, json, version);
     }
 
     /// <summary>The same for a part of an object.</summary>
-    internal static void Convert(ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json)
+    internal static void Convert(ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json, long version = 0)
     {
         try
         {
-            var reader = new JsonObjectReader(json) { IsOwn = true };
-            new MessageConversion(output).WriteFields(ref reader, type.Message);
+            MessageConversion.Write(output, type.Message, json, version);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {

@@ -35,6 +35,11 @@ public sealed class RawJson : IEquatable<RawJson>
             return null;
         }
 
+        if (json.IsOwn)
+        {
+            return new RawJson(json.ReadRaw().ToArray());
+        }
+
         var output = new PooledBuffer();
         json.CopyTo(new JsonWriter(output));
         var value = new RawJson(output.Written.ToArray());

@@ -23,9 +23,11 @@ internal sealed class ClassEmitter
     private bool IsKind => _type.IsKind;
 
     /// <summary>Kinds inherit metadata and write their apiVersion and kind first.</summary>
-    private string Base => !IsKind ? "" : $" : {BaseClass}, IDescribedKind";
+    private string Base => !IsKind ? " : IFieldValues" : $" : {BaseClass}, IDescribedKind, IFieldValues";
 
     private string BaseClass => _type.HasObjectMeta ? "KubernetesObject" : "ApiDocument";
+
+    private bool IsMetadata => _type.Name == "ObjectMeta";
 
     private string Override => IsKind ? "override " : "";
 
@@ -59,6 +61,7 @@ internal sealed class ClassEmitter
             EmitProtoWriter();
             EmitClone();
             EmitEquality();
+            EmitFieldValues();
             DefaultsEmitter.Emit(_code, _catalog, _type, _members);
             ChecksEmitter.Emit(_code, _catalog, _type, _members);
             if (IsKind && _type.HasObjectMeta)
@@ -119,6 +122,15 @@ internal sealed class ClassEmitter
         string accepts = $"json.Accept(field, ref seen{(_type.Details.Count > 0 ? ", Details" : "")})";
         _code.Block($"internal static {_type.Name} ReadJson(ref JsonObjectReader json)", () =>
         {
+            // Whole objects and their metadata never repeat.
+            bool mayShare = !IsKind && !IsMetadata;
+            if (mayShare)
+            {
+                _code.Block(
+                    $"if (json.FindShared(typeof({_type.Name}), out SharedKey key) is {_type.Name} shared)",
+                    () => _code.Line("return shared;"));
+            }
+
             _code.Line($"var value = new {_type.Name}();");
             _code.Line("ulong seen = 0;");
             _code.Line("bool isObject = json.BeginObject();");
@@ -127,7 +139,7 @@ internal sealed class ClassEmitter
                 _code.Line("int field = FieldOf(json.Name);");
                 _code.Block($"if ({accepts})", () => _code.Block("switch (field)", EmitJsonCases));
             });
-            _code.Line();
+            _code.Line(mayShare ? "json.Share(key, value);" : "");
             _code.Line("return value;");
         });
         EmitFieldOf();
@@ -146,6 +158,11 @@ internal sealed class ClassEmitter
     {
         for (int index = 0; index < _members.Count; index++)
         {
+            if (IsMetadata && _members[index].JsonName == "managedFields")
+            {
+                _code.Line($"case {index} when json.TrySkipManagedFields(): break;");
+            }
+
             _code.Line($"case {index}: value.{_members[index].Name} = {_members[index].ReadJson}; break;");
         }
 
@@ -272,15 +289,37 @@ internal sealed class ClassEmitter
 
     private void EmitClone()
     {
+        if (IsMetadata)
+        {
+            _code.Line();
+            _code.Line("internal ObjectMeta ShallowClone() => (ObjectMeta)MemberwiseClone();");
+        }
+
         _code.Line();
         _code.Line("/// <summary>A copy that shares nothing which can change.</summary>");
-        _code.Line($"public {Override}{_type.Name} Clone() => new()");
+        _code.Line($"public {Override}{_type.Name} Clone() => Clone(normalizes: false);");
+        _code.Line();
+        _code.Line($"internal {Override}{_type.Name} Clone(bool normalizes) => new()");
         _code.Line("{");
         foreach (Member member in _members)
         {
             _code.Line($"    {member.Name} = {member.Clone},");
         }
 
+        _code.Line("};");
+    }
+
+    private void EmitFieldValues()
+    {
+        _code.Line();
+        _code.Line("object? IFieldValues.ValueAt(int index) => index switch");
+        _code.Line("{");
+        for (int index = 0; index < _members.Count; index++)
+        {
+            _code.Line($"    {index} => {_members[index].WrittenValue},");
+        }
+
+        _code.Line("    _ => null,");
         _code.Line("};");
     }
 

@@ -123,13 +123,22 @@ internal sealed class Member
         code.Line(write);
     }
 
+    /// <summary>An expression for the copy, which may use the parameter <c>normalizes</c>.</summary>
     public string Clone => _field.Shape switch
     {
-        FieldShape.List => $"ListCodec.Clone({Name}{CloneElement})",
-        FieldShape.Map => $"MapCodec.Clone({Name}{CloneElement})",
-        _ when IsObject => IsNeverNull ? $"{Name}.Clone()" : $"{Name}?.Clone()",
+        FieldShape.List => $"ListCodec.Clone({Name}, normalizes, {DropsEmpty}{CloneElement})",
+        FieldShape.Map => $"MapCodec.Clone({Name}, normalizes, {DropsEmpty}{CloneElement})",
+        _ when IsObject => $"{Name}{(IsNeverNull ? "" : "?")}.Clone(normalizes)",
+        _ when _field.Type is "time" or "microTime" or "quantity" =>
+            $"normalizes{(IsNeverNull ? "" : $" && {Name} is not null")} ? {_codec}.Normalize({Value}) : {Name}",
+        _ when _field.Type == "bytes" && OmitsEmpty => $"normalizes && {Name} is [] ? null : {Name}",
         _ => Name,
     };
+
+    /// <summary>An expression for <c>IFieldValues.ValueAt</c>.</summary>
+    public string WrittenValue => IsWritten is { } condition ? $"{condition} ? (object?){Name} : null"
+        : IsNeverNull ? Name
+        : $"(object?){Name} ?? IFieldValues.Null";
 
     public string AreEqual => _field.Shape switch
     {
@@ -150,8 +159,21 @@ internal sealed class Member
         ? Name
         : $"{Name}.Value";
 
-    private string CloneElement => IsObject ? ", static item => item.Clone()"
-        : _scalar!.CSharp == "List<string>" ? ", static item => [.. item]" : "";
+    private string CloneElement => IsObject ? ", static (item, normalizes) => item.Clone(normalizes)"
+        : _field.Type switch
+        {
+            "strings" => ", static (item, _) => [.. item]",
+            "time" or "microTime" or "quantity" =>
+                $", static (item, normalizes) => normalizes ? {_codec}.Normalize(item) : item",
+            _ => "",
+        };
+
+    private bool OmitsEmpty =>
+        _field is { Presence: not (Presence.Always or Presence.Optional), IsAlwaysWritten: false, OmitsZero: false };
+
+    /// <summary>An expression: whether an empty list or map becomes null, as it does on its way through JSON.</summary>
+    private string DropsEmpty =>
+        OmitsEmpty || _field is { Shape: FieldShape.List, Presence: Presence.Always } ? "normalizes" : "false";
 
     private string EqualElements => IsObject ? $"{_codec}.AreEqual"
         : _scalar!.CSharp is "byte[]" or "List<string>" ? $"{_scalar.Codec}.AreEqual"

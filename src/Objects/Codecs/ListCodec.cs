@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Codecs;
@@ -10,6 +11,11 @@ internal static class ListCodec
 
     public static List<T> ReadJson<T>(ref JsonObjectReader json, JsonValueReader<T> read)
     {
+        if (json.FindShared(typeof(List<T>), out SharedKey key) is List<T> shared)
+        {
+            return shared;
+        }
+
         if (!json.BeginArray() || !json.NextElement())
         {
             return [];
@@ -22,6 +28,8 @@ internal static class ListCodec
             list.Add(read(ref json));
         }
         while (json.NextElement());
+
+        json.Share(key, list);
         return list;
     }
 
@@ -50,14 +58,28 @@ internal static class ListCodec
 
     public static void WriteProto<T>(ProtoBuffer proto, int field, List<T>? list, ProtoValueWriter<T> write)
     {
-        foreach (T value in list ?? [])
+        foreach (T value in CollectionsMarshal.AsSpan(list))
         {
             write(proto, field, value);
         }
     }
 
-    public static List<T>? Clone<T>(List<T>? list, Func<T, T>? clone = null) =>
-        list is null ? null : clone is null ? [.. list] : list.ConvertAll(value => clone(value));
+    /// <param name="normalizes">Passed on to <paramref name="clone"/>.</param>
+    public static List<T>? Clone<T>(List<T>? list, bool normalizes, bool dropsEmpty, Func<T, bool, T>? clone = null)
+    {
+        if (list is null || (dropsEmpty && list.Count == 0))
+        {
+            return null;
+        }
+
+        var copy = new List<T>(list.Count);
+        foreach (T value in list)
+        {
+            copy.Add(clone is null ? value : clone(value, normalizes));
+        }
+
+        return copy;
+    }
 
     public static bool AreEqual<T>(List<T>? left, List<T>? right, Func<T, T, bool> areEqual)
     {

@@ -14,6 +14,11 @@ internal static class MapCodec
 
     public static Dictionary<string, T> ReadJson<T>(ref JsonObjectReader json, JsonValueReader<T> read)
     {
+        if (json.FindShared(typeof(Dictionary<string, T>), out SharedKey key) is Dictionary<string, T> shared)
+        {
+            return shared;
+        }
+
         Dictionary<string, T> map = [];
         if (json.BeginObject())
         {
@@ -29,6 +34,7 @@ internal static class MapCodec
             }
         }
 
+        json.Share(key, map);
         return map;
     }
 
@@ -78,7 +84,7 @@ internal static class MapCodec
     public static void WriteProto<T>(
         ProtoBuffer proto, int field, Dictionary<string, T>? map, ProtoValueWriter<T> write)
     {
-        foreach ((string name, T value) in Sort(map ?? []))
+        foreach ((string name, T value) in map is null ? [] : Sort(map))
         {
             int mark = proto.BeginMessage(field);
             proto.Text(KeyField, name);
@@ -87,18 +93,44 @@ internal static class MapCodec
         }
     }
 
-    public static Dictionary<string, T>? Clone<T>(Dictionary<string, T>? map, Func<T, T>? clone = null) =>
-        map is null ? null
-        : clone is null ? new(map)
-        : map.ToDictionary(pair => pair.Key, pair => clone(pair.Value));
+    /// <param name="normalizes">Sorts the keys, as JSON has them; passed on to <paramref name="clone"/>.</param>
+    public static Dictionary<string, T>? Clone<T>(
+        Dictionary<string, T>? map, bool normalizes, bool dropsEmpty, Func<T, bool, T>? clone = null)
+    {
+        if (map is null || (dropsEmpty && map.Count == 0))
+        {
+            return null;
+        }
+
+        Dictionary<string, T> copy = normalizes ? new(Sort(map)) : new(map);
+        if (clone is not null)
+        {
+            foreach ((string name, T value) in map)
+            {
+                copy[name] = clone(value, normalizes);
+            }
+        }
+
+        return copy;
+    }
 
     public static bool AreEqual<T>(
         Dictionary<string, T>? left, Dictionary<string, T>? right, Func<T, T, bool> areEqual)
     {
-        int count = left?.Count ?? 0;
-        return count == (right?.Count ?? 0)
-            && (count == 0 || left!.All(
-                pair => right!.TryGetValue(pair.Key, out T? other) && areEqual(pair.Value, other)));
+        if (left is null || right is null || left.Count != right.Count)
+        {
+            return (left?.Count ?? 0) == (right?.Count ?? 0);
+        }
+
+        foreach ((string name, T value) in left)
+        {
+            if (!right.TryGetValue(name, out T? other) || !areEqual(value, other))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static KeyValuePair<string, T>[] Sort<T>(Dictionary<string, T> map)
@@ -106,7 +138,7 @@ internal static class MapCodec
         KeyValuePair<string, T>[] pairs = [.. map];
         if (pairs.Length > 1)
         {
-            Array.Sort(pairs, static (left, right) => ByteOrder.Compare(left.Key, right.Key));
+            pairs.AsSpan().Sort(static (left, right) => ByteOrder.Compare(left.Key, right.Key));
         }
 
         return pairs;

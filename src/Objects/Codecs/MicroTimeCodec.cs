@@ -31,4 +31,8 @@ internal static class MicroTimeCodec
         TimestampCodec.Write(
             proto, field, value, (int)(ticks / TimeSpan.TicksPerMicrosecond) * NanosecondsPerMicrosecond);
     }
+
+    /// <summary>What is left of a time in JSON.</summary>
+    public static DateTimeOffset? Normalize(DateTimeOffset? value) =>
+        TimestampCodec.Truncate(value, TimeSpan.TicksPerMicrosecond);
 }

@@ -49,4 +49,10 @@ internal static class QuantityCodec
         proto.Text(TextField, value.ToString());
         proto.EndMessage(mark);
     }
+
+    /// <summary>With the format that its text shows: 1000 in binary format is written as 1k.</summary>
+    public static Quantity Normalize(Quantity value) =>
+        value.Format != QuantityFormat.DecimalSI && QuantityText.TryParse(value.ToString(), out Quantity read, out _)
+            ? read
+            : value;
 }

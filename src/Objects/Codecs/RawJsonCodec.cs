@@ -23,7 +23,7 @@ internal static class RawJsonCodec
         {
             if (message.Field == RawField)
             {
-                value = RawJson.Parse(message.Bytes());
+                value = RawJson.Parse(message.Span());
             }
             else
             {

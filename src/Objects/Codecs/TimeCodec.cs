@@ -25,4 +25,8 @@ internal static class TimeCodec
 
     public static void WriteProto(ProtoBuffer proto, int field, DateTimeOffset? value) =>
         TimestampCodec.Write(proto, field, value, nanoseconds: 0);
+
+    /// <summary>What is left of a time in JSON.</summary>
+    public static DateTimeOffset? Normalize(DateTimeOffset? value) =>
+        TimestampCodec.Truncate(value, TimeSpan.TicksPerSecond);
 }

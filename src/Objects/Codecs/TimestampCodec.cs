@@ -44,6 +44,10 @@ internal static class TimestampCodec
         proto.EndMessage(mark);
     }
 
+    /// <summary>A time in UTC and in whole units; null for Go's zero time.</summary>
+    public static DateTimeOffset? Truncate(DateTimeOffset? value, long unitTicks) =>
+        value is { UtcTicks: > 0 and var ticks } ? new(ticks - (ticks % unitTicks), TimeSpan.Zero) : null;
+
     private static DateTimeOffset ToTime(long seconds, long nanoseconds)
     {
         bool isKnown = seconds >= DateTimeOffset.MinValue.ToUnixTimeSeconds()

@@ -17,7 +17,11 @@ internal static class JsonExtent
 
     /// <param name="json">Begins with an opening bracket.</param>
     /// <exception cref="JsonException">The bracket is not closed.</exception>
-    public static int LengthOf(ReadOnlySpan<byte> json)
+    public static int LengthOf(ReadOnlySpan<byte> json) =>
+        FindLength(json) is > 0 and var length ? length : throw new JsonException("unexpected end of JSON input");
+
+    /// <summary>The same, but 0 if the bracket is not closed.</summary>
+    public static int FindLength(ReadOnlySpan<byte> json)
     {
         (int depth, uint escaped, uint inString) = (0, 0, 0);
         for (int start = 0; start < json.Length; start += BlockBytes)
@@ -44,7 +48,7 @@ internal static class JsonExtent
             }
         }
 
-        throw new JsonException("unexpected end of JSON input");
+        return 0;
     }
 
     /// <summary>Moves a reader from the first token of a value to its last.</summary>
@@ -55,11 +59,16 @@ internal static class JsonExtent
     {
         if (reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray)
         {
-            text = text[(int)reader.TokenStartIndex..];
-            text = text[(LengthOf(text) - 1)..];
-            reader = new Utf8JsonReader(text, isFinalBlock: true, reader.CurrentState);
-            reader.Read();
+            Skip(ref reader, ref text, LengthOf(text[(int)reader.TokenStartIndex..]));
         }
+    }
+
+    /// <summary>The same for an object or array whose length is known.</summary>
+    public static void Skip(scoped ref Utf8JsonReader reader, scoped ref ReadOnlySpan<byte> text, int length)
+    {
+        text = text[((int)reader.TokenStartIndex + length - 1)..];
+        reader = new Utf8JsonReader(text, isFinalBlock: true, reader.CurrentState);
+        reader.Read();
     }
 
     private static Vector128<byte> Load(ReadOnlySpan<byte> bytes) =>

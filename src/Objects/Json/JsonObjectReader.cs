@@ -33,6 +33,10 @@ public ref struct JsonObjectReader
     /// <summary>The part of the document that <see cref="_json"/> began with.</summary>
     private ReadOnlySpan<byte> _rest;
     private long _nameOffset;
+    private SharedValues? _shared;
+
+    /// <summary>The depth of the managedFields that are skipped; 0 for none.</summary>
+    private int _skippedDepth;
 
     /// <param name="document">One JSON value.</param>
     /// <param name="problems">Receives unknown and duplicate fields; may be null.</param>
@@ -163,6 +167,51 @@ public ref struct JsonObjectReader
         Skip();
     }
 
+    /// <summary>Called on the first token of a whole object.</summary>
+    internal void DecodeFor(CacheDecoding cache) =>
+        (_shared, _skippedDepth) = (cache.Shared, cache.SkipsManagedFields ? _json.CurrentDepth + 2 : 0);
+
+    /// <summary>Called on the value of managedFields; false if it has to be read.</summary>
+    internal bool TrySkipManagedFields()
+    {
+        if (_json.CurrentDepth != _skippedDepth)
+        {
+            return false;
+        }
+
+        JsonExtent.Skip(ref _json, ref _rest);
+        return true;
+    }
+
+    /// <summary>
+    /// Consumes the value if one of this type with the same JSON is known, and returns that. Otherwise the caller reads
+    /// the value and passes it to <see cref="Share"/>.
+    /// </summary>
+    internal object? FindShared(Type type, out SharedKey key)
+    {
+        key = _shared is null ? default : KeyOf(type);
+        if (key.Length == 0 || _shared!.Find(key.Hash, _document.Slice(key.Start, key.Length)) is not { } known
+            || known.GetType() != type)
+        {
+            return null;
+        }
+
+        if (!IsText)
+        {
+            JsonExtent.Skip(ref _json, ref _rest, key.Length);
+        }
+
+        return known;
+    }
+
+    internal readonly void Share(in SharedKey key, object value)
+    {
+        if (key.Length > 0)
+        {
+            _shared!.Offer(key.Hash, _document.Slice(key.Start, key.Length), value);
+        }
+    }
+
     /// <summary><see cref="Name"/> as a string.</summary>
     internal readonly string NameText() => RecentTexts.Of(Name);
 
@@ -171,7 +220,8 @@ public ref struct JsonObjectReader
 
     public string Text() => _json.TokenType switch
     {
-        JsonTokenType.String => _json.ValueIsEscaped ? _json.GetString()! : RecentTexts.Of(_json),
+        JsonTokenType.String when _shared is not null && _json.ValueSpan.Length > RecentTexts.LengthMax => SharedText(),
+        JsonTokenType.String => RecentTexts.Of(_json),
         JsonTokenType.Null => "",
         _ => throw Mismatch("a string"),
     };
@@ -303,6 +353,26 @@ public ref struct JsonObjectReader
         }
 
         return true;
+    }
+
+    private readonly SharedKey KeyOf(Type type)
+    {
+        int start = (int)Offset;
+        ReadOnlySpan<byte> json = _document.Slice(start, Math.Min(_document.Length - start, SharedValues.JsonBytesMax));
+        int length = IsText ? _json.ValueSpan.Length + 2 : IsObject || IsArray ? JsonExtent.FindLength(json) : 0;
+        return length == 0 || length > json.Length
+            ? default
+            : new SharedKey(start, length, Hash64.Compute(json[..length], unchecked((ulong)type.TypeHandle.Value)));
+    }
+
+    private string SharedText()
+    {
+        if (FindShared(typeof(string), out SharedKey key) is not string text)
+        {
+            Share(key, text = _json.GetString()!);
+        }
+
+        return text;
     }
 
     private byte[] ByteArray()

@@ -112,13 +112,14 @@ public sealed class JsonWriter
     /// <summary>RFC 3339 in UTC, with six fractional digits or none (apimachinery, meta/v1: Time, MicroTime).</summary>
     public void Time(DateTimeOffset value, bool withMicroseconds)
     {
-        string format = withMicroseconds ? "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'" : "yyyy-MM-dd'T'HH:mm:ss'Z'";
+        // The round-trip format has a fast path in the runtime, and begins with what is needed.
+        int length = withMicroseconds ? "2006-01-02T15:04:05.000000".Length : "2006-01-02T15:04:05".Length;
         Span<byte> buffer = Output.GetSpan(ScalarBytesMax);
         buffer[0] = (byte)'"';
-        bool fits = value.UtcDateTime.TryFormat(buffer[1..], out int written, format, CultureInfo.InvariantCulture);
+        bool fits = value.UtcDateTime.TryFormat(buffer[1..], out _, "O", CultureInfo.InvariantCulture);
         Invariant.Require(fits);
-        buffer[written + 1] = (byte)'"';
-        Output.Advance(written + 2);
+        Output.Advance(1 + length);
+        Raw("Z\""u8);
     }
 
     /// <summary>Copies valid JSON.</summary>

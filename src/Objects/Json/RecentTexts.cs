@@ -11,7 +11,8 @@ namespace Keelson.Objects.Json;
 /// </summary>
 internal static class RecentTexts
 {
-    private const int LengthMax = 48;
+    public const int LengthMax = 48;
+
     private const int SlotsMax = 1024;
 
     [ThreadStatic]
@@ -21,10 +22,10 @@ internal static class RecentTexts
     public static string Of(ReadOnlySpan<byte> text) =>
         Find(text, out uint hash) ?? Keep(hash, Encoding.UTF8.GetString(text));
 
-    /// <param name="json">Is positioned on a string without escapes.</param>
+    /// <param name="json">Is positioned on a string or a name.</param>
     /// <exception cref="InvalidOperationException">It is no valid UTF-8.</exception>
     public static string Of(in Utf8JsonReader json) =>
-        Find(json.ValueSpan, out uint hash) ?? Keep(hash, json.GetString()!);
+        json.ValueIsEscaped ? json.GetString()! : Find(json.ValueSpan, out uint hash) ?? Keep(hash, json.GetString()!);
 
     /// <summary>Only ASCII text can match, so a hit needs no UTF-8 validation.</summary>
     /// <param name="hash">Selects the slot; 0 for a text that is not kept.</param>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Keelson.Objects.Json;
+using Keelson.Objects.Tables;
 
 namespace Keelson.Objects.ManagedFields;
 
@@ -10,10 +11,16 @@ internal sealed record FieldChanges(FieldSet Set, FieldSet Removed)
 {
     public static readonly FieldChanges None = new(FieldSet.Empty, FieldSet.Empty);
 
-    private static readonly FieldChanges OtherValue = new(FieldSet.Leaf, FieldSet.Empty);
+    public static readonly FieldChanges OtherValue = new(FieldSet.Leaf, FieldSet.Empty);
 
     /// <summary>Compares objects of one kind and version.</summary>
-    public static FieldChanges Between(KubernetesObject before, KubernetesObject after)
+    public static FieldChanges Between(KubernetesObject before, KubernetesObject after) =>
+        after is IFieldValues && !after.Kind.HasJsonByHand && before.Kind == after.Kind
+            ? TypedDiff.Between(before, after, ValueLayout.Of(after.Kind))
+            : BetweenJson(before, after);
+
+    /// <summary>The same for any kind, by way of JSON.</summary>
+    public static FieldChanges BetweenJson(KubernetesObject before, KubernetesObject after)
     {
         var output = new PooledBuffer();
         try

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Keelson.Objects.Json;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.Objects.ManagedFields;
 
@@ -27,10 +26,9 @@ internal static class JsonValues
     /// <summary>Writes an object without its managedFields.</summary>
     public static void WriteFields(JsonWriter json, KubernetesObject value)
     {
-        List<ManagedFieldsEntry>? entries = value.Metadata.ManagedFields;
-        value.Metadata.ManagedFields = null;
-        ObjectJson.Write(json, value);
-        value.Metadata.ManagedFields = entries;
+        KubernetesObject copy = value.ShallowClone();
+        copy.Metadata.ManagedFields = null;
+        ObjectJson.Write(json, copy);
     }
 
     /// <summary>Begins a field or an item; the caller writes its value.</summary>

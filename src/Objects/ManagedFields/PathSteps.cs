@@ -5,6 +5,7 @@ using System.Text.Json;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
+using Keelson.Objects.Tables;
 
 namespace Keelson.Objects.ManagedFields;
 
@@ -17,6 +18,9 @@ internal static class PathSteps
 {
     /// <summary>Go's JSON escapes these too.</summary>
     private static readonly SearchValues<char> Markup = SearchValues.Create("<>&\u2028\u2029");
+
+    private static readonly SearchValues<char> Plain =
+        SearchValues.Create("-./0123456789:ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz");
 
     public static string OfField(string name) => "f:" + name;
 
@@ -46,11 +50,37 @@ internal static class PathSteps
         return Write("k:", keys);
     }
 
+    /// <summary>The same for an item of a generated class. Its keys are strings or integers.</summary>
+    public static string OfItem(object item, ValueLayout list)
+    {
+        var json = new JsonWriter(new PooledBuffer());
+        if (list.Keys.Length == 0)
+        {
+            json.Raw("v:"u8);
+            WriteKey(json, item);
+            return Finish(json.Output);
+        }
+
+        json.Raw("k:{"u8);
+        foreach (ValueLayout key in list.Keys)
+        {
+            if ((((IFieldValues)item).ValueAt(key.Index) ?? key.Type.Schema!.Default) is { } value)
+            {
+                json.Property(key.Name);
+                WriteKey(json, value);
+            }
+        }
+
+        json.EndObject();
+        return Finish(json.Output);
+    }
+
     /// <summary>Normalizes a step that another program wrote; null for an unknown type of step.</summary>
     /// <exception cref="ObjectFormatException">The text is no step.</exception>
     public static string? Read(string step) => step switch
     {
         ['f', ':', ..] => step,
+        _ when HasOnePlainKey(step) => step,
         ['v', ':', .. var value] => Write("v:", Parse(value)),
         ['k', ':', .. var keys] => Write(
             "k:", Parse(keys) as DocumentObject ?? throw new ObjectFormatException("expected an object after \"k:\"")),
@@ -82,12 +112,39 @@ internal static class PathSteps
         ? new DocumentScalar(ScalarKind.Text, value.GetString()!)
         : DocumentNode.Parse(JsonMarshal.GetRawUtf8Value(value));
 
-    private static string Write(string prefix, DocumentNode value)
+    /// <summary>Most steps to items are like <c>k:{"name":"web"}</c>, which is normalized already.</summary>
+    private static bool HasOnePlainKey(ReadOnlySpan<char> step) =>
+        step is ['k', ':', '{', '"', .. var key, '"', '}']
+        && key.IndexOfAnyExcept(Plain) is > 0 and var end
+        && key[end..] is ['"', ':', '"', .. var value] && !value.ContainsAnyExcept(Plain);
+
+    private static void WriteKey(JsonWriter json, object value)
     {
-        string text = Documents.TextOf(value);
-        return prefix + (text.AsSpan().ContainsAny(Markup)
-            ? string.Concat(text.Select(
-                static character => Markup.Contains(character) ? $"\\u{(int)character:x4}" : $"{character}"))
-            : text);
+        switch (value)
+        {
+            case string text:
+                json.Text(text);
+                break;
+            case int number:
+                json.Number(number);
+                break;
+            default:
+                (value == IFieldValues.Null ? DocumentScalar.Null : (DocumentNode)value).WriteTo(json);
+                break;
+        }
     }
+
+    private static string Finish(PooledBuffer step)
+    {
+        string text = RecentTexts.Of(step.Written);
+        step.Release();
+        return Escape(text);
+    }
+
+    private static string Write(string prefix, DocumentNode value) => prefix + Escape(Documents.TextOf(value));
+
+    private static string Escape(string text) => text.AsSpan().ContainsAny(Markup)
+        ? string.Concat(text.Select(
+            static character => Markup.Contains(character) ? $"\\u{(int)character:x4}" : $"{character}"))
+        : text;
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Protobuf;
@@ -26,7 +25,7 @@ internal ref struct ProtoObjectReader
 
     public void Skip() => _message.Skip();
 
-    public string Text() => Encoding.UTF8.GetString(_message.ReadBytes());
+    public string Text() => RecentTexts.Of(_message.ReadBytes());
 
     /// <summary>The value as a slice of the message.</summary>
     public ReadOnlySpan<byte> Span() => _message.ReadBytes();

@@ -1,5 +1,4 @@
 using System.Text;
-using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Tables;
 
@@ -28,8 +27,7 @@ internal sealed class ConversionField(FieldRow row, int[] wrappers)
     private byte[] EncodeNull()
     {
         var output = new ProtoBuffer();
-        var none = new JsonObjectReader("null"u8);
-        new MessageConversion(output).WriteValue(ref none, this, Number);
+        MessageConversion.WriteNull(output, this);
         return output.Written.ToArray();
     }
 }

@@ -1,7 +1,8 @@
-using System.Buffers;
+using System.Buffers.Text;
 using System.Numerics;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
+using Keelson.Objects.Protobuf;
 
 namespace Keelson.Objects.Tables;
 
@@ -9,124 +10,201 @@ namespace Keelson.Objects.Tables;
 /// Converts JSON to protobuf by the tables of the types. An object that a server only passes on need not be created:
 /// most of its bytes are strings, which are copied. Fields come in the order of the JSON, which protobuf allows.
 /// </summary>
-internal readonly struct MessageConversion(ProtoBuffer output)
+/// <remarks>The JSON must be known to decode as its type.</remarks>
+internal ref struct MessageConversion
 {
     private const int MapKey = 1;
     private const int MapValue = 2;
+    private const int Seconds = 1;
+    private const int Nanoseconds = 2;
 
     /// <summary>The only field in the message of a quantity or of raw JSON.</summary>
     private const int Content = 1;
 
-    /// <summary>Writes the fields of the object that <paramref name="json"/> is positioned on.</summary>
-    public void WriteFields(ref JsonObjectReader json, ConversionLayout layout)
+    private JsonScanner _json;
+    private MessageWriter _output;
+
+    /// <summary>The resourceVersion that is still to be written; 0 for none.</summary>
+    private long _version;
+
+    private MessageConversion(ProtoBuffer output, ReadOnlySpan<byte> json)
+    {
+        _json = new JsonScanner(json);
+        _output = new MessageWriter(output);
+    }
+
+    /// <summary>Writes the fields of an object.</summary>
+    /// <param name="version">A resourceVersion for the metadata, which must be the first field; 0 for none.</param>
+    public static void Write(ProtoBuffer output, ConversionLayout layout, ReadOnlySpan<byte> json, long version)
+    {
+        var conversion = new MessageConversion(output, json) { _version = version };
+        conversion.WriteFields(layout, seen: 0);
+        conversion._output.Commit();
+    }
+
+    /// <summary>Writes a field that has no value.</summary>
+    public static void WriteNull(ProtoBuffer output, ConversionField field)
+    {
+        var conversion = new MessageConversion(output, "null"u8);
+        conversion.WriteValue(field, field.Number);
+        conversion._output.Commit();
+    }
+
+    /// <param name="seen">A bit for each field that is written already.</param>
+    private void WriteFields(ConversionLayout layout, ulong seen)
     {
         ReadOnlySpan<ConversionField> fields = layout.Fields;
-        var wrappers = new WrapperMessages(output);
-        ulong seen = 0;
+        var wrappers = new WrapperMessages();
         int next = 0;
-        bool isObject = json.BeginObject();
-        while (isObject && json.NextProperty())
+        bool isObject = _json.TryEnter('{');
+        while (isObject && !_json.TryRead('}'))
         {
-            int index = layout.Find(json.Name, next);
+            int index = layout.Find(_json.ReadText(), next);
             // A time that is stored as null is Go's zero time.
-            if (index < 0 || (json.IsNull && fields[index].Type is not (FieldType.Time or FieldType.MicroTime)))
+            if (index < 0 || (_json.Peek() == 'n' && fields[index].Type is not (FieldType.Time or FieldType.MicroTime)))
             {
-                json.Skip();
+                _json.ReadRaw();
                 continue;
             }
 
             next = index + 1;
             seen |= 1UL << index;
-            wrappers.MoveTo(fields[index].Wrappers);
-            WriteField(ref json, fields[index]);
+            wrappers.MoveTo(fields[index].Wrappers, ref _output);
+            WriteField(fields[index]);
         }
 
         for (ulong missing = layout.AlwaysEncoded & ~seen; missing != 0; missing &= missing - 1)
         {
             ConversionField field = fields[BitOperations.TrailingZeroCount(missing)];
-            wrappers.MoveTo(field.Wrappers);
-            output.Write(field.Absent);
+            wrappers.MoveTo(field.Wrappers, ref _output);
+            _output.Raw(field.Absent);
         }
 
-        wrappers.MoveTo([]);
+        wrappers.MoveTo([], ref _output);
     }
 
-    /// <summary>Writes one value, whatever the shape of its field.</summary>
-    public void WriteValue(ref JsonObjectReader json, ConversionField field, int number)
-    {
-        switch (field.Type)
-        {
-            case FieldType.Object:
-                int mark = output.BeginMessage(number);
-                WriteFields(ref json, field.Object);
-                output.EndMessage(mark);
-                break;
-            case FieldType.Text when json.TryGetPlainText(out ReadOnlySpan<byte> text):
-                output.Message(number, text);
-                break;
-            case FieldType.Quantity when json.TryGetPlainText(out ReadOnlySpan<byte> text):
-                WriteWrapped(number, text);
-                break;
-            case FieldType.Json when !json.IsNull:
-                WriteWrapped(number, json.ReadRaw());
-                break;
-            default:
-                WriteScalar(ref json, field.Type, number);
-                break;
-        }
-    }
-
-    private void WriteWrapped(int number, ReadOnlySpan<byte> content)
-    {
-        int mark = output.BeginMessage(number);
-        output.Message(Content, content);
-        output.EndMessage(mark);
-    }
-
-    private void WriteField(ref JsonObjectReader json, ConversionField field)
+    private void WriteField(ConversionField field)
     {
         switch (field.Shape)
         {
             case FieldShape.List:
-                bool isArray = json.BeginArray();
-                while (isArray && json.NextElement())
+                bool isArray = _json.TryEnter('[');
+                while (isArray && !_json.TryRead(']'))
                 {
-                    WriteValue(ref json, field, field.Number);
+                    WriteValue(field, field.Number);
                 }
 
                 break;
             case FieldShape.Map:
-                bool isObject = json.BeginObject();
-                while (isObject && json.NextProperty())
+                bool isObject = _json.TryEnter('{');
+                while (isObject && !_json.TryRead('}'))
                 {
-                    int mark = output.BeginMessage(field.Number);
-                    output.Message(MapKey, json.Name);
-                    WriteValue(ref json, field, MapValue);
-                    output.EndMessage(mark);
+                    int mark = _output.BeginMessage(field.Number);
+                    _output.Bytes(MapKey, _json.ReadText());
+                    WriteValue(field, MapValue);
+                    _output.EndMessage(mark);
                 }
 
                 break;
             default:
-                WriteValue(ref json, field, field.Number);
+                WriteValue(field, field.Number);
                 break;
         }
     }
 
-    private void WriteScalar(ref JsonObjectReader json, FieldType type, int number)
+    /// <summary>Writes one value, whatever the shape of its field.</summary>
+    private void WriteValue(ConversionField field, int number)
     {
+        byte first = _json.Peek();
+        switch (field.Type)
+        {
+            case FieldType.Object:
+                int mark = _output.BeginMessage(number);
+                WriteFields(field.Object, _version == 0 ? 0 : WriteVersion(field.Object));
+                _output.EndMessage(mark);
+                break;
+            case FieldType.Text when first == '"':
+                _output.Bytes(number, _json.ReadText());
+                break;
+            case FieldType.Quantity when first == '"':
+                WriteWrapped(number, _json.ReadText());
+                break;
+            case FieldType.Json when first != 'n':
+                WriteWrapped(number, _json.ReadRaw());
+                break;
+            default:
+                WriteScalar(_json.ReadRaw(), field.Type, number);
+                break;
+        }
+    }
+
+    /// <summary>Returns the bit of the field.</summary>
+    private ulong WriteVersion(ConversionLayout metadata)
+    {
+        int index = metadata.Find("resourceVersion"u8, 0);
+        Span<byte> digits = stackalloc byte[20];
+        Invariant.Require(Utf8Formatter.TryFormat(_version, digits, out int length));
+        _output.Bytes(metadata.Fields[index].Number, digits[..length]);
+        _version = 0;
+        return 1UL << index;
+    }
+
+    private void WriteWrapped(int number, ReadOnlySpan<byte> content)
+    {
+        int mark = _output.BeginMessage(number);
+        _output.Bytes(Content, content);
+        _output.EndMessage(mark);
+    }
+
+    /// <summary>Writes the usual forms of frequent types, and leaves the rest to the codecs.</summary>
+    private void WriteScalar(ReadOnlySpan<byte> json, FieldType type, int number)
+    {
+        switch (type)
+        {
+            case FieldType.Bool:
+                _output.Varint(number, json[0] == 't' ? 1 : 0);
+                break;
+            case FieldType.Int32 or FieldType.Int64:
+                _output.Varint(number, Utf8Parser.TryParse(json, out long value, out _) ? value : 0);
+                break;
+            case FieldType.Time when json[0] == 'n':
+                _output.Bytes(number, []);
+                break;
+            case FieldType.Time when UnixSecondsOf(json) is > 0 and var seconds:
+                int mark = _output.BeginMessage(number);
+                _output.Varint(Seconds, seconds);
+                _output.Varint(Nanoseconds, 0);
+                _output.EndMessage(mark);
+                break;
+            default:
+                WriteByCodec(_output.Commit(), json, type, number);
+                _output.Resume();
+                break;
+        }
+    }
+
+    /// <summary>Of a time in UTC and whole seconds; 0 for other forms.</summary>
+    private static long UnixSecondsOf(ReadOnlySpan<byte> json)
+    {
+        static int Pair(ReadOnlySpan<byte> text, int at) => (10 * (text[at] - '0')) + text[at + 1] - '0';
+
+        if (json.Length != "'2006-01-02T15:04:05Z'".Length)
+        {
+            return 0;
+        }
+
+        var day = new DateOnly((100 * Pair(json, 1)) + Pair(json, 3), Pair(json, 6), Pair(json, 9));
+        var time = new TimeOnly(Pair(json, 12), Pair(json, 15), Pair(json, 18));
+        return (day.ToDateTime(time) - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerSecond;
+    }
+
+    private static void WriteByCodec(ProtoBuffer output, ReadOnlySpan<byte> value, FieldType type, int number)
+    {
+        var json = new JsonObjectReader(value);
         switch (type)
         {
             case FieldType.Text:
                 TextCodec.WriteProto(output, number, TextCodec.ReadJson(ref json));
-                break;
-            case FieldType.Bool:
-                BoolCodec.WriteProto(output, number, BoolCodec.ReadJson(ref json));
-                break;
-            case FieldType.Int32:
-                Int32Codec.WriteProto(output, number, Int32Codec.ReadJson(ref json));
-                break;
-            case FieldType.Int64:
-                Int64Codec.WriteProto(output, number, Int64Codec.ReadJson(ref json));
                 break;
             case FieldType.Double:
                 DoubleCodec.WriteProto(output, number, DoubleCodec.ReadJson(ref json));
