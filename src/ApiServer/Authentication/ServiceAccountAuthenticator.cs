@@ -106,7 +106,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
 
         KindDescription kind = BoundKinds.Find(bound)!;
         ApiResult<KubernetesObject> found =
-            await _objects.ReadAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
+            await _objects.ReadMetadataAsync(kind, kind.IsNamespaced ? claims.Namespace : "", bound.Name, cancellation);
         string noun = kind.Name.ToLowerInvariant();
         return !found.IsOK ? TokenResult.OfReadError(found.Error, Invalidated)
             : found.Value.Metadata.Uid != bound.Uid ? TokenResult.Refuse($"{noun} UID ({found.Value.Metadata.Uid}) "

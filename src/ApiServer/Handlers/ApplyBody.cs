@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -15,18 +14,19 @@ internal static class ApplyBody
         var converted = new PooledBuffer();
         try
         {
+            string validation = call.Query("fieldValidation");
+            List<FieldProblem>? problems = validation == "Ignore" ? null : [];
             ReadOnlySpan<byte> json = body;
-            if (!IsJson(body))
+            DocumentNode? value = TryParseJson(body, problems);
+            if (value is null)
             {
                 YamlReader.CopyTo(new JsonWriter(converted), body);
                 json = converted.Written;
             }
 
             AuditNotes.Of(call.Http)?.RecordPatch(json);
-            string validation = call.Query("fieldValidation");
-            List<FieldProblem> problems = [];
-            DocumentNode value = DocumentNode.Parse(json, validation == "Ignore" ? null : problems);
-            List<string> duplicates = problems.Count == 0 ? [] : YamlReader.DuplicateKeys(body);
+            value ??= DocumentNode.Parse(json, problems);
+            List<string> duplicates = problems is null or [] ? [] : YamlReader.DuplicateKeys(body);
             if (duplicates.Count > 0 && validation == "Strict")
             {
                 return StatusErrors.BadRequest(
@@ -49,23 +49,17 @@ internal static class ApplyBody
     }
 
     /// <summary>Programs send JSON, which is read many times faster than the YAML that it also is.</summary>
-    private static bool IsJson(ReadOnlySpan<byte> body)
+    private static DocumentNode? TryParseJson(ReadOnlySpan<byte> body, List<FieldProblem>? problems)
     {
-        if (!body.TrimStart(" \t\r\n"u8).StartsWith((byte)'{'))
-        {
-            return false;
-        }
-
         try
         {
-            var reader = new Utf8JsonReader(body, JsonObjectReader.Options);
-            reader.Read();
-            reader.Skip();
-            return !reader.Read();
+            return body.TrimStart(" \t\r\n"u8).StartsWith((byte)'{') ? DocumentNode.Parse(body, problems) : null;
         }
-        catch (JsonException)
+        catch (ObjectFormatException exception) when (exception.Message != JsonObjectReader.NoText)
         {
-            return false;
+            // YAML in flow style begins with a brace, too.
+            problems?.Clear();
+            return null;
         }
     }
 }

@@ -13,6 +13,11 @@ internal static class ObjectBody
 
     public static async ValueTask<ApiResult<KubernetesObject>> ReadAsync(ApiCall call, KindDescription kind)
     {
+        if (call.Http.Features.Get<IDocumentContent>()?.Document is { } sent && sent.Kind == kind)
+        {
+            return Accept(call, (KubernetesObject)sent.Clone(normalizes: true));
+        }
+
         ApiResult<PooledBuffer> body = await call.ReadBodyAsync();
         if (!body.IsOK)
         {
@@ -22,18 +27,18 @@ internal static class ObjectBody
         try
         {
             ApiResult<KubernetesObject> value = Decode(call, kind, body.Value.Written);
-            if (!value.IsOK)
-            {
-                return value;
-            }
-
-            AuditNotes.Of(call.Http)?.RecordRequest(value.Value);
-            return ValidateIdentity(value.Value, call.Info) is { } error ? error : value;
+            return value.IsOK ? Accept(call, value.Value) : value;
         }
         finally
         {
             body.Value.Release();
         }
+    }
+
+    private static ApiResult<KubernetesObject> Accept(ApiCall call, KubernetesObject value)
+    {
+        AuditNotes.Of(call.Http)?.RecordRequest(value);
+        return ValidateIdentity(value, call.Info) is { } error ? error : value;
     }
 
     private static StatusError? ValidateIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"

@@ -36,23 +36,25 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         // managedFields are often half of an object, and a result without them keeps the stored ones, so try without
         // them first. An error may quote the whole object, so a failed patch is repeated with them.
         return before.Metadata.ManagedFields is not null && !MayTouchOwners
-            && Apply(before, JsonValues.WriteFields) is { IsOK: true } patched
+            && Apply(before, isPartial: true) is { IsOK: true } patched
             ? patched
-            : Apply(before, ObjectJson.Write);
+            : Apply(before, isPartial: false);
     }
 
-    private ApiResult<KubernetesObject> Apply(KubernetesObject before, Action<JsonWriter, KubernetesObject> write)
+    /// <param name="isPartial">Leaves out managedFields, and parses only what the patch names.</param>
+    private ApiResult<KubernetesObject> Apply(KubernetesObject before, bool isPartial)
     {
         Warnings = [];
         List<string> problems = [];
+        Action<JsonWriter, KubernetesObject> write = isPartial ? JsonValues.WriteFields : ObjectJson.Write;
+        var original = new PooledBuffer();
         var content = new PooledBuffer();
         try
         {
-            write(new JsonWriter(content), before);
-            DocumentNode current = DocumentNode.Parse(content.Written);
+            write(new JsonWriter(original), before);
             DocumentNode changes = Read(problems);
+            DocumentNode current = UnparsedValue.ParseFor(isPartial ? changes : null, original.WrittenMemory);
             DocumentNode patched = Apply(current, changes, before.Kind, problems);
-            content.Clear();
             patched.WriteTo(new JsonWriter(content));
             return Decode(content, before.Kind, changes, problems);
         }
@@ -68,6 +70,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         }
         finally
         {
+            original.Release();
             content.Release();
         }
     }

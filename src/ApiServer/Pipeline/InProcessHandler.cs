@@ -34,8 +34,13 @@ internal sealed class InProcessHandler(ApiApplication application, KnownUser use
     private async Task<HttpContext> CreateContextAsync(
         HttpRequestMessage message, InProcessExchange exchange, CancellationToken cancellation)
     {
-        var features = new FeatureCollection();
-        features.Set<IHttpRequestFeature>(new HttpRequestFeature());
+        const int Features = 16;
+        var features = new FeatureCollection(Features);
+        var content = message.Content as IDocumentContent;
+        TypedRequest? typed = content is null ? null : new(content.Document);
+        features.Set(content);
+        features.Set<IHttpRequestBodyDetectionFeature>(typed);
+        features.Set<IHttpRequestFeature>(typed ?? new HttpRequestFeature());
         features.Set<IHttpResponseFeature>(exchange);
         features.Set<IHttpResponseBodyFeature>(exchange);
         features.Set<IHttpRequestLifetimeFeature>(exchange);
@@ -56,9 +61,9 @@ internal sealed class InProcessHandler(ApiApplication application, KnownUser use
             request.Headers[name] = values.ToArray();
         }
 
-        if (message.Content is { } content)
+        request.ContentType = message.Content?.Headers.ContentType?.ToString();
+        if (message.Content is { } content && request.HttpContext.Features.Get<IDocumentContent>() is null)
         {
-            request.ContentType = content.Headers.ContentType?.ToString();
             request.ContentLength = content.Headers.ContentLength;
             request.Body = await content.ReadAsStreamAsync(cancellation);
             if (request.Body.CanSeek)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Microsoft.AspNetCore.Http;
 
@@ -36,15 +35,6 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
 
     public static AuditNotes? Of(HttpContext http) => http.Features.Get<AuditNotes>();
 
-    public static byte[] JsonOf(ApiDocument document)
-    {
-        var buffer = new PooledBuffer();
-        ObjectJson.Write(new JsonWriter(buffer), document);
-        byte[] json = buffer.Written.ToArray();
-        buffer.Release();
-        return json;
-    }
-
     /// <summary>The first value of a key stays, also when a write is tried again.</summary>
     public void Annotate(string key, string value) => _annotations.TryAdd(key, value);
 
@@ -66,7 +56,7 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
             // Kubernetes records it with its defaults, and rules that watch the log rely on them.
             ApiDocument whole = body.Clone();
             ObjectDefaults.Apply(whole);
-            Request = JsonOf(whole);
+            Request = ObjectJson.ToBytes(whole);
         }
     }
 
@@ -75,6 +65,6 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
     public void RecordResponse(ApiDocument body)
     {
         Status = body as Status;
-        Response = wantsResponse ? JsonOf(body) : null;
+        Response = wantsResponse ? ObjectJson.ToBytes(body) : null;
     }
 }

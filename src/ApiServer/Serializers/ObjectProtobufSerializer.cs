@@ -58,8 +58,8 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {
-        Copy(Encode(value), output);
-        _document.Release();
+        Encode(value, output);
+        _items.Release();
     }
 
     public override void BeginList(PooledBuffer output, ServedKind kind)
@@ -121,8 +121,12 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
         _document.Release();
     }
 
-    public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
-        WriteFrame(output, type, Encode(value));
+    public override void WriteEvent(PooledBuffer output, string type, in StoredObject value)
+    {
+        _document.Clear();
+        Encode(value, _document);
+        WriteFrame(output, type, _document.Written);
+    }
 
     public override void WriteBookmark(
         PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents)
@@ -148,13 +152,11 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
     }
 
     /// <summary>Encodes the object as a document of its own.</summary>
-    private ReadOnlySpan<byte> Encode(in StoredObject value)
+    private void Encode(in StoredObject value, PooledBuffer output)
     {
         _items.Clear();
         source.Write(_items, value);
-        _document.Clear();
-        ProtobufDocument.Write(_document, source.TypeOf(value.Kind.Description), _items.Written);
-        return _document.Written;
+        ProtobufDocument.Write(output, source.TypeOf(value.Kind.Description), _items.Written);
     }
 
     /// <summary>Writes an event, preceded by its length in four bytes, big-endian.</summary>

@@ -140,7 +140,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         }
 
         ApiResult<KubernetesObject> node =
-            await _objects.ReadAsync(Node.Definition, "", pod.Spec.NodeName, cancellation);
+            await _objects.ReadMetadataAsync(Node.Definition, "", pod.Spec.NodeName, cancellation);
         return claims with { Node = new NamedUid(pod.Spec.NodeName, node.IsOK ? node.Value.Metadata.Uid : "") };
     }
 

@@ -63,8 +63,6 @@ internal class StorageCodec
     /// <summary>The same with another shape, for an object that readers must complete.</summary>
     protected static ReadOnlyMemory<byte> Encode(KubernetesObject value, string shape)
     {
-        string version = value.Metadata.ResourceVersion;
-        value.Metadata.ResourceVersion = "";
         var output = new PooledBuffer();
         var json = new JsonWriter(output);
         json.BeginObject();
@@ -74,11 +72,10 @@ internal class StorageCodec
             json.Text(shape);
         }
 
-        ObjectJson.WriteProperties(json, value);
+        ObjectJson.WriteProperties(json, WithoutVersion(value));
         json.EndObject();
         byte[] stored = value is CustomObject ? WithShape(output.Written, shape) : output.Written.ToArray();
         output.Release();
-        value.Metadata.ResourceVersion = version;
         VerifiedValues.Add(stored);
         return stored;
     }
@@ -131,6 +128,20 @@ internal class StorageCodec
 
         KubernetesObject value =
             RequireName(IsOwn(stored) ? (KubernetesObject)ObjectJson.ReadOwn(_kind, stored) : ReadForeign(stored));
+        value.Metadata.ResourceVersion = Text(revision);
+        return value;
+    }
+
+    /// <summary>Decodes the metadata of a stored object; managedFields and the rest may be missing.</summary>
+    /// <inheritdoc cref="Decode" path="/exception"/>
+    public KubernetesObject DecodeMetadata(ReadOnlySpan<byte> stored, Revision revision)
+    {
+        if (!IsOwn(stored))
+        {
+            return Decode(stored, revision);
+        }
+
+        var value = (KubernetesObject)ObjectJson.ReadMetadataOnly(_kind, Verify(stored));
         value.Metadata.ResourceVersion = Text(revision);
         return value;
     }
@@ -204,6 +215,11 @@ internal class StorageCodec
         WriteVersion(json, revision);
         json.Raw(stored[_storedHead.Length..]);
     }
+
+    /// <summary>Writes the fields of a stored object's protobuf message.</summary>
+    /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
+    public void Serve(ProtoBuffer message, ReadOnlySpan<byte> stored, Revision revision) => ObjectProtobuf.Convert(
+        message, _kind, IsOwn(stored) ? Verify(stored) : Encode(Decode(stored, revision)).Span, revision.Value);
 
     /// <summary>Writes only the metadata, copied from the stored value.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
@@ -288,12 +304,17 @@ internal class StorageCodec
     protected static string Text(Revision revision) =>
         revision.Value == 0 ? "" : revision.Value.ToString(CultureInfo.InvariantCulture);
 
+    private static KubernetesObject WithoutVersion(KubernetesObject value)
+    {
+        KubernetesObject stored = value.ShallowClone();
+        stored.Metadata.ResourceVersion = "";
+        return stored;
+    }
+
     private static ReadOnlyMemory<byte> EncodeProtobuf(KubernetesObject value)
     {
-        KubernetesObject stored = value.Clone();
-        stored.Metadata.ResourceVersion = "";
         var output = new ProtoBuffer();
-        ObjectProtobuf.Write(output, stored);
+        ObjectProtobuf.Write(output, WithoutVersion(value));
         return output.WrittenMemory;
     }
 

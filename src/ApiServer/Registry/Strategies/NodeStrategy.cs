@@ -6,6 +6,8 @@ namespace Keelson.ApiServer.Registry.Strategies;
 /// <summary>kubernetes, pkg/registry/core/node/strategy.go.</summary>
 internal sealed class NodeStrategy() : StatusStrategy<Node>(static (to, from) => to.Status = from.Status)
 {
+    protected override bool SharesSpec => true;
+
     /// <summary>A new node keeps the status that its kubelet sends.</summary>
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {

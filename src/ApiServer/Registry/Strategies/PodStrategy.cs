@@ -18,6 +18,8 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         ReturnsDeleted = true;
     }
 
+    protected override bool SharesSpec => true;
+
     public static bool IsStatic(Pod pod) => pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) == true;
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)

@@ -14,6 +14,9 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
     /// <summary>A status update may also change labels, owner references and other metadata.</summary>
     public bool StatusUpdatesMetadata { get; init; } = true;
 
+    /// <summary>A status update only replaces status and metadata, so the rest need not be copied.</summary>
+    protected virtual bool SharesSpec => false;
+
     public override void PrepareCreate(KubernetesObject value, WriteRequest request) => copyStatus((T)value, new T());
 
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before) =>
@@ -21,7 +24,7 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
 
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
-        var after = (T)before.Clone();
+        var after = (T)(SharesSpec ? before.ShallowClone() : before.Clone());
         after.Metadata = StatusUpdatesMetadata ? value.Metadata : Keep(after.Metadata, value.Metadata);
         copyStatus(after, (T)value);
         return after;
