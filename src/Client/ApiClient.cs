@@ -233,6 +233,10 @@ public sealed class ApiClient(IApiConnection connection)
         return kinds;
     }
 
+    /// <summary>A client whose writes may return objects that have nothing but their metadata.</summary>
+    internal ApiClient IgnoringResponses() =>
+        new(new MetadataReplyConnection(Connection)) { DefaultNamespace = DefaultNamespace };
+
     private static ApiClient Connect(ServerAccess access) =>
         Over(ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System), access);
 

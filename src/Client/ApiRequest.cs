@@ -44,4 +44,7 @@ public sealed record ApiRequest(ApiVerb Verb, KindDescription Kind)
 
     /// <summary>Which objects a <see cref="ApiVerb.DeleteCollection"/> deletes.</summary>
     public ListOptions? Selection { get; init; }
+
+    /// <summary>The caller reads at most the metadata of the response, so the rest need not be decoded.</summary>
+    internal bool IgnoresResponse { get; init; }
 }

@@ -1,3 +1,4 @@
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.Client;
@@ -14,4 +15,7 @@ public sealed record ListRequest(KindDescription Kind)
 
     /// <summary>Selectors, version, size of a page.</summary>
     public ListOptions Options { get; init; } = new();
+
+    /// <summary>What the connection may save while it decodes.</summary>
+    internal CacheDecoding Decoding { get; init; }
 }

@@ -150,8 +150,9 @@ public sealed class ControllerHost : IAsyncDisposable
     private readonly KnownKinds _kinds = new();
     private readonly KindDiscovery _discovery;
 
-    /// <summary>Null until the server has said which kinds it has.</summary>
+    /// <summary>Null until the first run.</summary>
     private ControllerLoop[]? _loops;
+    private bool _followsDefinitions;
 
     /// <exception cref="ArgumentException">There is no controller of a name.</exception>
     public ControllerHost(ControllerHostOptions options)
@@ -178,10 +179,12 @@ public sealed class ControllerHost : IAsyncDisposable
         Task discovering;
         try
         {
+            // Before discovery, so that the controllers of all kinds find the informers that the others need.
+            _loops ??= Create();
             await _discovery.DiscoverAsync(cancellation);
-            if (_loops is null)
+            if (!_followsDefinitions)
             {
-                _loops = Create();
+                _followsDefinitions = true;
                 _discovery.FollowDefinitions();
             }
 

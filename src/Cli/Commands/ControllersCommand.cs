@@ -61,8 +61,7 @@ internal static class ControllersCommand
             string? cloud = flags.GetValue(CloudFlags.Config);
             await session.LeadAsync(
                 Elections.ControllersLease,
-                leader => term =>
-                    ControllerTerm.RunAsync(controllers with { ClientOf = _ => leader }, session.Client, cloud, term),
+                leader => term => ControllerTerm.RunAsync(controllers with { ClientOf = _ => leader }, cloud, term),
                 stop);
         }));
         return command;

@@ -7,6 +7,8 @@ namespace Keelson.Client.Caches;
 internal sealed class DeltaFifo<T>
     where T : KubernetesObject
 {
+    private const int IdleCapacityMax = 1024;
+
     private readonly Lock _lock = new();
     private readonly Queue<ObjectKey> _keys = new();
     private readonly Dictionary<ObjectKey, Deltas<T>> _deltas = [];
@@ -59,6 +61,13 @@ internal sealed class DeltaFifo<T>
                 {
                     _deltas.Remove(key, out Deltas<T> deltas);
                     return deltas;
+                }
+
+                // The first list puts every object into the backlog of every handler.
+                if (_keys.Capacity > IdleCapacityMax)
+                {
+                    _keys.TrimExcess();
+                    _deltas.TrimExcess();
                 }
 
                 taker = _taker = new Waiter<bool>();

@@ -11,4 +11,9 @@ internal interface IInformer
 
     /// <summary>Waits for the end of everything that runs, after it was stopped.</summary>
     Task WaitForEndAsync();
+
+    /// <summary>An informer with the same cache behind a new barrier, and with handlers of its own.</summary>
+    IInformer CreateView(InformerServices services);
+
+    void Accept(IInformerVisitor visitor, KindDescription kind);
 }

@@ -28,9 +28,8 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     }
 
     /// <summary>Adds a handler, which is notified of the existing objects first.</summary>
-    public HandlerFeed<T> AddHandler(IObjectHandler<T> handler)
+    public void AddHandler(HandlerFeed<T> feed)
     {
-        var feed = new HandlerFeed<T>(handler, Objects.Detector, logger);
         lock (_lock)
         {
             foreach (T value in Objects.List())
@@ -45,8 +44,14 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
 
             _feeds.Add(feed);
         }
+    }
 
-        return feed;
+    public void RemoveHandler(HandlerFeed<T> feed)
+    {
+        lock (_lock)
+        {
+            _feeds.Remove(feed);
+        }
     }
 
     /// <summary>Replaces the contents with a whole list; objects that the list lacks count as deleted.</summary>
@@ -109,7 +114,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     }
 
     /// <summary>0 for a server whose versions are not numbers.</summary>
-    private static long ParseVersion(string text) =>
+    public static long ParseVersion(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long version) ? version : 0;
 
     /// <summary>A list repeats objects that have not changed; handlers are not notified of those.</summary>

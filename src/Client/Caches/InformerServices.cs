@@ -8,7 +8,4 @@ namespace Keelson.Client.Caches;
 /// <param name="DetectsChanges">Whether to detect mutations of cached objects.</param>
 /// <param name="Stop">Ends all informers.</param>
 internal sealed record InformerServices(
-    IApiConnection Connection, TimeProvider Time, ILogger Logger, bool DetectsChanges, CancellationToken Stop)
-{
-    public bool DropsManagedFields { get; init; }
-}
+    IApiConnection Connection, TimeProvider Time, ILogger Logger, bool DetectsChanges, CancellationToken Stop);

@@ -12,6 +12,9 @@ internal sealed class Reflector<T>(
     IApiConnection connection, ListRequest request, InformerCache<T> cache, TimeProvider time, ILogger logger)
     where T : KubernetesObject
 {
+    /// <summary>A server sends a bookmark two seconds before the end of a watch, so here after one second.</summary>
+    private const int BarrierWatchSeconds = 3;
+
     /// <summary>
     /// The minimum timeout of a watch. Jitter makes it up to twice as long, so that watches do not all end together.
     /// </summary>
@@ -36,7 +39,15 @@ internal sealed class Reflector<T>(
     /// </summary>
     private bool _isPaged;
 
-    public bool DropsManagedFields { get; init; }
+    /// <summary>The barrier that the cache has to pass next, or has passed last.</summary>
+    private long _barrier;
+
+    /// <summary>The version with which the current watch passes that barrier; null if it does not.</summary>
+    private long? _barrierVersion;
+
+    public RevisionBarriers Barriers { get; } = new();
+
+    private bool IsBehindBarrier => !Barriers.HasPassed(_barrier);
 
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -44,9 +55,30 @@ internal sealed class Reflector<T>(
         await Task.Yield();
         while (true)
         {
+            (_barrier, CancellationToken replaced) = Barriers.Newest;
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, replaced);
             try
             {
-                await ListAsync(cancellation);
+                await FollowAsync(either.Token);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                // A new barrier waits neither for a quiet watch nor for a backoff.
+            }
+        }
+    }
+
+    private async Task FollowAsync(CancellationToken cancellation)
+    {
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                if (!isFirst || !await TryWatchToBarrierAsync(cancellation))
+                {
+                    await ListAsync(cancellation);
+                }
+
                 await WatchAsync(cancellation);
             }
             catch (Exception exception)
@@ -56,6 +88,50 @@ internal sealed class Reflector<T>(
             }
 
             await Task.Delay(_backoff.Next(), time, cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Spares a large cache another list: reads the server's version, and watches until an event or a bookmark has it.
+    /// False if a list is needed after all.
+    /// </summary>
+    private async Task<bool> TryWatchToBarrierAsync(CancellationToken cancellation)
+    {
+        if (cache.Objects.List().Count <= ListPages.DefaultSize)
+        {
+            return false;
+        }
+
+        ObjectList<KubernetesObject> one =
+            await connection.ListAsync(request with { Options = new ListOptions { Limit = 1 } }, cancellation);
+        long version = InformerCache<T>.ParseVersion(one.Metadata.ResourceVersion);
+        if (version == 0 || version < cache.Version.Reached)
+        {
+            return false;
+        }
+
+        try
+        {
+            _barrierVersion = version;
+            PassBarrierIfReached();
+            await WatchOnceAsync(cancellation);
+            return !IsBehindBarrier;
+        }
+        catch (Exception exception) when (!IsBehindBarrier && MayResume(exception))
+        {
+            return true;
+        }
+        finally
+        {
+            _barrierVersion = null;
+        }
+    }
+
+    private void PassBarrierIfReached()
+    {
+        if (cache.Version.Reached >= _barrierVersion)
+        {
+            Barriers.Pass(_barrier);
         }
     }
 
@@ -69,7 +145,7 @@ internal sealed class Reflector<T>(
 
     private async Task ListAsync(CancellationToken cancellation)
     {
-        string version = _isVersionLost ? "" : _version.Length == 0 ? _firstVersion : _version;
+        string version = _isVersionLost || IsBehindBarrier ? "" : _version.Length == 0 ? _firstVersion : _version;
         ObjectList<KubernetesObject> list;
         try
         {
@@ -89,6 +165,7 @@ internal sealed class Reflector<T>(
 
         cache.Replace(list);
         _version = list.Metadata.ResourceVersion;
+        Barriers.Pass(_barrier);
     }
 
     private async Task<ObjectList<KubernetesObject>> ReadAsync(string version, CancellationToken cancellation)
@@ -99,7 +176,7 @@ internal sealed class Reflector<T>(
         int size = _isPaged || version is "" or "0" ? ListPages.DefaultSize : 0;
         (ObjectList<KubernetesObject> list, bool isPaged) =
             await ListPages.ReadAsync(connection, request with { Options = options }, size, cancellation);
-        _isPaged |= isPaged && version == _firstVersion;
+        _isPaged |= isPaged && (version == _firstVersion || _version.Length == 0);
         return list;
     }
 
@@ -134,6 +211,7 @@ internal sealed class Reflector<T>(
                 Trim(next.Object);
                 cache.Apply(next);
                 _version = next.Object.Metadata.ResourceVersion;
+                PassBarrierIfReached();
             }
         }
         catch (IOException exception) when (!cancellation.IsCancellationRequested)
@@ -150,9 +228,10 @@ internal sealed class Reflector<T>(
         return !isShort;
     }
 
+    /// <summary>For connections that decode in their own way.</summary>
     private void Trim(KubernetesObject value)
     {
-        if (DropsManagedFields)
+        if (request.Decoding.SkipsManagedFields)
         {
             value.Metadata.ManagedFields = null;
         }
@@ -163,7 +242,8 @@ internal sealed class Reflector<T>(
         ListOptions options = request.Options.Clone();
         options.ResourceVersion = _version;
         options.AllowWatchBookmarks = true;
-        options.TimeoutSeconds = (long)_backoff.Jitter(WatchTimeoutMin).TotalSeconds;
+        options.TimeoutSeconds =
+            IsBehindBarrier ? BarrierWatchSeconds : (long)_backoff.Jitter(WatchTimeoutMin).TotalSeconds;
         return request with { Options = options };
     }
 

@@ -30,16 +30,26 @@ public sealed class SharedInformer<T> : IInformer
     private readonly Reflector<T> _reflector;
     private readonly List<HandlerFeed<T>> _feeds = [];
     private readonly List<Task> _running = [];
+
+    /// <summary>For a view: the barrier before which the cache counts as not synced.</summary>
+    private readonly long _barrier;
+
     private bool _isStarted;
 
     internal SharedInformer(ListRequest request, InformerServices services)
     {
         _services = services;
         _cache = new InformerCache<T>(services.Logger, services.DetectsChanges);
-        _reflector = new Reflector<T>(services.Connection, request, _cache, services.Time, services.Logger)
-        {
-            DropsManagedFields = services.DropsManagedFields,
-        };
+        _reflector = new Reflector<T>(services.Connection, request, _cache, services.Time, services.Logger);
+    }
+
+    private SharedInformer(SharedInformer<T> source, InformerServices services)
+    {
+        (_services, _cache, _reflector) = (services, source._cache, source._reflector);
+        _barrier = _reflector.Barriers.Raise();
+        // Others wait for the source, too, and the view may end without being started.
+        ((IInformer)source).Start();
+        _isStarted = true;
     }
 
     public ILister<T> Lister => _cache.Objects;
@@ -51,13 +61,13 @@ public sealed class SharedInformer<T> : IInformer
     public IReadOnlyList<UndecodableObject> Undecodable => _cache.ListUndecodable();
 
     /// <summary>The cache has received its first complete list.</summary>
-    public bool HasSynced => _cache.Version.Reached >= 0;
+    public bool HasSynced => _cache.Version.Reached >= 0 && _reflector.Barriers.HasPassed(_barrier);
 
     /// <summary>
     /// The newest resourceVersion that the cache contains: whoever wrote an object of this kind finds the write here as
     /// soon as its version is reached. 0 at the beginning.
     /// </summary>
-    public long ReachedVersion => Math.Max(0, _cache.Version.Reached);
+    public long ReachedVersion => HasSynced ? _cache.Version.Reached : 0;
 
     internal Indexer<T> Indexer => _cache.Objects;
 
@@ -70,17 +80,22 @@ public sealed class SharedInformer<T> : IInformer
     /// <summary>Adds a handler. If the cache has objects already, the handler is notified of them as added.</summary>
     public void AddHandler(IObjectHandler<T> handler)
     {
-        HandlerFeed<T> feed = _cache.AddHandler(handler);
+        var feed = new HandlerFeed<T>(handler, _cache.Objects.Detector, _services.Logger);
+        Task feeding = FeedAsync(feed);
         lock (_lock)
         {
             _feeds.Add(feed);
-            _running.Add(feed.RunAsync(_services.Stop));
+            _running.Add(feeding);
         }
     }
 
     /// <summary>Waits until the cache contains a version, such as that of the caller's own last write.</summary>
     public Task WaitForVersionAsync(long version, CancellationToken cancellation) =>
         _cache.Version.WaitAsync(version, cancellation);
+
+    IInformer IInformer.CreateView(InformerServices services) => new SharedInformer<T>(this, services);
+
+    void IInformer.Accept(IInformerVisitor visitor, KindDescription kind) => visitor.Visit(this, kind);
 
     void IInformer.Start()
     {
@@ -96,6 +111,7 @@ public sealed class SharedInformer<T> : IInformer
 
     async Task IInformer.WaitForSyncAsync(CancellationToken cancellation)
     {
+        await _reflector.Barriers.WaitAsync(_barrier, cancellation);
         await _cache.Version.WaitAsync(0, cancellation);
         foreach (HandlerFeed<T> feed in CopyOf(_feeds))
         {
@@ -115,6 +131,20 @@ public sealed class SharedInformer<T> : IInformer
             {
                 // Cancellation is their normal end.
             }
+        }
+    }
+
+    private async Task FeedAsync(HandlerFeed<T> feed)
+    {
+        await _reflector.Barriers.WaitAsync(_barrier, _services.Stop);
+        _cache.AddHandler(feed);
+        try
+        {
+            await feed.RunAsync(_services.Stop);
+        }
+        finally
+        {
+            _cache.RemoveHandler(feed);
         }
     }
 

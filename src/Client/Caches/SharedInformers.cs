@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +23,11 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     /// stored ones in place.
     /// </summary>
     public bool DropsManagedFields { get; init; }
+
+    /// <summary>Lets cached objects share their equal parts; null if they do not.</summary>
+    internal SharedValues? SharedValues { get; init; }
+
+    private SharedInformers? Parent { get; init; }
 
     /// <summary>The informer of all objects of a kind; the same for everybody.</summary>
     public SharedInformer<T> For<T>()
@@ -82,6 +88,39 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     public Task WaitForBuiltInAsync(CancellationToken cancellation) =>
         WaitForSyncAsync(List().Where(static entry => entry.IsBuiltIn), cancellation);
 
+    /// <summary>
+    /// Informers for one term of a leader. They share the caches of whole kinds with these, but sync only when a cache
+    /// shows all that earlier leaders wrote. Their handlers and their other caches end with them.
+    /// </summary>
+    internal SharedInformers CreateScope() => new(client, time, logger)
+    {
+        Parent = this,
+        DetectsChanges = DetectsChanges,
+        DropsManagedFields = DropsManagedFields,
+        SharedValues = SharedValues,
+    };
+
+    /// <summary>Visits the informer that has all objects of a kind whole, in any version. False if none has.</summary>
+    internal bool TryVisitWhole(KindDescription kind, IInformerVisitor visitor)
+    {
+        if ((Parent ?? this).FindWhole(kind) is not ({ } key, { } entry))
+        {
+            return false;
+        }
+
+        GetOrAdd(key, entry.Informer.CreateView).Accept(visitor, key.Kind);
+        return true;
+    }
+
+    private KeyValuePair<InformerKey, StartedInformer> FindWhole(KindDescription kind)
+    {
+        lock (_lock)
+        {
+            return _informers.FirstOrDefault(
+                pair => pair.Key.IsWhole && pair.Key.Kind.Group == kind.Group && pair.Key.Kind.Plural == kind.Plural);
+        }
+    }
+
     private async Task WaitForSyncAsync(IEnumerable<StartedInformer> entries, CancellationToken cancellation)
     {
         foreach (StartedInformer entry in entries)
@@ -125,18 +164,19 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         entry.Ended.IsCancellationRequested && !_stop.IsCancellationRequested;
 
     private SharedInformer<T> For<T>(InformerKey key)
-        where T : KubernetesObject
+        where T : KubernetesObject => (SharedInformer<T>)GetOrAdd(key, services => Parent is not null && key.IsWhole
+            ? ((IInformer)Parent.For<T>(key)).CreateView(services)
+            : new SharedInformer<T>(key.ToRequest(new CacheDecoding(DropsManagedFields, SharedValues)), services));
+
+    private IInformer GetOrAdd(InformerKey key, Func<InformerServices, IInformer> create)
     {
         lock (_lock)
         {
             if (!_informers.TryGetValue(key, out StartedInformer? entry))
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-                var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token)
-                {
-                    DropsManagedFields = DropsManagedFields,
-                };
-                entry = new StartedInformer(new SharedInformer<T>(key.ToRequest(), services), stop, stop.Token)
+                var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token);
+                entry = new StartedInformer(create(services), stop, stop.Token)
                 {
                     IsBuiltIn =
                         Scheme.Kinds.Any(kind => kind.Group == key.Kind.Group && kind.Plural == key.Kind.Plural),
@@ -144,7 +184,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
                 _informers.Add(key, entry);
             }
 
-            return (SharedInformer<T>)entry.Informer;
+            return entry.Informer;
         }
     }
 
@@ -166,6 +206,8 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
 
     private sealed record InformerKey(KindDescription Kind, string Namespace, string Labels, string Fields)
     {
+        public bool IsWhole => !Kind.IsMetadataOnly && (Namespace, Labels, Fields) is ("", "", "");
+
         /// <summary>Compared by names, because each discovery creates new descriptions of its kinds.</summary>
         public bool Equals(InformerKey? other) => other is not null && Names == other.Names;
 
@@ -174,8 +216,9 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         private (string, string, bool, string, string, string) Names =>
             (Kind.ApiVersion, Kind.Plural, Kind.IsMetadataOnly, Namespace, Labels, Fields);
 
-        public ListRequest ToRequest() => new(Kind)
+        public ListRequest ToRequest(CacheDecoding decoding) => new(Kind)
         {
+            Decoding = decoding,
             Namespace = Namespace,
             Options = new ListOptions { LabelSelector = Labels, FieldSelector = Fields },
         };

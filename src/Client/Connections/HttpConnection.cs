@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using Keelson.Client.Elections;
-using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Tables;
 
 namespace Keelson.Client.Connections;
 
@@ -41,7 +41,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         try
         {
             await ReadAsync(response, body, cancellation);
-            return Decode(request.Answer ?? request.Kind, body.Written);
+            return Decode(request, body.Written);
         }
         finally
         {
@@ -58,7 +58,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         try
         {
             await ReadAsync(response, body, cancellation);
-            return TolerantDecoder.ReadList(request.Kind, body.Written);
+            return TolerantDecoder.ReadList(request.Kind, body.Written, request.Decoding);
         }
         finally
         {
@@ -79,7 +79,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         }
 
         await using Stream stream = await response.Content.ReadAsStreamAsync(cancellation);
-        await foreach (WatchEvent<KubernetesObject> next in WatchDecoder.ReadAsync(request.Kind, stream, cancellation))
+        await foreach (WatchEvent<KubernetesObject> next in WatchDecoder.ReadAsync(request, stream, cancellation))
         {
             yield return next;
         }
@@ -94,21 +94,18 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         _ => HttpMethod.Delete,
     };
 
-    private static ReadOnlyMemoryContent? BodyOf(ApiRequest request)
+    private static HttpContent? BodyOf(ApiRequest request)
     {
-        (ReadOnlyMemory<byte> bytes, string type) = request switch
+        HttpContent? content = request switch
         {
-            { Verb: ApiVerb.Patch } => (request.Patch, ContentTypeOf(request.PatchType)),
-            { Body: { } value } => (Encode(value), Json),
-            _ => default,
+            { Verb: ApiVerb.Patch } => new ReadOnlyMemoryContent(request.Patch),
+            { Body: KubernetesObject value and IFieldValues } when !value.Kind.HasJsonByHand =>
+                new DocumentContent(value),
+            { Body: { } value } => new ReadOnlyMemoryContent(ObjectJson.ToBytes(value)),
+            _ => null,
         };
-        if (type is null)
-        {
-            return null;
-        }
-
-        var content = new ReadOnlyMemoryContent(bytes);
-        content.Headers.ContentType = new MediaTypeHeaderValue(type);
+        content?.Headers.ContentType =
+            new MediaTypeHeaderValue(request.Verb == ApiVerb.Patch ? ContentTypeOf(request.PatchType) : Json);
         return content;
     }
 
@@ -120,18 +117,11 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         _ => "application/json-patch+json",
     };
 
-    private static byte[] Encode(ApiDocument value)
-    {
-        var buffer = new PooledBuffer();
-        ObjectJson.Write(new JsonWriter(buffer), value);
-        byte[] bytes = buffer.Written.ToArray();
-        buffer.Release();
-        return bytes;
-    }
-
     /// <summary>A deletion is answered with the object or with a Status.</summary>
-    private static ApiDocument Decode(KindDescription expected, ReadOnlySpan<byte> body) =>
-        ObjectJson.Read(TypeMeta.Read(body).Kind == Status.Definition.Name ? Status.Definition : expected, body);
+    private static ApiDocument Decode(ApiRequest request, ReadOnlySpan<byte> body) =>
+        TypeMeta.Read(body).Kind == Status.Definition.Name ? ObjectJson.Read(Status.Definition, body)
+        : request.IgnoresResponse ? ObjectJson.ReadMetadataOnly(request.Answer ?? request.Kind, body)
+        : ObjectJson.Read(request.Answer ?? request.Kind, body);
 
     /// <summary>Reads the whole response.</summary>
     /// <exception cref="ApiException">It is an error.</exception>

@@ -11,11 +11,12 @@ namespace Keelson.Client.Connections;
 /// </summary>
 internal static class TolerantDecoder
 {
-    public static ObjectList<KubernetesObject> ReadList(KindDescription kind, ReadOnlySpan<byte> json)
+    public static ObjectList<KubernetesObject> ReadList(
+        KindDescription kind, ReadOnlySpan<byte> json, CacheDecoding cache = default)
     {
         try
         {
-            (ListMeta metadata, IReadOnlyList<ApiDocument> items) = ObjectJson.ReadList(kind, json);
+            (ListMeta metadata, IReadOnlyList<ApiDocument> items) = ObjectJson.ReadList(kind, json, cache);
             return new ObjectList<KubernetesObject>(metadata, [.. items.Cast<KubernetesObject>()]);
         }
         catch (ObjectFormatException) when (Parse(json) is var whole
@@ -29,11 +30,11 @@ internal static class TolerantDecoder
 
     /// <summary>An object that cannot be decoded is replaced with one that has only its names and version.</summary>
     public static (string Type, ApiDocument Object, UndecodableObject? Undecodable) ReadEvent(
-        KindDescription kind, ReadOnlySpan<byte> json)
+        KindDescription kind, ReadOnlySpan<byte> json, CacheDecoding cache = default)
     {
         try
         {
-            (string type, ApiDocument value) = ObjectJson.ReadEvent(kind, json);
+            (string type, ApiDocument value) = ObjectJson.ReadEvent(kind, json, cache);
             return (type, value, null);
         }
         catch (ObjectFormatException exception) when (Parse(json) is var whole

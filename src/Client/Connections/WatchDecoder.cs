@@ -12,7 +12,7 @@ internal static class WatchDecoder
     /// <exception cref="ApiException">The server ended the watch with an error.</exception>
     /// <exception cref="IOException">The stream ended within an event.</exception>
     public static async IAsyncEnumerable<WatchEvent<KubernetesObject>> ReadAsync(
-        KindDescription kind, Stream stream, [EnumeratorCancellation] CancellationToken cancellation)
+        ListRequest request, Stream stream, [EnumeratorCancellation] CancellationToken cancellation)
     {
         PipeReader reader = PipeReader.Create(stream, new StreamPipeReaderOptions(leaveOpen: true));
         while (true)
@@ -21,7 +21,7 @@ internal static class WatchDecoder
             ReadOnlySequence<byte> buffer = read.Buffer;
             while (buffer.PositionOf((byte)'\n') is { } end)
             {
-                yield return Decode(kind, buffer.Slice(0, end));
+                yield return Decode(request, buffer.Slice(0, end));
                 buffer = buffer.Slice(buffer.GetPosition(1, end));
             }
 
@@ -40,13 +40,23 @@ internal static class WatchDecoder
         }
     }
 
-    private static WatchEvent<KubernetesObject> Decode(KindDescription kind, ReadOnlySequence<byte> line)
+    private static WatchEvent<KubernetesObject> Decode(ListRequest request, ReadOnlySequence<byte> line)
     {
+        PooledBuffer? joined = line.IsSingleSegment ? null : Join(line);
         (string type, ApiDocument value, UndecodableObject? undecodable) =
-            TolerantDecoder.ReadEvent(kind, line.IsSingleSegment ? line.FirstSpan : line.ToArray());
+            TolerantDecoder.ReadEvent(request.Kind, joined is null ? line.FirstSpan : joined.Written, request.Decoding);
+        joined?.Release();
         return value is Status error
             ? throw new ApiException(error)
             : new WatchEvent<KubernetesObject>(TypeOf(type), (KubernetesObject)value) { Undecodable = undecodable };
+    }
+
+    private static PooledBuffer Join(ReadOnlySequence<byte> line)
+    {
+        var joined = new PooledBuffer();
+        line.CopyTo(joined.GetSpan((int)line.Length));
+        joined.Advance((int)line.Length);
+        return joined;
     }
 
     private static WatchEventType TypeOf(string text) => text switch

@@ -37,7 +37,7 @@ public sealed class EventRecorder : IAsyncDisposable
     /// <param name="logger">Logs events that could not be written.</param>
     public EventRecorder(ApiClient client, EventSource source, TimeProvider time, ILogger logger)
     {
-        _client = client;
+        _client = client.IgnoringResponses();
         _source = source;
         _time = time;
         _logger = logger;

@@ -1,13 +1,6 @@
+using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
-using Keelson.Objects.AppsV1;
-using Keelson.Objects.BatchV1;
-using Keelson.Objects.CertificatesV1;
-using Keelson.Objects.CoordinationV1;
-using Keelson.Objects.CoreV1;
-using Keelson.Objects.DiscoveryV1;
-using Keelson.Objects.PolicyV1;
-using Keelson.Objects.RbacV1;
-using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
+using Keelson.Objects.ResourceV1;
 
 namespace Keelson.Controllers.Kinds;
 
@@ -15,36 +8,9 @@ namespace Keelson.Controllers.Kinds;
 /// All kinds of the server whose objects can be deleted. Events are excluded: they have neither owners nor dependents,
 /// and expire by themselves.
 /// </summary>
-internal sealed class DeletableKinds : IKindFollower
+internal sealed class DeletableKinds : IKindFollower, IInformerVisitor
 {
     private static readonly string[] Needed = ["delete", "list"];
-
-    /// <summary>
-    /// Kinds whose whole objects controllers and the scheduler read anyway. Of all others only the metadata is cached.
-    /// </summary>
-    private static readonly Dictionary<string, Action<Watches, IKindVisitor>> Whole =
-        new(StringComparer.Ordinal)
-        {
-            [NameOf<CertificateSigningRequest>()] = Visit<CertificateSigningRequest>,
-            [NameOf<ClusterRole>()] = Visit<ClusterRole>,
-            [NameOf<Deployment>()] = Visit<Deployment>,
-            [NameOf<Endpoints>()] = Visit<Endpoints>,
-            [NameOf<EndpointSlice>()] = Visit<EndpointSlice>,
-            [NameOf<Job>()] = Visit<Job>,
-            [NameOf<Lease>()] = Visit<Lease>,
-            [NameOf<Namespace>()] = Visit<Namespace>,
-            [NameOf<Node>()] = Visit<Node>,
-            [NameOf<PersistentVolumeClaim>()] = Visit<PersistentVolumeClaim>,
-            [NameOf<Pod>()] = Visit<Pod>,
-            [NameOf<PodDisruptionBudget>()] = Visit<PodDisruptionBudget>,
-            [NameOf<ReplicaSet>()] = Visit<ReplicaSet>,
-            [NameOf<ReplicationController>()] = Visit<ReplicationController>,
-            [NameOf<ResourceClaim>()] = Visit<ResourceClaim>,
-            [NameOf<ResourceQuota>()] = Visit<ResourceQuota>,
-            [NameOf<Service>()] = Visit<Service>,
-            [NameOf<ServiceAccount>()] = Visit<ServiceAccount>,
-            [NameOf<StatefulSet>()] = Visit<StatefulSet>,
-        };
 
     private readonly Watches _watches;
     private readonly IKindVisitor _visitor;
@@ -69,19 +35,30 @@ internal sealed class DeletableKinds : IKindFollower
 
     public void Add(KindDescription kind)
     {
-        string resource = KindKeys.ResourceOf(kind);
         if (!Contains(kind) || !IsWatchable(kind))
         {
             return;
         }
 
-        if (!Whole.TryGetValue(resource, out Action<Watches, IKindVisitor>? visit))
+        // Quotas count the devices of claims, but cannot ask for a kind that the server may not have.
+        if (KindKeys.ResourceOf(kind) == KindKeys.ResourceOf(ResourceClaim.Definition))
+        {
+            _watches.Read<ResourceClaim>();
+        }
+
+        // Only the metadata is cached, unless the process has the whole objects anyway.
+        if (!_watches.TryVisitWhole(kind, this))
         {
             _visitor.Visit(_watches.ReadMetadata(kind), _watches.Find(kind)!);
         }
-        else if (_visitedWhole.Add(resource))
+    }
+
+    public void Visit<T>(SharedInformer<T> informer, KindDescription kind)
+        where T : KubernetesObject
+    {
+        if (_visitedWhole.Add(KindKeys.ResourceOf(kind)))
         {
-            visit(_watches, _visitor);
+            _visitor.Visit(_watches.Require(informer, kind), _watches.Find(kind)!);
         }
     }
 
@@ -90,16 +67,10 @@ internal sealed class DeletableKinds : IKindFollower
     /// </summary>
     public void Remove(KindDescription kind)
     {
-        if (!Whole.ContainsKey(KindKeys.ResourceOf(kind)) && _watches.Find(kind) is { } cache)
+        if (!_visitedWhole.Contains(KindKeys.ResourceOf(kind)) && _watches.Find(kind) is { } cache)
         {
             _watches.Forget(kind);
             _visitor.Remove(cache);
         }
     }
-
-    private static string NameOf<T>()
-        where T : IDescribedKind => KindKeys.ResourceOf(T.Definition);
-
-    private static void Visit<T>(Watches watches, IKindVisitor visitor)
-        where T : KubernetesObject, IDescribedKind => visitor.Visit(watches.Read<T>(), watches.Find(T.Definition)!);
 }

@@ -52,7 +52,7 @@ internal sealed class ControllerLoop : IAsyncDisposable
         _recorder = new EventRecorder(
             client, new EventSource { Component = _controller.EventSource ?? name }, services.Time, services.Logger);
         _queries = new QueryRunner(client);
-        _executor = new PlanExecutor(client, _recorder);
+        _executor = new PlanExecutor(client.IgnoringResponses(), _recorder);
     }
 
     /// <summary>Runs until cancelled. Changes between runs stay queued for the next run.</summary>

@@ -130,13 +130,20 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         }
     }
 
-    private SharedInformer<T> Require<T>(SharedInformer<T> informer)
-        where T : KubernetesObject, IDescribedKind
+    /// <inheritdoc cref="SharedInformers.TryVisitWhole"/>
+    public bool TryVisitWhole(KindDescription kind, IInformerVisitor visitor) => informers.TryVisitWhole(kind, visitor);
+
+    /// <summary>Makes an informer one of the controller's caches.</summary>
+    public SharedInformer<T> Require<T>(SharedInformer<T> informer, KindDescription kind)
+        where T : KubernetesObject
     {
-        _caches[KeyOf(T.Definition)] = new WatchedCache<T>(T.Definition, informer);
+        _caches[KeyOf(kind)] = new WatchedCache<T>(kind, informer);
         _required.Enqueue(informer);
         return informer;
     }
+
+    private SharedInformer<T> Require<T>(SharedInformer<T> informer)
+        where T : KubernetesObject, IDescribedKind => Require(informer, T.Definition);
 
     /// <summary>All versions of a kind are the same objects.</summary>
     private static (string Group, string Plural) KeyOf(KindDescription kind) => (kind.Group, kind.Plural);

@@ -19,6 +19,8 @@ internal sealed class NamespaceController : IController, IKindVisitor
         SharedInformer<Namespace> namespaces = watches.Read<Namespace>();
         namespaces.AddHandler(new NamespaceChanges(watches));
         _namespaces = namespaces.Lister;
+        // The plan reads more of pods than their metadata.
+        watches.Read<Pod>();
         DeletableKinds.Follow(watches, this);
     }
 

@@ -28,6 +28,10 @@ internal sealed class QuotaController : IController, IKindVisitor
     {
         _watches = watches;
         _quotas = watches.Follow<ResourceQuota>();
+        // The usage of these kinds depends on more than their metadata.
+        watches.Read<Pod>();
+        watches.Read<Service>();
+        watches.Read<PersistentVolumeClaim>();
         DeletableKinds.Follow(watches, this);
     }
 

@@ -16,5 +16,5 @@ internal static class Components
 
     /// <summary>Creates caches without managedFields, which no component reads.</summary>
     public static SharedInformers CreateInformers(ApiClient client, TimeProvider time, ILogger logger) =>
-        new(client, time, logger) { DropsManagedFields = true };
+        new(client, time, logger) { DropsManagedFields = true, SharedValues = new() };
 }

@@ -116,7 +116,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             Time = Time,
             Logger = _controllersLogger,
         };
-        await ControllerTerm.RunAsync(controllers, elector is null ? null : Admin, options.CloudConfig, term);
+        await ControllerTerm.RunAsync(controllers, options.CloudConfig, term);
     }
 
     private void StartScheduler(ControlPlaneOptions options)

@@ -169,6 +169,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
     }
 
-    private Task SendAsync(ApiRequest? request) =>
-        request is null ? Task.CompletedTask : _options.Client.Connection.SendAsync(request, CancellationToken.None);
+    private Task SendAsync(ApiRequest? request) => request is null
+        ? Task.CompletedTask
+        : _options.Client.Connection.SendAsync(request with { IgnoresResponse = true }, CancellationToken.None);
 }

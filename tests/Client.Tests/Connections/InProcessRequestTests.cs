@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Client.Tests.Connections;
 
@@ -47,6 +48,23 @@ public sealed class InProcessRequestTests
             using HttpResponseMessage response = await client.SendAsync(request, CancellationToken.None);
             Assert.That((int)response.StatusCode, Is.EqualTo(201));
         }
+    }
+
+    [Test]
+    public async Task Write_WhoseResponseIsIgnored_ReturnsOnlyMetadata()
+    {
+        await using TestServer server = await TestServer.StartAsync();
+        ApiClient client = server.Connect().IgnoringResponses();
+        ConfigMap written = await client.CreateAsync(new ConfigMap
+        {
+            Metadata = new() { Namespace = "default", GenerateName = "map-" },
+            Data = new() { ["a"] = "b" },
+        });
+
+        ConfigMap read = await client.GetAsync<ConfigMap>("default", written.Metadata.Name);
+        Assert.That(written.Metadata.ResourceVersion, Is.EqualTo(read.Metadata.ResourceVersion));
+        Assert.That(written.Data, Is.Null);
+        Assert.That(read.Data, Is.Not.Empty);
     }
 
     private static async Task<string> CountWatchesAsync(HttpMessageInvoker client)

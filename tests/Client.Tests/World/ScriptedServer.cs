@@ -55,6 +55,9 @@ internal sealed class ScriptedServer : IApiConnection
         Notify(WatchEventType.Bookmark, mark);
     }
 
+    /// <summary>Advances the version without telling the watches.</summary>
+    public void WriteOtherKind() => Version++;
+
     /// <summary>Ends all watches: in order, or with an error.</summary>
     public void Cut(Exception? error = null)
     {
