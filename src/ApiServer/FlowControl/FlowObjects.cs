@@ -92,7 +92,8 @@ internal sealed class FlowObjects : IWriteObserver
 
     private async Task SyncStatusesAsync(CancellationToken stop)
     {
-        await foreach (bool _ in _changes.Reader.ReadAllAsync(stop))
+        // ReadAllAsync would leave the simulator's scheduler.
+        while (await _changes.Reader.WaitToReadAsync(stop) && _changes.Reader.TryRead(out _))
         {
             await WriteStatusesAsync(stop);
         }

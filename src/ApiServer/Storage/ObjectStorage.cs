@@ -14,6 +14,8 @@ internal sealed class ObjectStorage
     /// <summary>etcd's default limit of operations in a transaction (--max-txn-ops).</summary>
     public const int KeysPerTxnMax = 128;
 
+    private const int HistoryPassesMax = 32;
+
     /// <summary>A key that never exists; kube-apiserver probes the same.</summary>
     private static readonly byte[] Probe = "/registry/health"u8.ToArray();
 
@@ -33,6 +35,9 @@ internal sealed class ObjectStorage
 
     /// <summary>Null if the store enforces its quota itself.</summary>
     public IStoreSpace? Space { get; init; }
+
+    /// <summary>Limits this server's concurrent passes over the history, which are expensive.</summary>
+    public SemaphoreSlim HistoryPasses { get; } = new(HistoryPassesMax);
 
     /// <summary>Whether the store is no fuller than this.</summary>
     public async ValueTask<bool> HasRoomAsync(SpaceLevel limit, CancellationToken cancellation) =>

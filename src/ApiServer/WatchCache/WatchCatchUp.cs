@@ -12,15 +12,10 @@ namespace Keelson.ApiServer.WatchCache;
 /// </summary>
 internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log)
 {
-    /// <summary>Limit of concurrent passes, which are expensive.</summary>
-    private const int PassesMax = 32;
-
     /// <summary>
     /// Progress notifications are needed because no event may come to show that a pass has reached the log.
     /// </summary>
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
-
-    private static readonly SemaphoreSlim Passes = new(PassesMax);
 
     private readonly Lock _lock = new();
     private readonly HashSet<CatchUpRequest> _waiting = [];
@@ -44,7 +39,10 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
         try
         {
             cancellation.ThrowIfCancellationRequested();
-            return await request.Done.WaitAsync(cancellation);
+            // Task.WaitAsync would continue on the thread pool, outside the simulator's scheduler.
+            await using CancellationTokenRegistration ending =
+                cancellation.Register(() => request.Fail(new OperationCanceledException(cancellation)));
+            return await request.Done;
         }
         finally
         {
@@ -112,7 +110,7 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
 
         var first = new Revision(requests.Min(static request => request.Position.Value));
         Revision last = log.CompleteAfter;
-        await Passes.WaitAsync(cancellation);
+        await storage.HistoryPasses.WaitAsync(cancellation);
         try
         {
             bool isCreated = false;
@@ -136,7 +134,7 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
         }
         finally
         {
-            Passes.Release();
+            storage.HistoryPasses.Release();
         }
     }
 

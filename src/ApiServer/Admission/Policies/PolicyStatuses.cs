@@ -26,7 +26,8 @@ internal sealed class PolicyStatuses
 
     public async Task RunAsync(ObjectWriter writer, CancellationToken stop)
     {
-        await foreach (bool _ in _wake.Reader.ReadAllAsync(stop))
+        // ReadAllAsync would leave the simulator's scheduler.
+        while (await _wake.Reader.WaitToReadAsync(stop) && _wake.Reader.TryRead(out _))
         {
             bool isDone = true;
             foreach (ValidatingAdmissionPolicy policy in _policies.In("").Where(IsUnchecked))
