@@ -30,6 +30,9 @@ internal sealed record EngineTuning
     /// <summary>The size in bytes up to which log segments grow with use.</summary>
     public int GrownLogSegmentBytes { get; init; } = LogOptions.SegmentBytesMax;
 
+    /// <summary>How much of a large log segment is prewritten at a time while the log is in no hurry.</summary>
+    public int PrewriteStepBytes { get; init; } = 256 << 10;
+
     /// <summary>An embedded store keeps a log of up to this many bytes when it stops.</summary>
     public long KeptLogBytes { get; init; } = 1 << 20;
 
@@ -129,6 +132,7 @@ internal sealed record EngineTuning
     public void Check() => Invariant.Require(
         CheckpointRequests > 0
         && CheckpointBytes > 0
+        && PrewriteStepBytes > 0
         && LogSegmentsDue > 1
         && DiskReserveBytesMin >= 0
         && ResponseBytesMax > 0

@@ -45,6 +45,9 @@ internal sealed partial class LogAppender
     /// </summary>
     public double FullSegmentsNeeded { get; private set; }
 
+    /// <summary>How much of the current segment is used, from 0 to 1; 1 if a record waits for the next one.</summary>
+    public double UsedShare => HasBegun && _bytesWanted == 0 ? (double)_offset / CurrentSegment.Bytes : 1;
+
     private LogSegment CurrentSegment => _segments[^1];
 
     /// <summary>Whether this process has begun a segment; it never writes to one of an earlier process.</summary>
@@ -267,6 +270,7 @@ internal sealed partial class LogAppender
         {
             int last = _segments.Count == 0 ? 0 : CurrentSegment.Bytes;
             long grown = Math.Min((_isGrowing ? 2L : 1L) * last, _options.GrownSegmentBytes);
+            grown = HasBegun ? grown : Math.Min(grown, LogOptions.StartSegmentBytesMax);
             long bytes = Math.Max(grown, _options.FirstSegmentBytes);
             while (bytes < _bytesWanted)
             {

@@ -18,6 +18,9 @@ internal sealed record LogOptions
 
     public const int FirstSegmentBytesDefault = 256 << 10;
 
+    /// <summary>The most that a start prewrites if no segment is ready, since the first write waits for it.</summary>
+    public const int StartSegmentBytesMax = 4 << 20;
+
     /// <summary>The smallest sector size of any disk.</summary>
     public const int SectorBytesMin = 512;
 

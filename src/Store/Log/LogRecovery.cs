@@ -205,7 +205,7 @@ internal sealed class LogRecovery
 
         if (ready.Count == 0)
         {
-            int last = _scan.Chain.Count == 0 ? 0 : _scan.Chain[^1].Bytes;
+            int last = _scan.Chain.Count == 0 ? 0 : Math.Min(_scan.Chain[^1].Bytes, LogOptions.StartSegmentBytesMax);
             // A nearly full disk must not keep the store from starting, since only deletions may free it.
             long fitting = _disk.FreeBytes / 2 / LogOptions.BlockBytes * LogOptions.BlockBytes;
             int bytes = (int)Math.Clamp(Math.Min(last, fitting), _options.FirstSegmentBytes, _options.SegmentBytes);

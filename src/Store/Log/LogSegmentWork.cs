@@ -23,6 +23,9 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
     /// </summary>
     public bool IsFirst { get; init; }
 
+    /// <summary>How much of a prewritten segment <see cref="FillTo"/> has written.</summary>
+    public int FilledBytes { get; init; }
+
     /// <summary>
     /// Returns when the result is durable. It may be interrupted anywhere and run again after a restart, and also after
     /// a prewritten segment found no space on the disk.
@@ -31,7 +34,7 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
     {
         if (Kind == LogSegmentWorkKind.Prewrite)
         {
-            Fill(disk, LogSegmentName.OfPrewrite(Number));
+            FillTo(disk, SegmentBytes);
         }
 
         CleanShutdownMarker.Delete(disk);
@@ -54,12 +57,15 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
         disk.Sync();
     }
 
-    private void Fill(IDisk disk, string name)
+    /// <summary>Prewrites a part and returns the work that is left. On a full disk, the file is removed.</summary>
+    public LogSegmentWork FillTo(IDisk disk, int end)
     {
-        using IDiskFile file = disk.Open(name, DiskOpenMode.New);
+        string name = LogSegmentName.OfPrewrite(Number);
+        using IDiskFile file = disk.Open(name, FilledBytes == 0 ? DiskOpenMode.New : DiskOpenMode.Existing);
         try
         {
-            Fill(file);
+            Fill(file, end);
+            return this with { FilledBytes = end };
         }
         catch (DiskException exception) when (exception.Error == DiskError.Full)
         {
@@ -68,15 +74,15 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
         }
     }
 
-    private void Fill(IDiskFile file)
+    private void Fill(IDiskFile file, int end)
     {
         NativeBlock chunk = NativeBlock.AllocateAligned(Math.Min(ChunkBytes, SegmentBytes), LogOptions.BlockBytes);
         try
         {
             LogPattern.Fill(chunk.Span, Number);
-            for (int offset = 0; offset < SegmentBytes; offset += chunk.Length)
+            for (int offset = FilledBytes; offset < end; offset += chunk.Length)
             {
-                int length = Math.Min(chunk.Length, SegmentBytes - offset);
+                int length = Math.Min(chunk.Length, end - offset);
                 file.WriteUncached(offset, chunk.Span[..length]);
             }
         }
@@ -85,6 +91,9 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
             chunk.Free();
         }
 
-        file.Sync();
+        if (end == SegmentBytes)
+        {
+            file.Sync();
+        }
     }
 }

@@ -86,6 +86,7 @@ internal sealed record NodeSettings
         CheckpointRequests = 4 + random.Below(random.Below(2) == 0 ? 40 : 2000),
         CheckpointBytes = (1 << 10) + random.Below(1 << 20),
         FirstLogSegmentBytes = LogOptions.SegmentBytesMin,
+        PrewriteStepBytes = LogOptions.SectorBytesMin * 2,
         KeptLogBytes = 3 * LogOptions.SegmentBytesMin,
         HistorySegmentBytes = (2 << 10) + random.Below(256 << 10),
         HistoryChunkBytes = 512 + random.Below(16 << 10),

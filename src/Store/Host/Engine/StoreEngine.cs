@@ -75,7 +75,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         var batches = new BatchPool(options.Observer, options.Tuning.BatchBytesMax);
         var revisionPins = new RevisionPins(clock);
         _reserve = new DiskReserve(parts);
-        var segments = new SegmentMaintenance(parts.Disk, _reserve.Fits);
+        var segments = new SegmentMaintenance(parts.Disk, _reserve.Fits) { StepBytes = parts.Tuning.PrewriteStepBytes };
         _limits = new GrowthLimits(parts, _reserve, new ReplayBacklog(parts, segments));
         Readers = new StoreReaders(parts.Pages, parts.History, parts.Epochs, () => Apply!.State)
         {

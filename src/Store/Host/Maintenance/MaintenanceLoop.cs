@@ -19,6 +19,9 @@ internal sealed class MaintenanceLoop
     /// </summary>
     private static readonly TimeSpan RecoveryInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Between the steps in which a log segment is prewritten: five seconds for the largest.</summary>
+    private static readonly TimeSpan PrewriteInterval = TimeSpan.FromMilliseconds(20);
+
     /// <summary>Less garbage than this fraction of a history segment is not worth a pass.</summary>
     private const int GarbageDivisor = 4;
 
@@ -220,6 +223,12 @@ internal sealed class MaintenanceLoop
         if (_requested || (_pass.WantsCheckpoint && _reserve.Fits(0)))
         {
             return CheckpointPoll;
+        }
+
+        if (_segments.IsPrewriting)
+        {
+            _isIdle = false;
+            return PrewriteInterval;
         }
 
         if (TrySleep())

@@ -9,12 +9,21 @@ namespace Keelson.Store.Host.Order;
 /// Passes work on log segments from the commit loop, which decides what is needed, to the maintenance thread, which may
 /// block on the disk.
 /// </summary>
+/// <remarks>
+/// A large segment is prewritten in steps. At once it would saturate the disk, on all members at about the same time,
+/// and commits would wait behind it. The steps grow so that it is ready when half of the current one is used.
+/// </remarks>
 /// <param name="disk">Where the segments are.</param>
 /// <param name="fits">Whether the disk has space for this many more bytes.</param>
 internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 {
     /// <summary>With less free disk space, no log is retained for lagging members.</summary>
     private const long RetainFreeBytesMin = 1L << 30;
+
+    /// <summary>A segment of up to this many steps is written at once, as all those of an embedded store are.</summary>
+    private const int UnpacedStepsMax = 16;
+
+    private const double ReadyAtShare = 0.5;
 
     private readonly ConcurrentQueue<LogSegmentWork> _wanted = new();
     private readonly ConcurrentQueue<LogSegmentWork> _done = new();
@@ -26,6 +35,14 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     private LogSegmentWork? _waitingForSpace;
     private int _inUse;
     private double _fullInUse;
+    private double _usedShare;
+    private LogSegmentWork? _unfinished;
+
+    /// <inheritdoc cref="EngineTuning.PrewriteStepBytes"/>
+    public int StepBytes { get; init; } = EngineTuning.Default.PrewriteStepBytes;
+
+    /// <summary>Whether <see cref="Run()"/> has more steps to do. Maintenance thread.</summary>
+    public bool IsPrewriting => _unfinished is not null;
 
     public void Connect(Action wakeMaintenance, Action wakeCommit)
     {
@@ -55,7 +72,8 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     /// <summary>Does the requested work. Maintenance thread.</summary>
     public void Run()
     {
-        LogSegmentWork? waiting = SetWaiting(null);
+        LogSegmentWork? waiting = SetWaiting(null) ?? _unfinished;
+        _unfinished = null;
         while (_wanted.TryDequeue(out LogSegmentWork? work))
         {
             Run(work);
@@ -101,6 +119,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 
         Volatile.Write(ref _inUse, log.SegmentsNeeded);
         Volatile.Write(ref _fullInUse, log.FullSegmentsNeeded);
+        Volatile.Write(ref _usedShare, log.UsedShare);
         Want(FindAlternative(log));
         while (log.TakeSegmentWork() is { } work)
         {
@@ -150,24 +169,45 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         {
             // Without a new segment writes wait, and reads continue. Only one segment is prepared at a time, so there
             // is at most one waiting.
-            SetWaiting(work);
-            return;
+            SetWaiting(work with { FilledBytes = 0 });
+        }
+    }
+
+    private int EndOfStep(LogSegmentWork work)
+    {
+        if (work.Kind != LogSegmentWorkKind.Prewrite || work.SegmentBytes / StepBytes <= UnpacedStepsMax)
+        {
+            return work.SegmentBytes;
         }
 
-        _done.Enqueue(work);
-        _wakeCommit();
+        int due = (int)(Math.Min(1, Volatile.Read(ref _usedShare) / ReadyAtShare) * work.SegmentBytes);
+        return Math.Max(work.FilledBytes + StepBytes, LogFormat.AlignBlock(due));
     }
 
     private bool TryRun(LogSegmentWork work)
     {
-        if (work is { Kind: LogSegmentWorkKind.Prewrite, IsFirst: false } && !fits(work.SegmentBytes))
+        if (work is { Kind: LogSegmentWorkKind.Prewrite, IsFirst: false }
+            && !fits(work.SegmentBytes - work.FilledBytes))
         {
+            if (work.FilledBytes > 0)
+            {
+                disk.Delete(LogSegmentName.OfPrewrite(work.Number));
+            }
+
             return false;
         }
 
         try
         {
+            if (EndOfStep(work) is var end && end < work.SegmentBytes)
+            {
+                _unfinished = work.FillTo(disk, end);
+                return true;
+            }
+
             work.Run(disk);
+            _done.Enqueue(work);
+            _wakeCommit();
             return true;
         }
         catch (DiskException exception)
