@@ -1,6 +1,7 @@
 using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.OneNode;
+using Keelson.Simulation.Watches;
 
 namespace Keelson.Simulation;
 
@@ -31,6 +32,11 @@ internal static class CanaryReport
         {
             areFound &= Report(
                 $"{fault} (control plane)", seed => new ControlPlaneRun(seed) { Fault = fault }.Run());
+        }
+
+        foreach (WatchFault fault in Enum.GetValues<WatchFault>().Except([WatchFault.None]))
+        {
+            areFound &= Report($"{fault} (watches)", seed => new WatchRun(seed, fault).Run());
         }
 
         return areFound ? 0 : 1;

@@ -3,6 +3,7 @@ using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Users;
+using Keelson.Simulation.Watches;
 
 namespace Keelson.Simulation;
 
@@ -23,6 +24,7 @@ internal static class Program
         ["machines"] = static seed => new ControlPlaneRun(seed) { IsAboutMachines = true }.Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
+        ["watches"] = static seed => new WatchRun(seed).Run(),
     };
 
     public static int Main(string[] arguments)

@@ -77,7 +77,7 @@ internal sealed class ControlPlaneRun(ulong seed)
         _journal = new ChangeJournal(time);
         var verdict = new Verdict(_journal);
         var http = new HttpServer(new HttpServerOptions { Listen = [] });
-        _server = await ApiServerCore.StartAsync(Options(), _store, http, time, NullLogger.Instance);
+        _server = await ApiServerCore.StartAsync(OptionsOf(seed), _store, http, time, NullLogger.Instance);
         var outages = new NodeOutages(NewUser(), await StartNodesAsync());
         var rollouts = new RolloutScenario(NewUser(), verdict, outages);
         IScenario[] scenarios = [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
@@ -135,13 +135,15 @@ internal sealed class ControlPlaneRun(ulong seed)
         return late == 0 ? null : $"{late} writes although nothing happened";
     }
 
-    private ApiServerOptions Options() => new()
+    public static ApiServerOptions OptionsOf(ulong seed) => new()
     {
         Listen = new IPEndPoint(IPAddress.Loopback, 0),
         Certificates = Certificates.Value!,
         DataDirectory = "",
         CompactionInterval = TimeSpan.Zero,
         HistoryBytesMax = 0,
+        // Watches read the store's history never, often, sometimes or always.
+        EventWindowBytes = (seed % 4) switch { 0 => 64 << 20, 1 => 20_000, 2 => 200_000, _ => 0 },
         Random = new SeededRandom(seed + 2),
         // The default depends on the machine, but a seed must behave the same everywhere.
         ThreadsPerFlow = 1,

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Net;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Pipeline;
@@ -12,12 +13,14 @@ namespace Keelson.Simulation.ControlPlane;
 /// </summary>
 internal sealed class DirectHandler(ApiApplication application, KnownUser user) : HttpMessageHandler
 {
+    public const string Protobuf = "application/vnd.kubernetes.protobuf";
+
     /// <summary>Follows a watch: a line is an event. Ends when the server ends it, or with the request.</summary>
     public async Task WatchAsync(string path, string form, WatchLines lines, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"https://simulated{path}");
         request.Headers.TryAddWithoutValidation("Accept", form);
-        using var body = new LineStream(lines);
+        using Stream body = form == Protobuf ? new FrameStream(lines) : new LineStream(lines);
         HttpContext context = await ProcessAsync(request, body, cancellation);
         if (context.Response.StatusCode != StatusCodes.Status200OK)
         {
@@ -52,6 +55,24 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
         await application.ProcessRequestAsync(context);
         await context.Response.BodyWriter.FlushAsync(CancellationToken.None);
         return context;
+    }
+
+    /// <summary>In protobuf, each event follows its length.</summary>
+    private sealed class FrameStream(WatchLines frames) : MemoryStream
+    {
+        private byte[] _rest = [];
+
+        public override void Write(byte[] buffer, int offset, int count)
+        {
+            ReadOnlySpan<byte> rest = (byte[])[.. _rest, .. buffer.AsSpan(offset, count)];
+            while (BinaryPrimitives.TryReadInt32BigEndian(rest, out int length) && rest.Length >= sizeof(int) + length)
+            {
+                frames.Add(rest.Slice(sizeof(int), length).ToArray());
+                rest = rest[(sizeof(int) + length)..];
+            }
+
+            _rest = rest.ToArray();
+        }
     }
 
     /// <summary>In a derived memory stream, all write methods end up in the overload that is overridden here.</summary>

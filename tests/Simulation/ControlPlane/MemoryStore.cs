@@ -23,6 +23,13 @@ internal sealed class MemoryStore : IKeyValueStore
     /// <summary>Called with each change, before anybody else learns of it.</summary>
     public Action<WatchEvent> OnChange { get; set; } = static _ => { };
 
+    /// <summary>What happens to a watch's replies on their way.</summary>
+    public Func<WatchCommand, IAsyncEnumerable<WatchReply>, CancellationToken, IAsyncEnumerable<WatchReply>> Deliver
+    {
+        get;
+        set;
+    } = static (_, replies, _) => replies;
+
     private AnswerHeader Header => new(default, default, new Revision(_revision), default);
 
     public ValueTask<RpcResult<RangeReply>> RangeAsync(RangeCommand command, CancellationToken cancellationToken) =>
@@ -45,32 +52,8 @@ internal sealed class MemoryStore : IKeyValueStore
         return new(new TxnReply(Header, holds, outcomes));
     }
 
-    public async IAsyncEnumerable<WatchReply> WatchAsync(
-        WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        long next = command.Start.Value > 0 ? command.Start.Value : _revision + 1;
-        int read = _events.FindIndex(candidate => candidate.Current.ModRevision.Value >= next);
-        read = read < 0 ? _events.Count : read;
-        yield return new WatchReply(Header, []);
-        while (true)
-        {
-            while (read < _events.Count)
-            {
-                // A revision's events arrive together.
-                Revision revision = _events[read].Current.ModRevision;
-                WatchEvent[] batch =
-                    [.. _events.Skip(read).TakeWhile(candidate => candidate.Current.ModRevision == revision)];
-                read += batch.Length;
-                yield return new WatchReply(
-                    Header with { Revision = revision },
-                    [.. batch.Where(candidate => Contains(command.Keys, candidate.Current.Key.Span))]);
-            }
-
-            var news = new Waiter<bool>();
-            _watchers.Add(news);
-            await news.WaitAsync(cancellationToken);
-        }
-    }
+    public IAsyncEnumerable<WatchReply> WatchAsync(WatchCommand command, CancellationToken cancellationToken) =>
+        Deliver(command, FollowAsync(command, cancellationToken), cancellationToken);
 
     public ValueTask<RpcResult<LeaseReply>> LeaseGrantAsync(
         LeaseId lease, long ttlSeconds, CancellationToken cancellationToken) =>
@@ -102,6 +85,33 @@ internal sealed class MemoryStore : IKeyValueStore
             ? key.SequenceEqual(keys.Key.Span)
             : key.SequenceCompareTo(keys.Key.Span) >= 0
                 && (keys.RangeEnd.Span is [0] || key.SequenceCompareTo(keys.RangeEnd.Span) < 0);
+
+    private async IAsyncEnumerable<WatchReply> FollowAsync(
+        WatchCommand command, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        long next = command.Start.Value > 0 ? command.Start.Value : _revision + 1;
+        int read = _events.FindIndex(candidate => candidate.Current.ModRevision.Value >= next);
+        read = read < 0 ? _events.Count : read;
+        yield return new WatchReply(Header, []);
+        while (true)
+        {
+            while (read < _events.Count)
+            {
+                // A revision's events arrive together.
+                Revision revision = _events[read].Current.ModRevision;
+                WatchEvent[] batch =
+                    [.. _events.Skip(read).TakeWhile(candidate => candidate.Current.ModRevision == revision)];
+                read += batch.Length;
+                yield return new WatchReply(
+                    Header with { Revision = revision },
+                    [.. batch.Where(candidate => Contains(command.Keys, candidate.Current.Key.Span))]);
+            }
+
+            var news = new Waiter<bool>();
+            _watchers.Add(news);
+            await news.WaitAsync(cancellationToken);
+        }
+    }
 
     private StoredValue? Last(ReadOnlyMemory<byte> key) =>
         _keys.TryGetValue(key.ToArray(), out List<StoredValue>? versions) && versions[^1].Version > 0

@@ -74,10 +74,9 @@ internal sealed class SimulatedProcess : IApiConnection
         await TravelAsync(cancellation);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _leaving.Token);
         var lines = new WatchLines();
-        Task watching = EndAsync(
+        Task watching = lines.EndAfterAsync(
             _handler.WatchAsync(
-                RequestUri.Of(request, isWatch: true), AcceptedForm.Of(request.Kind), lines, ending.Token),
-            lines);
+                RequestUri.Of(request, isWatch: true), AcceptedForm.Of(request.Kind), lines, ending.Token));
         try
         {
             while (await lines.ReadAsync(ending.Token) is { } line)
@@ -100,18 +99,6 @@ internal sealed class SimulatedProcess : IApiConnection
             ending.Cancel();
             await watching;
             await HangIfDeadAsync();
-        }
-    }
-
-    private static async Task EndAsync(Task watch, WatchLines lines)
-    {
-        try
-        {
-            await watch;
-        }
-        finally
-        {
-            lines.End();
         }
     }
 

@@ -17,10 +17,17 @@ internal sealed class WatchLines
         _reader?.TrySetResult(true);
     }
 
-    public void End()
+    public async Task EndAfterAsync(Task watch)
     {
-        _isOver = true;
-        _reader?.TrySetResult(true);
+        try
+        {
+            await watch;
+        }
+        finally
+        {
+            _isOver = true;
+            _reader?.TrySetResult(true);
+        }
     }
 
     /// <summary>Returns null at the end.</summary>

@@ -1,0 +1,33 @@
+namespace Keelson.Simulation.Watches;
+
+/// <summary>
+/// Planted faults of the watch cache, which the simulation must find. Each alters the traffic around the real server.
+/// </summary>
+public enum WatchFault
+{
+    None,
+
+    /// <summary>The index by name takes a key for a prefix, so a watch of p1 also gets p10.</summary>
+    NameTakenAsPrefix,
+
+    /// <summary>A watch that is indexed by its node loses its namespace.</summary>
+    NamespaceIgnored,
+
+    /// <summary>Only a pod's new node is told of a change.</summary>
+    FormerNodeNotTold,
+
+    /// <summary>A watch that nothing concerned stays at its last event, and reads the history from there.</summary>
+    QuietWatchFallsBehind,
+
+    /// <summary>A watch takes the store's revision for its own, before the watch cache has the events.</summary>
+    QuietWatchRunsAhead,
+
+    /// <summary>A pass over the history begins one revision late.</summary>
+    CatchUpBeginsLate,
+
+    /// <summary>Each node reads the history alone.</summary>
+    CatchUpNotShared,
+
+    /// <summary>All watches of a change get the frame of the first, whatever the type of their event.</summary>
+    FrameSharedAcrossTypes,
+}

@@ -1,0 +1,138 @@
+using Keelson.ApiServer;
+using Keelson.ApiServer.Authentication;
+using Keelson.Rpc.Server;
+using Keelson.Simulation.ControlPlane;
+using Keelson.Simulation.World;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.Simulation.Watches;
+
+/// <summary>
+/// Watches of pods by name, namespace, node and label on the real API server. Meanwhile clients come and go, the store
+/// lags and compacts, and the server is replaced. Each watch must get exactly its events, and cost little.
+/// </summary>
+internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
+{
+    private const int Rounds = 3;
+    private const int ChangesPerRound = 100;
+    private const int WideWatches = 4;
+    private const int NarrowWatches = 20;
+    private const int Servers = 2;
+    private const int AbsenceMillisecondsMax = 5000;
+
+    /// <summary>Well below the interval of bookmarks, which would hide a lost wake-up.</summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(8);
+
+    private static readonly TimeSpan UntilBookmarks = TimeSpan.FromSeconds(62);
+
+    private readonly SeededRandom _random = new(seed);
+    private readonly MemoryStore _store = new();
+    private readonly TraceHash _trace = new();
+    private readonly List<WatchClient> _clients = [];
+    private readonly Dictionary<long, string> _firstTypes = [];
+    private TimeProvider _time = null!;
+    private string? _violation;
+    private int _items;
+
+    public WatchFault Fault => fault;
+
+    public PodHistory Pods => field ??= new(_store, _random);
+
+    public StoreLink Link => field ??= new(_random, _time, () => Pods.Revision, fault);
+
+    public DirectHandler Server { get; private set; } = null!;
+
+    public SeedReport Run()
+    {
+        VirtualThread.Run(RunAsync);
+        return new SeedReport(seed, $"a window of {ControlPlaneRun.OptionsOf(seed).EventWindowBytes} bytes")
+        {
+            Violation = _violation,
+            TraceHash = _trace.Value,
+            Events = Pods.Count,
+            WatchItems = _items,
+            VirtualMicroseconds = (long)_time.GetElapsedTime(0).TotalMicroseconds,
+            Boots = Servers,
+        };
+    }
+
+    public void Require(bool holds, string otherwise) => _violation ??= holds ? null : otherwise;
+
+    public void Record(string received)
+    {
+        _items++;
+        _trace.Fold(_time.GetTimestamp());
+        _trace.Fold(received);
+    }
+
+    /// <summary>Plants <see cref="WatchFault.FrameSharedAcrossTypes"/>.</summary>
+    public string TypeOf(long revision, string sent) =>
+        fault != WatchFault.FrameSharedAcrossTypes || _firstTypes.TryAdd(revision, sent) ? sent : _firstTypes[revision];
+
+    private async Task RunAsync(TimeProvider time)
+    {
+        _time = time;
+        _store.Deliver = Link.DeliverAsync;
+        await Pods.ChangeAsync();
+        await StartServerAsync();
+        for (int index = 0; index < WideWatches + NarrowWatches; index++)
+        {
+            _clients.Add(new(this, PodQuery.Draw(_random, index >= WideWatches), isProtobuf: _random.Below(3) > 0));
+            _ = _clients[^1].RunAsync(time);
+        }
+
+        for (int round = 0; round < Rounds && _violation is null; round++)
+        {
+            await DisturbAsync();
+            await (round == 1 ? StartServerAsync() : Task.CompletedTask);
+            await CheckAsync();
+        }
+    }
+
+    /// <summary>All clients move to the new server at once. Its log is empty.</summary>
+    private async Task StartServerAsync()
+    {
+        var http = new HttpServer(new HttpServerOptions { Listen = [] });
+        ApiServerCore core =
+            await ApiServerCore.StartAsync(ControlPlaneRun.OptionsOf(seed), _store, http, _time, NullLogger.Instance);
+        Server = new DirectHandler(core.Application, KnownUser.Of("watcher", ["system:masters"]));
+        _clients.ForEach(static client => client.Disconnect(TimeSpan.Zero));
+    }
+
+    private async Task DisturbAsync()
+    {
+        Link.Breaks = true;
+        for (int change = 0; change < ChangesPerRound; change++)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(_random.Below(4) == 0 ? _random.Below(1000) : 0), _time);
+            await Pods.ChangeAsync();
+            if (_random.Below(4) == 0)
+            {
+                _clients[_random.Below(_clients.Count)].Disconnect(
+                    TimeSpan.FromMilliseconds(_random.Below(AbsenceMillisecondsMax)),
+                    _random.Below(4) switch { 0 => 0, 1 => Pods.DrawRevision(), _ => null });
+            }
+
+            if (_random.Below(ChangesPerRound) == 0)
+            {
+                Link.Compacted = Math.Max(Link.Compacted, _random.Below(2) == 0 ? Pods.Revision : Pods.DrawRevision());
+            }
+        }
+
+        Link.Breaks = false;
+    }
+
+    private async Task CheckAsync()
+    {
+        await Task.Delay(SettleTime, _time);
+        _clients.ForEach(static client => client.RequireCurrent());
+        Require(
+            Link.ConcurrentPassesMax <= WideWatches + Servers,
+            $"{Link.ConcurrentPassesMax} passes over the history at once: narrow watches do not share one");
+
+        // The random part lets the next bookmarks fall among changes.
+        int passes = Link.Passes;
+        await Task.Delay(UntilBookmarks + TimeSpan.FromSeconds(_random.Below(60)), _time);
+        Require(Link.Passes == passes, $"{Link.Passes - passes} passes over the history for watches that were current");
+    }
+}

@@ -1,0 +1,36 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.Simulation.Watches;
+
+/// <summary>Goal: the watch cache's indexes and sharing change what watches cost, and nothing that they get.</summary>
+public sealed class WatchTests
+{
+    private const int SeedsMax = 50;
+
+    [Test]
+    public void Run_ASeed_KeepsAllPromises([Range(1, 8)] int seed)
+    {
+        SeedReport report = new WatchRun((ulong)seed).Run();
+        Assert.That(report.Violation, Is.Null, report.ToString);
+    }
+
+    [Test]
+    public void Run_TheSameSeedTwice_DoesTheSame()
+    {
+        SeedReport first = new WatchRun(1).Run();
+        Assert.That(new WatchRun(1).Run().TraceHash, Is.EqualTo(first.TraceHash));
+    }
+
+    [TestCase(WatchFault.NameTakenAsPrefix, "Name = p1,.*/p10 ")]
+    [TestCase(WatchFault.NamespaceIgnored, "instead of")]
+    [TestCase(WatchFault.FormerNodeNotTold, "instead of")]
+    [TestCase(WatchFault.QuietWatchFallsBehind, "watches that were current")]
+    [TestCase(WatchFault.QuietWatchRunsAhead, "a bookmark that skips")]
+    [TestCase(WatchFault.CatchUpBeginsLate, "instead of")]
+    [TestCase(WatchFault.CatchUpNotShared, "do not share one")]
+    [TestCase(WatchFault.FrameSharedAcrossTypes, "instead of")]
+    public void Run_WithAPlantedFault_IsFoundOut(WatchFault fault, string violation) => Assert.That(
+        Enumerable.Range(1, SeedsMax).Select(seed => new WatchRun((ulong)seed, fault).Run().Violation ?? "")
+            .Any(found => Regex.IsMatch(found, violation)),
+        $"{SeedsMax} seeds do not find it");
+}
