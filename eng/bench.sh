@@ -28,11 +28,17 @@ compare() {
         --warmup-seconds "$seconds" "$@"
 }
 
+# The tail of puts under the same load. A round is long enough for several new log segments.
+paced() {
+    load compare --workload put --rate 1000 --rounds "$rounds" --seconds 12 --warmup-seconds 1 --untraced "$@"
+}
+
 clusters() {
     compare put 4x16 --members 3
     # A new cluster prepares its log segments in the first twenty seconds under load. This one has done so.
     load compare --workload put --warmup-seconds 20 --warmup-operations 100000000 --shape 4x16 --members 3 \
         --rounds "$rounds" --seconds "$seconds"
+    paced --members 3
     compare get 4x16 --members 3
     compare watch 4x16 --members 3
     compare put 1x1 --members 3
@@ -88,6 +94,7 @@ case "${1:-quick}" in
         for workload in txn get-serializable watch lease lease-once mixed; do
             compare "$workload" 4x16
         done
+        paced
         # A page of a million keys costs etcd a quarter of a second: more in flight would only measure its queue.
         for workload in list count; do
             compare "$workload" 1x4

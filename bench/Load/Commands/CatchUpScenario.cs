@@ -20,7 +20,7 @@ internal static class CatchUpScenario
     public static int Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put");
-        List<Facts> facts = values.Kinds.Select(kind => Measure(values, plan, kind)).ToList();
+        List<Facts> facts = Measure(values, plan);
         Screen.Show(
             $"put p99 at {Rate(values):N0}/s around the return of a follower that missed {Missed(values):N0} puts",
             ["server", "quiet us", "during us", "factor", "caught up after s"], facts.Select(item => item.Row()));
@@ -34,26 +34,30 @@ internal static class CatchUpScenario
 
     private static int Missed(Values values) => values.Missed > 0 ? values.Missed : DefaultMissed;
 
-    private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind)
+    /// <summary>In turns, so that a slow minute of the disk is not charged to one program.</summary>
+    private static List<Facts> Measure(Values values, WorkloadPlan plan)
+    {
+        List<Facts> all = [.. values.Kinds.Select(kind => new Facts(kind.Name, Missed(values)))];
+        for (int round = 1; round <= values.Rounds; round++)
+        {
+            foreach ((ServerKind kind, Facts facts) in values.Kinds.Zip(all))
+            {
+                Screen.Progress($"catch-up, {kind.Name}, round {round} of {values.Rounds}");
+                Round(values, plan, kind, facts);
+                Screen.Progress($"  put p99 {Screen.Number(facts.QuietMicros[^1])} us quiet, "
+                    + $"{Screen.Number(facts.CatchingUpMicros[^1])} us during, "
+                    + $"caught up after {Screen.Number(facts.Seconds[^1])} s");
+            }
+        }
+
+        return all;
+    }
+
+    private static void Round(Values values, WorkloadPlan plan, ServerKind kind, Facts facts)
     {
         using ClusterProcess cluster = ClusterProcess.StartFresh(kind, values.DataRoot, values.MembersOfCluster);
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(cluster.Target(Route.Leader), plan);
-        Facts facts = new(kind.Name, Missed(values));
-        for (int round = 1; round <= values.Rounds; round++)
-        {
-            Screen.Progress($"catch-up, {kind.Name}, round {round} of {values.Rounds}");
-            Round(values, cluster, keys, facts);
-            Screen.Progress($"  put p99 {Screen.Number(facts.QuietMicros[^1])} us quiet, "
-                + $"{Screen.Number(facts.CatchingUpMicros[^1])} us during, "
-                + $"caught up after {Screen.Number(facts.Seconds[^1])} s");
-        }
-
-        return facts;
-    }
-
-    private static void Round(Values values, ClusterProcess cluster, KeySpace keys, Facts facts)
-    {
         SessionOptions paced = values.Session with
         {
             Rate = Rate(values),

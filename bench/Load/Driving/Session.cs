@@ -194,12 +194,18 @@ internal static class Session
         {
             Thread.Sleep(Step);
             ThrowIfOver(driver);
+            // Sampling allocates, and the pauses of this process's collector would count as the server's latency.
+            if (Stopwatch.GetElapsedTime(before[0].Timestamp).TotalSeconds < options.Seconds)
+            {
+                continue;
+            }
+
             ProcessSample[] now = Sample(server);
             double seconds = Stopwatch.GetElapsedTime(before[0].Timestamp, now[0].Timestamp).TotalSeconds;
             long completed = driver.Completed;
             bool enough = now.Sum(sample => sample.CpuSeconds) - cpuSecondsBefore >= CpuSecondsMin
                 && completed - start >= OperationsMin;
-            if (seconds >= options.Seconds && (enough || seconds >= options.Seconds + ExtensionSecondsMax))
+            if (enough || seconds >= options.Seconds + ExtensionSecondsMax)
             {
                 return (now, completed);
             }
