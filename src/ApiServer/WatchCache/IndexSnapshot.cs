@@ -1,16 +1,18 @@
+using System.Collections.Immutable;
+
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
 /// The attributes of a kind's objects as of one revision, sorted by key. Immutable: a change copies one leaf and the
-/// list of leaves.
+/// path to it.
 /// </summary>
 internal sealed class IndexSnapshot
 {
     private const int LeafMax = 256;
 
-    private readonly SelectorAttributes[][] _leaves;
+    private readonly ImmutableList<SelectorAttributes[]> _leaves;
 
-    private IndexSnapshot(Revision revision, SelectorAttributes[][] leaves, int count)
+    private IndexSnapshot(Revision revision, ImmutableList<SelectorAttributes[]> leaves, int count)
     {
         Revision = revision;
         _leaves = leaves;
@@ -28,8 +30,8 @@ internal sealed class IndexSnapshot
     /// <param name="entries">Sorted by key.</param>
     public static IndexSnapshot Of(Revision revision, IEnumerable<SelectorAttributes> entries)
     {
-        SelectorAttributes[][] leaves = [.. entries.Chunk(LeafMax / 2)];
-        return new IndexSnapshot(revision, leaves.Length == 0 ? [[]] : leaves, leaves.Sum(static leaf => leaf.Length));
+        ImmutableList<SelectorAttributes[]> leaves = [.. entries.Chunk(LeafMax / 2)];
+        return new IndexSnapshot(revision, leaves.IsEmpty ? [[]] : leaves, leaves.Sum(static leaf => leaf.Length));
     }
 
     /// <summary>The same attributes at a later revision without changes.</summary>
@@ -61,7 +63,7 @@ internal sealed class IndexSnapshot
     /// <summary>Adds the attributes that match a prefix and a selection.</summary>
     public void Collect(string prefix, SelectionPredicate selection, List<SelectorAttributes> into)
     {
-        for (int leaf = FindLeaf(prefix); leaf < _leaves.Length; leaf++)
+        for (int leaf = FindLeaf(prefix); leaf < _leaves.Count; leaf++)
         {
             SelectorAttributes[] entries = _leaves[leaf];
             // If the first and the last key of a leaf have the prefix, all between them do. Comparing them all would
@@ -110,7 +112,7 @@ internal sealed class IndexSnapshot
     private int FindLeaf(string key)
     {
         int low = 0;
-        int high = _leaves.Length - 1;
+        int high = _leaves.Count - 1;
         while (low < high)
         {
             int middle = (low + high + 1) / 2;
@@ -127,9 +129,11 @@ internal sealed class IndexSnapshot
     private IndexSnapshot Replace(Revision revision, int leaf, SelectorAttributes[] changed)
     {
         SelectorAttributes[][] parts = changed.Length > LeafMax ? [changed[..(LeafMax / 2)], changed[(LeafMax / 2)..]]
-            : changed.Length == 0 && _leaves.Length > 1 ? []
+            : changed.Length == 0 && _leaves.Count > 1 ? []
             : [changed];
         int count = Count + changed.Length - _leaves[leaf].Length;
-        return new IndexSnapshot(revision, [.. _leaves.AsSpan(..leaf), .. parts, .. _leaves.AsSpan(leaf + 1)], count);
+        ImmutableList<SelectorAttributes[]> leaves =
+            parts is [_] ? _leaves.SetItem(leaf, changed) : _leaves.RemoveAt(leaf).InsertRange(leaf, parts);
+        return new IndexSnapshot(revision, leaves, count);
     }
 }

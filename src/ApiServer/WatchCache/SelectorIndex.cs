@@ -138,7 +138,8 @@ internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
 
     private void ApplyToNodes(SelectorAttributes? before, StoreEvent storeEvent)
     {
-        if (before is not null && _byNode.Remove(NodeOf(before), out IndexSnapshot? former)
+        if (before is not null && (storeEvent.Attributes is not { } now || NodeOf(now) != NodeOf(before))
+            && _byNode.Remove(NodeOf(before), out IndexSnapshot? former)
             && former.Without(before.Key, storeEvent.Revision) is { Count: > 0 } rest)
         {
             _byNode[NodeOf(before)] = rest;

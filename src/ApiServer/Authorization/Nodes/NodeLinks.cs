@@ -11,21 +11,24 @@ internal sealed class NodeLinks
 {
     private static readonly string PodPrefix = ObjectKeys.PrefixOf(Pod.Definition);
     private static readonly string VolumePrefix = ObjectKeys.PrefixOf(PersistentVolume.Definition);
+    private static readonly string AttachmentPrefix = ObjectKeys.PrefixOf(VolumeAttachment.Definition);
+    private static readonly string SlicePrefix = ObjectKeys.PrefixOf(ResourceSlice.Definition);
 
     private readonly Dictionary<string, PodLinks> _pods = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HashSet<PodLinks>> _podsByNode = new(StringComparer.Ordinal);
     private readonly Dictionary<string, VolumeLinks> _volumes = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Namespace, string Claim), List<VolumeLinks>> _volumesByClaim = [];
     private readonly TextPool _names = new();
 
-    /// <summary>Attachments and slices, which name their node themselves.</summary>
-    private readonly Dictionary<string, (LinkedKind Kind, string Name, string Node)> _others =
-        new(StringComparer.Ordinal);
+    /// <summary>The nodes that attachments and slices name.</summary>
+    private readonly Dictionary<string, string> _others = new(StringComparer.Ordinal);
 
     public void Clear()
     {
         _pods.Clear();
         _podsByNode.Clear();
         _volumes.Clear();
+        _volumesByClaim.Clear();
         _others.Clear();
     }
 
@@ -50,12 +53,14 @@ internal sealed class NodeLinks
                 break;
             case PersistentVolume volume when VolumeLinks.Of(volume) is { } links:
                 _volumes[key] = links;
+                _volumesByClaim.TryAdd((links.Namespace, links.Claim), []);
+                _volumesByClaim[(links.Namespace, links.Claim)].Add(links);
                 break;
             case VolumeAttachment attachment:
-                _others[key] = (LinkedKind.VolumeAttachment, attachment.Metadata.Name, attachment.Spec.NodeName);
+                _others[key] = attachment.Spec.NodeName;
                 break;
-            case ResourceSlice { Spec.NodeName: { } node } slice:
-                _others[key] = (LinkedKind.ResourceSlice, slice.Metadata.Name, node);
+            case ResourceSlice { Spec.NodeName: { } node }:
+                _others[key] = node;
                 break;
             default:
                 // It belongs to no node.
@@ -74,18 +79,22 @@ internal sealed class NodeLinks
             }
         }
 
-        _volumes.Remove(key);
+        if (_volumes.Remove(key, out VolumeLinks? volume) && (volume.Namespace, volume.Claim) is var claim
+            && _volumesByClaim[claim].Remove(volume) && _volumesByClaim[claim].Count == 0)
+        {
+            _volumesByClaim.Remove(claim);
+        }
+
         _others.Remove(key);
     }
 
     public bool IsRelated(string node, LinkedKind kind, string ns, string name) => kind switch
     {
-        LinkedKind.VolumeAttachment or LinkedKind.ResourceSlice =>
-            _others.Values.Any(other => other.Kind == kind && other.Name == name && other.Node == node),
+        LinkedKind.VolumeAttachment => _others.GetValueOrDefault(AttachmentPrefix + name) == node,
+        LinkedKind.ResourceSlice => _others.GetValueOrDefault(SlicePrefix + name) == node,
         LinkedKind.Volume => _volumes.TryGetValue(VolumePrefix + name, out VolumeLinks? volume) && Uses(node, volume),
         _ => HasPod(node, kind, ns, name)
-            || (kind == LinkedKind.Secret
-                && _volumes.Values.Any(links => links.Secrets.Contains((ns, name)) && Uses(node, links))),
+            || (kind == LinkedKind.Secret && VolumesOf(node).Any(links => links.Secrets.Contains((ns, name)))),
     };
 
     private void Put(string key, PodLinks pod)
@@ -105,6 +114,13 @@ internal sealed class NodeLinks
 
         others.Add(pod);
     }
+
+    private IEnumerable<VolumeLinks> VolumesOf(string node) =>
+        from pod in _podsByNode.GetValueOrDefault(node) ?? []
+        from entry in pod.Objects
+        where entry.Kind == LinkedKind.VolumeClaim
+        from volume in _volumesByClaim.GetValueOrDefault((pod.Namespace, entry.Name)) ?? []
+        select volume;
 
     private bool Uses(string node, VolumeLinks volume) =>
         HasPod(node, LinkedKind.VolumeClaim, volume.Namespace, volume.Claim);
