@@ -86,6 +86,7 @@ internal static class ScaleCommand
         }
 
         ScaleTables.ShowSummary(runs);
+        ScalePlot.Draw(line.GetRequiredValue(Results));
         return runs.TrueForAll(static run => run.Error is null) ? 0 : 1;
     }
 
