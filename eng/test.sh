@@ -216,7 +216,7 @@ write_solution_filter() {
 repeat_failures() {
     say "failed tests (full logs in $logs)"
     failures_in "$logs"/*.log | awk '/^  Failed / { left = 6 } /^  Stack Trace:/ { left = 0 }
-        NF && !/^  Error Message:/ && left-- > 0' | cut -c 1-400 | head -n 20 || true
+        (NF && !/^  Error Message:/ && left-- > 0) || /^  (Expected|But was)/' | cut -c 1-400 | head -n 20 || true
 }
 
 projects=()
