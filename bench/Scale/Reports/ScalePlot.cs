@@ -12,7 +12,7 @@ namespace Keelson.Bench.Scale.Reports;
 internal static class ScalePlot
 {
     private const int PanelWidth = 300;
-    private const int PanelHeight = 270;
+    private const int PanelHeight = 290;
 
     private static readonly (string Title, Func<RunResult, double?> Cost)[] Panels =
     [
@@ -46,6 +46,14 @@ internal static class ScalePlot
             DeadlineSeconds = load.DeadlineSeconds,
         };
 
+    private static Legend CreateLegend() => new()
+    {
+        LegendPlacement = LegendPlacement.Outside,
+        LegendPosition = LegendPosition.TopCenter,
+        LegendOrientation = LegendOrientation.Horizontal,
+        LegendMargin = 0,
+    };
+
     private static XElement DrawPanel(RunResult[] runs, int index)
     {
         (string title, Func<RunResult, double?> cost) = Panels[index];
@@ -53,7 +61,7 @@ internal static class ScalePlot
         {
             Title = title,
             TitleFontSize = 14,
-            DefaultFont = "sans-serif",
+            DefaultFont = "Arial",
             Background = OxyColors.White,
             PlotAreaBorderThickness = new OxyThickness(1, 0, 0, 1),
             Axes =
@@ -61,14 +69,20 @@ internal static class ScalePlot
                 new LinearAxis { Position = AxisPosition.Bottom, Title = "nodes", Minimum = 0, MaximumPadding = 0.06 },
                 new LinearAxis { Minimum = 0, MaximumPadding = 0.1, MajorGridlineStyle = LineStyle.Dot },
             },
-            Legends = { new Legend { LegendPosition = LegendPosition.TopLeft, IsLegendVisible = index == 0 } },
+            Legends = { CreateLegend() },
             Series =
             {
                 LineOf("Kubernetes", OxyColors.Chocolate, MarkerType.Square),
                 LineOf("Keelson", OxyColors.Teal, MarkerType.Circle),
             },
         };
-        XElement panel = XElement.Parse(SvgExporter.ExportToString(plot, PanelWidth, PanelHeight, isDocument: false));
+        string svg = SvgExporter.ExportToString(
+            plot, PanelWidth, PanelHeight, isDocument: false, useVerticalTextAlignmentWorkaround: true);
+        XElement panel = XElement.Parse(svg);
+
+        // All panels give their clip paths the same ids, and nothing needs clipping.
+        panel.Descendants().Attributes("clip-path").Remove();
+        panel.Descendants(panel.Name.Namespace + "clipPath").Remove();
         panel.SetAttributeValue("x", index * PanelWidth);
         return panel;
 

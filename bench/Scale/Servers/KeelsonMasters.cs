@@ -51,11 +51,18 @@ internal sealed class KeelsonMasters(string program, string root)
             () => Plan(AddressOf(number), [.. line, .. own, "--container-runtime-endpoint", ""]));
     }
 
+    /// <summary>Waits for the end of an election, which a busy machine can cause.</summary>
     private ServerProcess FindLeader(ServerProcess[] all)
     {
-        string line = ReadLine(all[0], " store ", "status");
-        return all.Where((_, number) => line.Contains($"m{number} leads", StringComparison.Ordinal)).FirstOrDefault()
-            ?? throw new IOException($"expected a leader, found: {line}");
+        ServerProcess? leader = null;
+        all[0].WaitUntil(() =>
+        {
+            string line = ReadLine(all[0], " store ", "status");
+            leader = all.Where((_, number) => line.Contains($"m{number} leads", StringComparison.Ordinal))
+                .FirstOrDefault();
+            return leader is not null;
+        });
+        return leader!;
     }
 
     /// <summary>Runs a command on a master, and returns the first line of its output that has a text.</summary>
