@@ -24,7 +24,7 @@ internal sealed record TlsIdentity(string CABundle, string Certificate, string K
     /// <exception cref="FormatException">A part is not what it should be.</exception>
     public SslClientAuthenticationOptions CreateOptions() => new()
     {
-        CertificateChainPolicy = CABundle.Length > 0 ? Trust(ReadAll(CABundle, "certificate authority")) : null,
+        CertificateChainPolicy = Trust(CABundle.Length > 0 ? ReadAll(CABundle, "certificate authority") : []),
         // Includes the intermediate certificates, which the server needs to build the chain to its CA.
         ClientCertificateContext = Certificate.Length > 0
             ? SslStreamCertificateContext.Create(
@@ -36,8 +36,10 @@ internal sealed record TlsIdentity(string CABundle, string Certificate, string K
     {
         var policy = new X509ChainPolicy
         {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            TrustMode = caBundle.Count > 0 ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
             RevocationMode = X509RevocationMode.NoCheck,
+            // Or a server could make its client request any URL, by naming it as its certificate's issuer.
+            DisableCertificateDownloads = true,
         };
         policy.CustomTrustStore.AddRange(caBundle);
         return policy;

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.Rpc.Certificates;
 
 namespace Keelson.Etcd.Client;
 
@@ -52,8 +53,9 @@ internal sealed class EtcdEndpoint : IDisposable
     private static SocketsHttpHandler CreateTransport(Uri address, EtcdChannelOptions options)
     {
         var failure = new RecentDialFailure();
-        var handler = new SocketsHttpHandler
+        return new SocketsHttpHandler
         {
+            SslOptions = options.Tls ?? ClientTls.Read(authorities: null, certificate: null, key: null),
             AllowAutoRedirect = false,
             UseCookies = false,
             UseProxy = false,
@@ -69,12 +71,6 @@ internal sealed class EtcdEndpoint : IDisposable
             ConnectCallback = (context, cancellation) =>
                 failure.DialAsync(() => ConnectAsync(address, context, options, cancellation)),
         };
-        if (options.Tls is not null)
-        {
-            handler.SslOptions = options.Tls;
-        }
-
-        return handler;
     }
 
     private static async ValueTask<Stream> ConnectAsync(

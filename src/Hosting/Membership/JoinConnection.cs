@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;
@@ -83,6 +82,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     {
         var handler = new SocketsHttpHandler
         {
+            SslOptions = new TlsIdentity(ca ?? "", Certificate: "", Key: "").CreateOptions(),
             UseProxy = false,
             AllowAutoRedirect = false,
             ConnectTimeout = ConnectTimeout,
@@ -91,15 +91,8 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
         if (ca is null)
         {
             ClientTls.AcceptAny(handler.SslOptions);
-            return handler;
         }
 
-        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { X509Certificate2.CreateFromPem(ca) },
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
         return handler;
     }
 

@@ -19,7 +19,7 @@ public static class ClientTls
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
     public static SslClientAuthenticationOptions Read(string? authorities, string? certificate, string? key)
     {
-        var options = new SslClientAuthenticationOptions();
+        SslClientAuthenticationOptions options = CreateDefault();
         if (authorities is not null)
         {
             Trust(options, new CertificateFile<X509Certificate2Collection>(
@@ -49,7 +49,8 @@ public static class ClientTls
             : new([certificate, key ?? certificate], CertificatePem.ReadPair);
         return () =>
         {
-            var options = new SslClientAuthenticationOptions { ClientCertificateContext = own?.Current };
+            SslClientAuthenticationOptions options = CreateDefault();
+            options.ClientCertificateContext = own?.Current;
             if (trusted is not null)
             {
                 Trust(options, trusted);
@@ -63,6 +64,10 @@ public static class ClientTls
     [SuppressMessage("Security", "CA5359", Justification = "The user asks for it by a name that says so.")]
     public static void AcceptAny(SslClientAuthenticationOptions options) =>
         options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+
+    /// <summary>Trusts the machine's CAs. Without a policy, .NET requests the URLs that certificates name.</summary>
+    private static SslClientAuthenticationOptions CreateDefault() =>
+        new() { CertificateChainPolicy = new CertificateTrust(null).CreatePolicy() };
 
     private static void Trust(SslClientAuthenticationOptions options, CertificateFile<X509Certificate2Collection> file)
     {

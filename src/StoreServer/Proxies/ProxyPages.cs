@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
+using Keelson.Rpc.Certificates;
 using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer.Http;
@@ -47,7 +48,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         {
             UseProxy = false,
             AllowAutoRedirect = false,
-            SslOptions = members.TlsPerConnection?.Invoke() ?? new(),
+            SslOptions = members.TlsPerConnection?.Invoke() ?? ClientTls.Read(null, null, null),
         });
         client.Timeout = members.ConnectTimeout;
         string error = "none has an address for HTTP";
