@@ -26,7 +26,7 @@ public sealed class PodScheduler
         ILister<PodDisruptionBudget> budgets = informers.For<PodDisruptionBudget>().Lister;
         _core = new SchedulerCore(options.Name, options.Random, StorageCaches.Follow(informers, _changes))
         {
-            Budgets = () => budgets.List(),
+            Budgets = ns => budgets.List(ns),
             SiblingsOf = new Siblings(
                 informers.For<Service>(),
                 informers.For<ReplicaSet>().Lister,

@@ -21,6 +21,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private readonly ClusterState _cluster = new();
     private readonly PodQueue _queue = new();
+    private readonly RecentList<NodeRefusals> _refusals = new();
 
     /// <summary>Bound here, but not yet seen as bound.</summary>
     private readonly HashSet<string> _assumed = new(StringComparer.Ordinal);
@@ -47,7 +48,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     private TimeSpan _wokenAt;
 
-    public Func<IReadOnlyList<PodDisruptionBudget>> Budgets { get; init; } = static () => [];
+    /// <summary>Of a namespace.</summary>
+    public Func<string, IReadOnlyList<PodDisruptionBudget>> Budgets { get; init; } = static _ => [];
 
     /// <summary>Selects the pods that belong together with a pod; null if there are none.</summary>
     public Func<Pod, LabelSelector?> SiblingsOf { get; init; } = static _ => null;
@@ -56,10 +58,10 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
 
     public void PutNode(Node node)
     {
-        long before = _cluster.Nodes.Version;
+        long before = _cluster.Nodes.RuleChanges.Version;
         Node? old = _cluster.Nodes.Find(node.Metadata.Name);
         int slot = _cluster.Nodes.Put(node);
-        if (_cluster.Nodes.Changed[slot] > before)
+        if (_cluster.Nodes.RuleChanges.Version > before)
         {
             NodeChanged(slot);
         }
@@ -354,13 +356,14 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     {
         _queue.AddUnschedulable(queued, now);
         NodeTable nodes = _cluster.Nodes;
-        string reason = FitReport.Write(nodes, filters);
+        var refusals = NodeRefusals.Of(queued.Profile.Needs, filters, nodes, _refusals);
+        string reason = FitReport.Write(nodes.Count, refusals, filters);
         if (nodes.Count == 0)
         {
             return new Decision.Wait(queued.Pod, reason);
         }
 
-        var preemption = new Preemption(_cluster, Budgets(), volumes);
+        var preemption = new Preemption(_cluster, Budgets, volumes);
         string? obstacle = !queued.Profile.Needs.MayPreempt ? "preemptionPolicy=Never."
             : AwaitsVictims(queued, preemption, filters) ? "a terminating pod on the nominated node."
             : null;
@@ -373,8 +376,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             };
         }
 
-        int first = (int)(random.Next() % (ulong)nodes.Length);
-        if (preemption.Find(queued.Profile, filters, first) is not { } plan)
+        if (preemption.Find(queued.Profile, filters, refusals, random.Next()) is not { } plan)
         {
             _nominated.Remove(queued.Uid);
             return new Decision.Wait(queued.Pod, $"{reason} {FitReport.NoDevices} {preemption.Explain()}");
@@ -511,7 +513,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         IEnumerable<int> nodes = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
             ? Enumerable.Range(0, _cluster.Nodes.Length)
             : _freedNodes;
-        var preemption = new Preemption(_cluster, budgets: [], volumes: []);
+        var preemption = new Preemption(_cluster, budgets: static _ => [], volumes: []);
         return nodes.Any(Admits) || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
 
         bool Admits(int node) =>

@@ -47,6 +47,52 @@ public sealed class GrowthTests
         Assert.That(Enumerable.Range(0, 5).Select(_ => Place(scheduler, Samples.Pod("", spec))), Is.All.EqualTo("n7"));
     }
 
+    [TestCase("", typeof(Decision.Wait))]
+    [TestCase("'priority':5", typeof(Decision.Preempt))]
+    [TestCase("'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[{"
+        + "'matchFields':[{'key':'metadata.name','operator':'In','values':['n7']}]}]}}}", typeof(Decision.Wait))]
+    public void PodsWithoutRoom_AmongTenTimesTheFullNodes_AllocateNoMore(string spec, Type expected)
+    {
+        long BytesOfThird(int size)
+        {
+            var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+            foreach (Node node in NodesOf(size))
+            {
+                scheduler.PutNode(node);
+                scheduler.PutPod(Samples.Pod("cpu=4", $"'nodeName':'{node.Metadata.Name}'"), TimeSpan.Zero);
+            }
+
+            long before = 0;
+            for (int index = 0; index < 3; index++)
+            {
+                scheduler.PutPod(Samples.Pod("cpu=4", spec, $"index={index}"), TimeSpan.Zero);
+                before = GC.GetAllocatedBytesForCurrentThread();
+                Assert.That(scheduler.Next(TimeSpan.Zero), Is.TypeOf(expected));
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        Assert.That(BytesOfThird(Small) * 1.5, Is.GreaterThan(BytesOfThird(10 * Small)));
+    }
+
+    /// <summary>Each node that a pod's rules are evaluated on keeps the result, which shows what was read.</summary>
+    [Test]
+    public void PodsOfAWorkloadOnAllNodes_ThatFewHaveRoomFor_ReadOnlyThose([Values(100, 1000)] int size)
+    {
+        var cluster = new ClusterState();
+        var placement = new Placement(cluster, new TestRandom(1));
+        PodProfile profile = cluster.ProfileOf(Samples.Pod("cpu=3"), new() { MatchLabels = new() { ["app"] = "web" } });
+        NodesOf(size).ForEach(node => cluster.Nodes.Put(node));
+        for (int placed = 0; placed < size - 5; placed++)
+        {
+            Array.Clear(cluster.Nodes.Results);
+            cluster.Put(Samples.Pod("cpu=3"), profile, cluster.Nodes.Names[placement.Find(profile, [], out _)]);
+        }
+
+        Assert.That(cluster.Nodes.Results.Count(static result => result.Owner is not null), Is.InRange(6, 7));
+    }
+
     [Test]
     public void ReplacedNodes_LeaveNoDomains()
     {

@@ -51,6 +51,46 @@ public sealed class PlacementPropertyTests
         }
     }
 
+    [Test]
+    public void FullClusters_AreExplainedAsByANewScheduler([Range(1, 20)] int seed)
+    {
+        var random = new Random(seed);
+        List<Action<SchedulerCore>> changes = [];
+        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(seed));
+        for (int step = 0; step < Steps; step++)
+        {
+            changes.Add(NewChange(random));
+            changes[^1](scheduler);
+            var fresh = new SchedulerCore("default-scheduler", new TestRandom(seed));
+            changes.ForEach(change => change(fresh));
+            Pod pod = Samples.Pod($"cpu={random.Next(3, 5)}", $"'priority':{random.Next(2)},{Spread(random, "web")}");
+            Assert.That(Describe(scheduler, pod), Is.EqualTo(Describe(fresh, pod)), $"step {step}");
+        }
+    }
+
+    private static Action<SchedulerCore> NewChange(Random random)
+    {
+        Node node = NewNode(random.Next(8), random);
+        Pod pod = Samples.Pod("cpu=1", $"'nodeName':'{node.Metadata.Name}','priority':{random.Next(2)}");
+        pod.Metadata.Uid = $"{random.Next(20)}";
+        return random.Next(10) switch
+        {
+            0 => scheduler => scheduler.RemoveNode(node.Metadata.Name),
+            1 => scheduler => scheduler.RemovePod(pod.Metadata.Uid),
+            < 5 => scheduler => scheduler.PutNode(node),
+            _ => scheduler => scheduler.PutPod(pod, TimeSpan.Zero),
+        };
+    }
+
+    /// <summary>Without the chosen node, which is random among equals.</summary>
+    private static string Describe(SchedulerCore scheduler, Pod pod)
+    {
+        scheduler.PutPod(pod, TimeSpan.Zero);
+        Decision decision = DecideOn(scheduler, pod, TimeSpan.Zero);
+        scheduler.RemovePod(pod.Metadata.Uid);
+        return decision is Decision.Wait ? decision.ToString() : decision.GetType().Name;
+    }
+
     private static Decision DecideOn(SchedulerCore scheduler, Pod pod, TimeSpan now)
     {
         Decision decision = scheduler.Next(now)!;

@@ -359,7 +359,7 @@ public sealed class SchedulerCoreTests
     {
         PodDisruptionBudget budget = Samples.Read<PodDisruptionBudget>(
             "{'metadata':{'namespace':'default'},'spec':{'selector':{'matchLabels':{'app':'db'}}}}");
-        _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1)) { Budgets = () => [budget] };
+        _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1)) { Budgets = _ => [budget] };
         for (int index = 0; index < 300; index++)
         {
             AddNodes(Samples.Node($"n{index}", cpu: "1"));

@@ -18,6 +18,7 @@ internal sealed class ClusterState
     private readonly Dictionary<string, Topology> _topologies = new(StringComparer.Ordinal);
     private readonly ProfileCatalog _profiles = new();
     private readonly SetMap<ObjectKey, string> _byClaim = new();
+    private readonly RecentList<DomainSums> _sums = new();
     private NodeResults? _results;
 
     public NodeTable Nodes { get; } = new();
@@ -92,4 +93,9 @@ internal sealed class ClusterState
         topology.Refresh(Nodes);
         return topology;
     }
+
+    /// <inheritdoc cref="DomainSums.Read"/>
+    public Dictionary<int, int> SumsOf(PodTally tally, Topology topology, SpreadNodes? counted) =>
+        (_sums.Find(sums => sums.IsOf(tally, topology, counted)) ?? _sums.Add(new(tally, topology, counted)))
+            .Read(Nodes.Changes);
 }

@@ -44,11 +44,11 @@ internal sealed class NodeTable
     /// <inheritdoc cref="ScoredCpu"/>
     public long[] ScoredMemory { get; private set; } = new long[FirstLength];
 
-    /// <summary>When labels or taints of a node changed last, as a value of <see cref="Version"/>.</summary>
-    public long[] Changed { get; private set; } = new long[FirstLength];
+    /// <summary>Of nodes that came, went, or got other labels or taints.</summary>
+    public ChangeOrder RuleChanges { get; } = new();
 
-    /// <summary>Rises with every such change.</summary>
-    public long Version { get; private set; } = 1;
+    /// <summary>Of anything about a node or its pods.</summary>
+    public ChangeOrder Changes { get; } = new();
 
     /// <summary>The cache of <see cref="NodeResults"/>.</summary>
     public NodeResult[] Results { get; private set; } = new NodeResult[FirstLength];
@@ -82,6 +82,7 @@ internal sealed class NodeTable
         Objects[slot] = node;
         Count += before is null ? 1 : 0;
         SetAllocatable(slot, node);
+        Changes.Mark(slot);
         if (before is null || !IsAlike(before, node))
         {
             MarkChanged(slot);
@@ -102,6 +103,7 @@ internal sealed class NodeTable
 
         Objects[slot] = null;
         Count--;
+        Changes.Mark(slot);
         MarkChanged(slot);
         ReplaceImages(slot, node, null);
         ReleaseIfEmpty(slot);
@@ -112,13 +114,33 @@ internal sealed class NodeTable
     {
         Pods[pod.Node].Add(pod);
         Account(pod, 1);
+        Changes.Mark(pod.Node);
     }
 
     public void Remove(PodRow pod)
     {
         Pods[pod.Node].Remove(pod);
         Account(pod, -1);
+        Changes.Mark(pod.Node);
         ReleaseIfEmpty(pod.Node);
+    }
+
+    /// <summary>Reads the table as it would be without a node's pods below a priority. That is no change.</summary>
+    public T WithoutPodsBelow<T>(int priority, int node, Func<T> read)
+    {
+        List<PodRow> all = Pods[node];
+        List<PodRow> lower = all.FindAll(pod => pod.Priority < priority);
+        Pods[node] = all.FindAll(pod => pod.Priority >= priority);
+        lower.ForEach(pod => Account(pod, -1));
+        try
+        {
+            return read();
+        }
+        finally
+        {
+            lower.ForEach(pod => Account(pod, 1));
+            Pods[node] = all;
+        }
     }
 
     /// <summary>Resources that were named for the first time, by a node or a pod, get their columns.</summary>
@@ -141,7 +163,11 @@ internal sealed class NodeTable
         && (before.Metadata.Labels ?? []).All(
             label => after.Metadata.Labels!.GetValueOrDefault(label.Key) == label.Value);
 
-    private void MarkChanged(int slot) => (Changed[slot], Results[slot]) = (++Version, default);
+    private void MarkChanged(int slot)
+    {
+        RuleChanges.Mark(slot);
+        Results[slot] = default;
+    }
 
     private void Account(PodRow pod, int sign)
     {
@@ -219,7 +245,6 @@ internal sealed class NodeTable
         PodsMax = Extend(PodsMax);
         ScoredCpu = Extend(ScoredCpu);
         ScoredMemory = Extend(ScoredMemory);
-        Changed = Extend(Changed);
         Results = Extend(Results);
         for (int resource = 0; resource < Requested.Count; resource++)
         {

@@ -29,17 +29,14 @@ internal sealed class Topology(string key)
         int known = _domainOf.Length;
         Array.Resize(ref _domainOf, nodes.Objects.Length);
         _domainOf.AsSpan(known).Fill(None);
-        for (int node = 0; _version != nodes.Version && node < nodes.Length; node++)
+        foreach (int node in nodes.RuleChanges.After(_version))
         {
-            if (nodes.Changed[node] > _version)
-            {
-                Resize(_domainOf[node], -1);
-                _domainOf[node] = Find(nodes.Objects[node]);
-                Resize(_domainOf[node], 1);
-            }
+            Resize(_domainOf[node], -1);
+            _domainOf[node] = Find(nodes.Objects[node]);
+            Resize(_domainOf[node], 1);
         }
 
-        _version = nodes.Version;
+        _version = nodes.RuleChanges.Version;
     }
 
     private void Resize(int domain, int change)

@@ -1,4 +1,3 @@
-using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Filters;
 
 namespace Keelson.Scheduler.Decisions;
@@ -16,39 +15,21 @@ internal static class FitReport
     /// </summary>
     public const string NoDevices = "no new claims to deallocate,";
 
-    public static string Write(NodeTable nodes, NodeFilter[] filters)
+    public const string PreemptionNotHelpful = "Preemption is not helpful for scheduling";
+
+    public const string NoVictims = "No preemption victims found for incoming pod";
+
+    /// <param name="filters">No node passes them.</param>
+    public static string Write(int nodes, NodeRefusals refusals, NodeFilter[] filters)
     {
-        if (nodes.Count == 0)
-        {
-            return NoNodes;
-        }
-
-        Dictionary<string, int> counts = new(StringComparer.Ordinal);
-        for (int node = 0; node < nodes.Length; node++)
-        {
-            if (nodes.Objects[node] is null)
-            {
-                continue;
-            }
-
-            // The first rule that refuses the node counts.
-            foreach (string reason in filters.First(filter => !filter.Admits(node)).Explain(node))
-            {
-                counts[reason] = counts.GetValueOrDefault(reason) + 1;
-            }
-        }
-
-        return Write(nodes.Count, counts);
+        ReasonCounts reasons = refusals.Reasons.Copy();
+        reasons.Add(refusals.WithRoom.Slots.SelectMany(node => NodeFilters.FindRefusing(filters, node)!.Explain(node)));
+        return nodes == 0 ? NoNodes : Write(nodes, reasons);
     }
 
     /// <summary>For a pod that is rejected before any node is checked. The suffix is upstream's too.</summary>
     public static string Write(int nodes, string exclusion) =>
         nodes == 0 ? NoNodes : $"0/{nodes} nodes are available: {exclusion}. not found";
 
-    public static string Write(int nodes, IReadOnlyDictionary<string, int> reasons)
-    {
-        IEnumerable<string> texts =
-            reasons.Select(static reason => $"{reason.Value} {reason.Key}").Order(StringComparer.Ordinal);
-        return $"0/{nodes} nodes are available: {string.Join(", ", texts)}.";
-    }
+    public static string Write(int nodes, ReasonCounts reasons) => $"0/{nodes} nodes are available: {reasons}.";
 }

@@ -21,6 +21,8 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     /// <summary>The golden ratio: however many such steps are taken, they cover the slots evenly.</summary>
     private const double StrideShare = 0.6180339887;
 
+    private readonly RecentList<NodesWithRoom> _scarce = new();
+
     /// <summary>Each search goes on where the last one ended, so that all nodes get their turn.</summary>
     private int _next;
 
@@ -53,22 +55,30 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         }
 
         // A sample would often miss the few nodes that a pod prefers.
-        return Search(filters, needs.HasPreferredAffinity ? nodes.Length : CandidatesMax);
+        return Search(needs, filters, needs.HasPreferredAffinity ? nodes.Length : CandidatesMax);
     }
 
-    private int Search(NodeFilter[] filters, int limit)
+    private int Search(PodNeeds needs, NodeFilter[] filters, int limit)
     {
-        int length = cluster.Nodes.Length;
+        IReadOnlyList<int>? withRoom = _scarce.Find(known => known.Needs.NeedsSameRoom(needs))?.Read(filters);
+        int length = withRoom?.Count ?? cluster.Nodes.Length;
         int stride = length > limit ? StrideOf(length) : 1;
-        int count = 0;
-        for (int tried = 0; tried < length && count < limit; tried++)
+        (int count, int tried, int next) = (0, 0, _next % Math.Max(1, length));
+        for (; tried < length && count < limit; tried++)
         {
-            if (AdmitsAll(filters, _next))
+            int node = withRoom?[next] ?? next;
+            if (AdmitsAll(filters, node))
             {
-                _candidates[count++] = _next;
+                _candidates[count++] = node;
             }
 
-            _next += _next + stride < length ? stride : stride - length;
+            next += next + stride < length ? stride : stride - length;
+        }
+
+        _next = tried < length ? next : _next;
+        if (withRoom is null && count < tried - count)
+        {
+            _scarce.Add(new NodesWithRoom(needs, cluster.Nodes));
         }
 
         return count;
@@ -86,18 +96,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         return stride;
     }
 
-    private static bool AdmitsAll(NodeFilter[] filters, int node)
-    {
-        foreach (NodeFilter filter in filters)
-        {
-            if (!filter.Admits(node))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private static bool AdmitsAll(NodeFilter[] filters, int node) => NodeFilters.FindRefusing(filters, node) is null;
 
     private int Choose(PodProfile pod, int count)
     {

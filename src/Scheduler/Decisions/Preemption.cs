@@ -9,38 +9,33 @@ namespace Keelson.Scheduler.Decisions;
 /// Makes room for a pod that fits nowhere, by removing pods of lower priority from one node (scheduler,
 /// framework/preemption and plugins/defaultpreemption).
 /// </summary>
+/// <param name="budgets">Of a namespace.</param>
 internal sealed class Preemption(
-    ClusterState cluster, IReadOnlyList<PodDisruptionBudget> budgets, NodeFilter[] volumes)
+    ClusterState cluster, Func<string, IReadOnlyList<PodDisruptionBudget>> budgets, NodeFilter[] volumes)
 {
-    /// <summary>At least this many nodes are tried, and at least a tenth of all.</summary>
-    private const int CandidatesMin = 100;
-
-    private const int CandidatesDivisor = 10;
+    /// <summary>The search ends at this many plans, as upstream's does in a cluster of up to 1,000 nodes.</summary>
+    private const int PlansMax = 100;
 
     /// <summary>Why each node that was not chosen was ruled out.</summary>
-    private readonly Dictionary<string, int> _reasons = new(StringComparer.Ordinal);
+    private ReasonCounts _reasons = new();
 
     /// <param name="filters">Prepared for the pod; no node passes them.</param>
-    /// <param name="first">The node to begin with, so that not always the same ones are tried.</param>
+    /// <param name="random">Chooses the node to begin with, so that not always the same ones are tried.</param>
     /// <returns>The node and the pods to delete; null if that would not help.</returns>
-    public PreemptionPlan? Find(PodProfile pod, NodeFilter[] filters, int first)
+    public PreemptionPlan? Find(PodProfile pod, NodeFilter[] filters, NodeRefusals refusals, ulong random)
     {
-        NodeTable nodes = cluster.Nodes;
-        int limit = Math.Max(CandidatesMin, nodes.Count / CandidatesDivisor);
+        _reasons = refusals.PreemptionReasons.Copy();
+        IReadOnlyList<int> nodes = refusals.PreemptionCandidates.Slots;
+        int first = (int)(random % (ulong)Math.Max(1, nodes.Count));
         List<PreemptionPlan> plans = [];
         // The limit ends the search only once some plan breaks no budget.
         bool canKeepBudgets = false;
-        for (int offset = 0; offset < nodes.Length && (plans.Count < limit || !canKeepBudgets); offset++)
+        for (int offset = 0; offset < nodes.Count && (plans.Count < PlansMax || !canKeepBudgets); offset++)
         {
-            int node = (first + offset) % nodes.Length;
-            if (nodes.Objects[node] is null)
-            {
-                continue;
-            }
-
+            int node = nodes[(first + offset) % nodes.Count];
             if (!IsResolvable(filters, node))
             {
-                CountReason("Preemption is not helpful for scheduling");
+                _reasons.Add([FitReport.PreemptionNotHelpful]);
             }
             else if (Try(pod, node) is { } plan)
             {
@@ -58,12 +53,10 @@ internal sealed class Preemption(
 
     /// <summary>Whether removing pods may help. As in the message, the first rule that refuses counts.</summary>
     public bool IsResolvable(NodeFilter[] filters, int node) => cluster.Nodes.Objects[node] is not null
-        && Array.Find(filters, filter => !filter.Admits(node))?.IsResolvable(node) != false;
+        && NodeFilters.FindRefusing(filters, node)?.IsResolvable(node) != false;
 
     /// <summary>For the pod's message; after a search that found nothing.</summary>
     public string Explain() => $"preemption: {FitReport.Write(cluster.Nodes.Count, _reasons)}";
-
-    private void CountReason(string reason) => _reasons[reason] = _reasons.GetValueOrDefault(reason) + 1;
 
     /// <summary>
     /// Removes all pods of lower priority, then puts back those that can stay, the important ones first.
@@ -74,7 +67,7 @@ internal sealed class Preemption(
             cluster.Nodes.Pods[node].FindAll(other => other.Priority < pod.Needs.Priority);
         if (lower.Count == 0)
         {
-            CountReason("No preemption victims found for incoming pod");
+            _reasons.Add([FitReport.NoVictims]);
             return null;
         }
 
@@ -84,7 +77,7 @@ internal sealed class Preemption(
         {
             if (FindFailedFilter(pod, node) is { } refusal)
             {
-                refusal.Explain(node).ToList().ForEach(CountReason);
+                _reasons.Add(refusal.Explain(node));
                 return null;
             }
 
@@ -111,7 +104,7 @@ internal sealed class Preemption(
     }
 
     private NodeFilter? FindFailedFilter(PodProfile pod, int node) =>
-        Array.Find(NodeFilters.For(pod, cluster, volumes), filter => !filter.Admits(node));
+        NodeFilters.FindRefusing(NodeFilters.For(pod, cluster, volumes), node);
 
     /// <summary>Higher priority comes first, then the older pod.</summary>
     private static (int, DateTimeOffset) Importance(PodRow pod) =>
@@ -120,13 +113,15 @@ internal sealed class Preemption(
     /// <summary>The pods whose eviction would violate a disruption budget.</summary>
     private HashSet<PodRow> FindViolating(List<PodRow> pods)
     {
-        int[] allowed = [.. budgets.Select(static budget => budget.Status.DisruptionsAllowed)];
+        Dictionary<(string, string), int> evicted = [];
         HashSet<PodRow> violating = [];
         foreach (PodRow pod in pods.OrderBy(Importance))
         {
-            for (int index = 0; index < allowed.Length; index++)
+            string ns = pod.Pod.Metadata.Namespace;
+            foreach (PodDisruptionBudget budget in budgets(ns).Where(budget => Protects(budget, pod.Pod)))
             {
-                if (Protects(budgets[index], pod.Pod) && --allowed[index] < 0)
+                (string, string) key = (ns, budget.Metadata.Name);
+                if ((evicted[key] = evicted.GetValueOrDefault(key) + 1) > budget.Status.DisruptionsAllowed)
                 {
                     violating.Add(pod);
                 }
@@ -137,7 +132,6 @@ internal sealed class Preemption(
     }
 
     private static bool Protects(PodDisruptionBudget budget, Pod pod) =>
-        budget.Metadata.Namespace == pod.Metadata.Namespace
-        && budget.Status.DisruptedPods?.ContainsKey(pod.Metadata.Name) != true
+        budget.Status.DisruptedPods?.ContainsKey(pod.Metadata.Name) != true
         && LabelSelectors.Matches(budget.Spec.Selector, pod.Metadata.Labels);
 }

@@ -3,8 +3,12 @@ using Keelson.Scheduler.Cluster;
 namespace Keelson.Scheduler.Filters;
 
 /// <summary>Upstream's NodeUnschedulable, TaintToleration and NodeAffinity.</summary>
-internal sealed class ExclusionFilter(NodeResults results, NodeTable nodes) : NodeFilter
+internal sealed class ExclusionFilter(NodeResults results) : NodeFilter
 {
+    public const string NotNamed = "node(s) didn't satisfy plugin(s) [NodeAffinity]";
+
+    public override bool IsLocal => true;
+
     public override bool Admits(int node) => results[node].Exclusions == NodeExclusion.None;
 
     public override bool IsResolvable(int node) => false;
@@ -12,9 +16,7 @@ internal sealed class ExclusionFilter(NodeResults results, NodeTable nodes) : No
     /// <summary>Only the first exclusion is reported.</summary>
     public override IEnumerable<string> Explain(int node) =>
     [
-        results.Needs.Nodes.Names?.Contains(nodes.Names[node]) == false
-            ? "node(s) didn't satisfy plugin(s) [NodeAffinity]"
-            : results[node].Exclusions.HasFlag(NodeExclusion.Cordoned) ? "node(s) were unschedulable"
+        results[node].Exclusions.HasFlag(NodeExclusion.Cordoned) ? "node(s) were unschedulable"
             // Do not name the taint: a user who may read the pod may not be allowed to read nodes.
             : results[node].Exclusions.HasFlag(NodeExclusion.Taint) ? "node(s) had untolerated taint(s)"
             : "node(s) didn't match Pod's node affinity/selector",

@@ -3,6 +3,9 @@ namespace Keelson.Scheduler.Filters;
 /// <summary>A rule that a node must satisfy to run a pod, prepared for one pod.</summary>
 internal abstract class NodeFilter
 {
+    /// <summary>Whether it reads only the node and its pods. Such filters come first.</summary>
+    public virtual bool IsLocal => false;
+
     public abstract bool Admits(int node);
 
     /// <summary>

@@ -27,7 +27,7 @@ internal static class NodeFilters
     public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] volumes)
     {
         PodNeeds needs = pod.Needs;
-        List<NodeFilter> filters = [new ExclusionFilter(cluster.ResultsOf(needs), cluster.Nodes)];
+        List<NodeFilter> filters = [new ExclusionFilter(cluster.ResultsOf(needs))];
         if (needs.Ports.Length > 0)
         {
             filters.Add(new PortFilter(needs, cluster.Nodes));
@@ -48,4 +48,21 @@ internal static class NodeFilters
 
         return [.. filters];
     }
+
+    /// <summary>The first filter that refuses a node, which is the one that messages name.</summary>
+    public static NodeFilter? FindRefusing(NodeFilter[] filters, int node)
+    {
+        foreach (NodeFilter filter in filters)
+        {
+            if (!filter.Admits(node))
+            {
+                return filter;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Those that are <see cref="NodeFilter.IsLocal"/>.</summary>
+    public static NodeFilter[] LocalOf(NodeFilter[] filters) => Array.FindAll(filters, static filter => filter.IsLocal);
 }

@@ -41,7 +41,8 @@ internal sealed class PodAffinityFilter : NodeFilter
                 .Select(tally => Sum(tally, tally.Term)),
         ];
 
-        DomainCounts Sum(PodTally tally, AffinityTerm term) => new(tally, cluster.TopologyOf(term.TopologyKey));
+        DomainCounts Sum(PodTally tally, AffinityTerm term) =>
+            new(cluster, tally, cluster.TopologyOf(term.TopologyKey));
     }
 
     public override bool Admits(int node) =>

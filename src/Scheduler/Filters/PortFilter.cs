@@ -6,6 +6,8 @@ namespace Keelson.Scheduler.Filters;
 /// <summary>Upstream's NodePorts: the pod's host ports must be free.</summary>
 internal sealed class PortFilter(PodNeeds needs, NodeTable nodes) : NodeFilter
 {
+    public override bool IsLocal => true;
+
     public override bool Admits(int node) => !nodes.Pods[node].Exists(Conflicts);
 
     public override IEnumerable<string> Explain(int node) =>

@@ -19,6 +19,8 @@ internal sealed class ResourceFilter : NodeFilter
         ];
     }
 
+    public override bool IsLocal => true;
+
     public override bool Admits(int node)
     {
         foreach ((int resource, long amount) in _requests)

@@ -17,13 +17,12 @@ internal sealed class SpreadFilter : NodeFilter
     {
         SpreadRule[] rules = pod.Needs.RequiredSpread;
         Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
-        var nodes = new SpreadNodes(cluster.ResultsOf(pod.Needs), topologies);
         _rules = [.. rules.Select(Prepare)];
 
         Prepared Prepare(SpreadRule rule, int index)
         {
-            var counts = new DomainCounts(
-                cluster.Counts.Of(rule.Group), topologies[index], node => nodes.Include(rule, node));
+            var nodes = new SpreadNodes(rule, cluster.ResultsOf(pod.Needs), topologies);
+            var counts = new DomainCounts(cluster, cluster.Counts.Of(rule.Group), topologies[index], nodes);
             return new Prepared(counts)
             {
                 CountMin = counts.Min(cluster.Nodes, rule.DomainsMin),

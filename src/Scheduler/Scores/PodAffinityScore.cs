@@ -35,7 +35,7 @@ internal sealed class PodAffinityScore : NodeScore
         {
             if (tally.Total > 0)
             {
-                _terms.Add((new DomainCounts(tally, cluster.TopologyOf(term.TopologyKey)), weight));
+                _terms.Add((new DomainCounts(cluster, tally, cluster.TopologyOf(term.TopologyKey)), weight));
             }
         }
     }

@@ -19,20 +19,20 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         SpreadRule[] rules = pod.Needs.PreferredSpread;
         Topology[] topologies = [.. rules.Select(rule => cluster.TopologyOf(rule.TopologyKey))];
         // Only explicit constraints require a node to have every topology label.
-        var counted = new SpreadNodes(cluster.ResultsOf(pod.Needs), pod.Needs.HasDefaultSpread ? null : topologies);
+        Topology[] required = pod.Needs.HasDefaultSpread ? [] : topologies;
         Span<double> sums = nodes.Length <= StackMax ? stackalloc double[StackMax] : new double[nodes.Length];
         Span<bool> isIgnored = nodes.Length <= StackMax ? stackalloc bool[StackMax] : new bool[nodes.Length];
         sums.Clear();
         for (int index = 0; index < nodes.Length; index++)
         {
-            isIgnored[index] = !counted.HasLabels(nodes[index]);
+            isIgnored[index] = !SpreadNodes.HasLabels(required, nodes[index]);
         }
 
         for (int rule = 0; rule < rules.Length; rule++)
         {
             SpreadRule wanted = rules[rule];
-            PodTally pods = cluster.Counts.Of(wanted.Group);
-            var counts = new DomainCounts(pods, topologies[rule], node => counted.Include(wanted, node));
+            var counted = new SpreadNodes(wanted, cluster.ResultsOf(pod.Needs), required);
+            var counts = new DomainCounts(cluster, cluster.Counts.Of(wanted.Group), topologies[rule], counted);
             double weight = Math.Log(CountDomains(topologies[rule], nodes, isIgnored) + 2);
             for (int index = 0; index < nodes.Length; index++)
             {
