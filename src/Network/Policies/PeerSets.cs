@@ -48,24 +48,34 @@ internal sealed class PeerSets
         select port.ContainerPortValue;
 
     /// <summary>The name of the set with the pods that a peer of a policy in the namespace selects.</summary>
-    public string Select(NetworkPolicyPeer peer, string ns)
+    public string Select(NetworkPolicyPeer peer, string ns) => Add(
+        ContentNames.Of("pods", Describe(peer, ns)),
+        _family.AddressType,
+        PodsOf(peer, ns).Select(static pod => pod.Address.ToString()));
+
+    /// <summary>The name of the set with the address and the number of every port that has this name.</summary>
+    /// <param name="peer">If it has selectors, the set has only its pods.</param>
+    public string Named(string protocol, string port, NetworkPolicyPeer? peer, string ns)
     {
-        string spaces = peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : ns;
-        string name = ContentNames.Of("pods", $"{spaces}\n{LabelSelectors.Write(peer.PodSelector ?? new())}");
+        var (scope, pods) = peer is { IpBlock: null } ? ($" {Describe(peer, ns)}", PodsOf(peer, ns)) : ("", Pods);
+        return Add(
+            ContentNames.Of("ports", $"{protocol} {port}{scope}"),
+            $"{_family.AddressType} . inet_service",
+            pods.SelectMany(pod => PortsOf(pod.Pod, protocol, port).Select(number => $"{pod.Address} . {number}")));
+    }
+
+    private static string Describe(NetworkPolicyPeer peer, string ns) =>
+        (peer.NamespaceSelector is { } selector ? $"({LabelSelectors.Write(selector)})" : ns)
+        + $"\n{LabelSelectors.Write(peer.PodSelector ?? new())}";
+
+    private IEnumerable<(Pod Pod, IPAddress Address)> PodsOf(NetworkPolicyPeer peer, string ns)
+    {
         IEnumerable<string> chosen = peer.NamespaceSelector is null ? [ns] : _namespaces
             .Where(ns => LabelSelectors.Matches(peer.NamespaceSelector, ns.Metadata.Labels))
             .Select(static ns => ns.Metadata.Name);
-        return Add(name, _family.AddressType, from item in chosen.SelectMany(item => _pods[item])
-                                              where peer.PodSelector is null
-                                                  || LabelSelectors.Matches(peer.PodSelector, item.Pod.Metadata.Labels)
-                                              select item.Address.ToString());
+        return chosen.SelectMany(name => _pods[name]).Where(
+            item => peer.PodSelector is null || LabelSelectors.Matches(peer.PodSelector, item.Pod.Metadata.Labels));
     }
-
-    /// <summary>The name of the set with the address and the number of every port that has this name.</summary>
-    public string Named(string protocol, string port) => Add(
-        ContentNames.Of("ports", $"{protocol} {port}"),
-        $"{_family.AddressType} . inet_service",
-        Pods.SelectMany(pod => PortsOf(pod.Pod, protocol, port).Select(number => $"{pod.Address} . {number}")));
 
     /// <summary>
     /// A stand-in pod for the node's DNS server, with the usual labels and ports of DNS pods, by which policies allow

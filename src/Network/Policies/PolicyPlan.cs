@@ -117,9 +117,10 @@ internal sealed class PolicyPlan
     private IEnumerable<string> Allow(Pod pod, Direction direction) =>
         (from policy in Isolating(pod, direction)
          from rule in direction.RulesOf(policy)
-         from peer in rule.Peers.Count == 0 ? [""] : rule.Peers.SelectMany(peer => Match(peer, pod, direction))
-         from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(port => Match(port, pod, direction))
-         select $"{peer}{port}return").Distinct().Order(StringComparer.Ordinal);
+         from peer in rule.Peers.DefaultIfEmpty()
+         from address in peer is null ? [""] : Match(peer, pod, direction)
+         from port in rule.Ports.Count == 0 ? [""] : rule.Ports.SelectMany(port => Match(port, peer, pod, direction))
+         select $"{address}{port}return").Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Alternative conditions, each with a trailing space.</summary>
     private IEnumerable<string> Match(NetworkPolicyPeer peer, Pod pod, Direction direction)
@@ -143,7 +144,7 @@ internal sealed class PolicyPlan
         return OfFamily([block.Cidr]).Select(network => $"{address} {network} {exceptions}");
     }
 
-    private IEnumerable<string> Match(NetworkPolicyPort port, Pod pod, Direction direction)
+    private IEnumerable<string> Match(NetworkPolicyPort port, NetworkPolicyPeer? peer, Pod pod, Direction direction)
     {
         if (NftKeywords.ProtocolOf(port.Protocol) is not { } protocol)
         {
@@ -156,7 +157,8 @@ internal sealed class PolicyPlan
             // A named port refers to the destination pod.
             { Text: { } name } when direction == Direction.Ingress =>
                 PeerSets.PortsOf(pod, protocol, name).Select(static number => $"th dport {number} "),
-            { Text: { } name } => [$"{_ip} daddr . th dport @{_peers.Named(protocol, name)} "],
+            { Text: { } name } =>
+                [$"{_ip} daddr . th dport @{_peers.Named(protocol, name, peer, pod.Metadata.Namespace)} "],
             { Number: var first } when !NftKeywords.IsPort(first) => [],
             { Number: var first } when NftKeywords.IsPort(port.EndPort) && port.EndPort > first =>
                 [$"th dport {first}-{port.EndPort} "],

@@ -48,8 +48,8 @@ public sealed class PolicyPodsTests
             NetworkPolicyPeer Peer() => new() { PodSelector = Any(5), NamespaceSelector = Any(2) };
             AddPolicy(index, Any(5) ?? new(), Peer(), new()
             {
-                To = [Peer()],
-                Ports = random.Next(8) == 0 ? [new() { Protocol = "TCP", Port = new IntOrString("web") }] : null,
+                To = random.Next(5) == 0 ? null : [Peer()],
+                Ports = random.Next(3) == 0 ? [new() { Protocol = "TCP", Port = new IntOrString("web") }] : null,
             });
         }
 
@@ -76,7 +76,9 @@ public sealed class PolicyPodsTests
     [Test]
     public void UnrelatedPods_AreNotRead_AndCauseNoPlan([Values(20, 200)] int count)
     {
-        AddPolicy(0, new(), new() { PodSelector = new() { MatchLabels = App(2) } }, new());
+        NetworkPolicyPeer peer = new() { PodSelector = new() { MatchLabels = App(2) } };
+        AddPolicy(0, new(), peer, new() { To = [peer], Ports = [new() { Port = new IntOrString("web") }] });
+        AddPolicy(2, new(), peer, new() { Ports = [new() { Port = new IntOrString("dns") }] });
         Pod[] pods = [.. Enumerable.Range(0, count).Select(index => PodOf(index, index, index, index))];
         Array.ForEach(pods, pod => Pods.Set(pod));
         Assert.That(_subject.Read(_policies, Namespaces, []).Pods, Has.Count.EqualTo(2));

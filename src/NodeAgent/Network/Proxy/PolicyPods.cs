@@ -16,12 +16,13 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
 {
     private const string ByNode = "policy-node";
     private const string ByAddress = "policy-address";
+    private const string ByPortName = "policy-port";
 
     private readonly string _node;
     private readonly ILister<Pod> _pods;
     private readonly LabelIndex<Pod> _labelled;
     private readonly Action _changed;
-    private volatile Interest _interest = new([], []);
+    private volatile Interest _interest = new([], [], []);
 
     /// <param name="pods">Of all nodes. The caller adds this as a handler.</param>
     /// <param name="changed">Called when <see cref="Read"/> may have another result.</param>
@@ -30,6 +31,7 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
         (_node, _pods, _labelled, _changed) = (node, pods.Lister, new LabelIndex<Pod>(pods), changed);
         pods.AddIndex(ByNode, static pod => [pod.Spec.NodeName]);
         pods.AddIndex(ByAddress, AddressesOf);
+        pods.AddIndex(ByPortName, PortNamesOf);
     }
 
     /// <summary>Inputs that give the same rules as all policies and pods would.</summary>
@@ -47,8 +49,14 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
         ];
 
         // The handler learns what matters before that is read, so a change is either read or reported.
-        Interest interest = _interest = new([.. policies.SelectMany(policy => PeersOf(policy, namespaces))], []);
-        Pod[] selected = [.. own, .. interest.Peers.SelectMany(Select)];
+        Interest interest = _interest = new(
+            [.. policies.SelectMany(policy => PeersOf(policy, namespaces))], [.. policies.SelectMany(OpenPortsOf)], []);
+        Pod[] selected =
+        [
+            .. own,
+            .. interest.Peers.SelectMany(Select),
+            .. interest.PortNames.SelectMany(name => _pods.ByIndex(ByPortName, name)),
+        ];
         IEnumerable<Pod> sharing = selected.Concat(sandboxes).SelectMany(AddressesOf)
             .Where(address => interest.Addresses.TryAdd(address, true))
             .SelectMany(address => _pods.ByIndex(ByAddress, address));
@@ -83,14 +91,16 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
         .ParseAll(pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [pod.Status.PodIP])
         .Select(static address => address.ToString());
 
+    private static IEnumerable<string> PortNamesOf(Pod pod) =>
+        PodAddresses.PortsOf(pod).Select(static port => port.Name).Where(static name => name.Length > 0).Distinct();
+
+    /// <summary>The named ports that a policy allows on destinations that no selector narrows down.</summary>
+    private static IEnumerable<string> OpenPortsOf(NetworkPolicy policy) => Direction.Egress.RulesOf(policy)
+        .Where(static rule => rule.Peers.Count == 0 || rule.Peers.Any(static peer => peer.IpBlock is not null))
+        .SelectMany(static rule => rule.Ports).Select(static port => port.Port?.Text).OfType<string>();
+
     private static IEnumerable<PeerSelector> PeersOf(NetworkPolicy policy, IReadOnlyList<Namespace> namespaces)
     {
-        // The set for a named port of a destination has all pods with such a port.
-        if (Direction.Egress.RulesOf(policy).Any(static rule => rule.Ports.Any(port => port.Port?.Text is not null)))
-        {
-            return [new PeerSelector(null, [])];
-        }
-
         HashSet<string> NamespacesOf(NetworkPolicyPeer peer) => peer.NamespaceSelector is not { } selector
             ? [policy.Metadata.Namespace]
             : [.. namespaces.Where(ns => LabelSelectors.Matches(selector, ns.Metadata.Labels))
@@ -102,18 +112,19 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
     }
 
     private IEnumerable<Pod> Select(PeerSelector peer) =>
-        peer.Namespaces?.SelectMany(ns => _labelled.Select(ns, peer.Selector)) ?? _pods.List();
+        peer.Namespaces.SelectMany(ns => _labelled.Select(ns, peer.Selector));
 
     private bool Matters(Pod pod)
     {
         Interest interest = _interest;
         return pod.Spec.NodeName == _node || AddressesOf(pod).Any(interest.Addresses.ContainsKey)
-            || Array.Exists(interest.Peers, peer => peer.Namespaces?.Contains(pod.Metadata.Namespace) != false
+            || interest.PortNames.Overlaps(PortNamesOf(pod))
+            || Array.Exists(interest.Peers, peer => peer.Namespaces.Contains(pod.Metadata.Namespace)
                 && LabelSelectors.MatchAll(peer.Selector, pod.Metadata.Labels));
     }
 
-    /// <param name="Namespaces">Null for all pods.</param>
-    private sealed record PeerSelector(HashSet<string>? Namespaces, IReadOnlyList<LabelRequirement> Selector);
+    private sealed record PeerSelector(HashSet<string> Namespaces, IReadOnlyList<LabelRequirement> Selector);
 
-    private sealed record Interest(PeerSelector[] Peers, ConcurrentDictionary<string, bool> Addresses);
+    private sealed record Interest(
+        PeerSelector[] Peers, HashSet<string> PortNames, ConcurrentDictionary<string, bool> Addresses);
 }
