@@ -1,5 +1,6 @@
 using Keelson.Controllers.Tests.World;
 using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.PolicyV1;
 
@@ -39,6 +40,28 @@ public sealed class GrowthTests
                 ("pod status", 200, index => server.Put(NotReady(pods[index]))),
                 ("new node", 200, index => server.Put(new Node { Metadata = { Name = $"new{index}" } })));
         });
+
+    [Test]
+    public void PodsWithoutTheirOwners_AmongTenTimesTheJobs_CostNoMore() =>
+        AssertNoGrowth(400, async (server, size, meter) =>
+        {
+            for (int index = 0; index < size; index++)
+            {
+                server.Put(Read<Job>($"job{index}", "'spec':{'managedBy':'example.com/other'}"));
+            }
+
+            var gone = new Job { Metadata = { Name = "gone", Uid = "gone" } };
+            server.Put(Samples.Pod("first", gone));
+            await meter.RunAsync(
+                ("missing owner", Events, index => server.Put(Samples.Pod($"lost{index}", gone))),
+                ("orphan", 200, index => server.Put(Tracked(Samples.Pod($"orphan{index}", null)))));
+        });
+
+    private static Pod Tracked(Pod pod)
+    {
+        pod.Metadata.Finalizers = ["batch.kubernetes.io/job-tracking"];
+        return pod;
+    }
 
     private static void AssertNoGrowth(int size, Func<MemoryServer, int, Meter, Task> scenario)
     {

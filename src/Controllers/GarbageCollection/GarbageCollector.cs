@@ -139,8 +139,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
         (owner.Presence == OwnerPresence.Missing || item.Metadata.Namespace.Length == 0)
         && !_deleted.Contains(owner.Reference.Uid, item.Metadata.Namespace)
         && CacheOf(owner.Reference) is { Kind.IsNamespaced: true } cache
-        && cache.List("").Any(other =>
-            other.Metadata.Uid == owner.Reference.Uid && other.Metadata.Namespace != item.Metadata.Namespace);
+        && cache.ByUid(owner.Reference.Uid).Any(other => other.Metadata.Namespace != item.Metadata.Namespace);
 
     private IEnumerable<KubernetesObject> DependentsOf(KubernetesObject value) =>
         _caches.All.SelectMany(cache => cache.ByIndex(OwnerIndex, value.Metadata.Uid));

@@ -34,7 +34,7 @@ internal sealed class JobController : IController
         IReadOnlyList<Pod> held = _held.ByIndex(HeldIndex, key.ToString());
         if (key == OrphansIn(key.Namespace))
         {
-            return JobPlan.Release(held.Where(pod => !_jobs.List(key.Namespace).Any(job => WillAdopt(job, pod))));
+            return held.Count == 0 ? Plan.Nothing : ReleaseOrphans(key.Namespace, held);
         }
 
         Job? job = _jobs.Find(key.Namespace, key.Name);
@@ -54,9 +54,23 @@ internal sealed class JobController : IController
 
     private static bool IsOurs(Job job) => job.Spec.ManagedBy is null or "kubernetes.io/job-controller";
 
-    private static bool WillAdopt(Job job, Pod pod) =>
-        IsOurs(job) && !JobProgress.IsFinished(job.Status) && job.Metadata.DeletionTimestamp is null
-        && pod.Metadata.DeletionTimestamp is null && LabelSelectors.Matches(job.Spec.Selector, pod.Metadata.Labels);
+    private static bool Adopts(Job job) => IsOurs(job) && !JobProgress.IsFinished(job.Status)
+        && job is { Metadata.DeletionTimestamp: null, Spec.Selector: not null };
+
+    private Plan ReleaseOrphans(string ns, IReadOnlyList<Pod> orphans)
+    {
+        // The selectors that the handlers keep may lack a new job, which would then not count its pods.
+        var adopters = new SelectorMap<string>();
+        IReadOnlyList<Job> jobs = _jobs.List(ns);
+        foreach (Job job in jobs.Where(Adopts))
+        {
+            adopters.Set(job.Metadata.Name, ns, LabelSelectors.Read(job.Spec.Selector!));
+        }
+
+        Plan plan = JobPlan.Release(orphans.Where(
+            pod => pod.Metadata.DeletionTimestamp is not null || adopters.Find(ns, pod.Metadata.Labels).Count == 0));
+        return plan with { Size = jobs.Count + orphans.Count };
+    }
 
     /// <summary>
     /// Indexes pods with the finalizer by the name of their job, which may be gone. Labels are unreliable: users remove

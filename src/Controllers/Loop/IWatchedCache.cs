@@ -7,6 +7,9 @@ internal interface IWatchedCache
 
     KubernetesObject? Find(string ns, string name);
 
+    /// <summary>The first call builds an index, which most kinds never need.</summary>
+    IReadOnlyList<KubernetesObject> ByUid(string uid);
+
     /// <param name="ns">Empty for all namespaces.</param>
     IReadOnlyList<KubernetesObject> List(string ns);
 

@@ -6,9 +6,17 @@ namespace Keelson.Controllers.Loop;
 internal sealed class WatchedCache<T>(KindDescription kind, SharedInformer<T> informer) : IWatchedCache
     where T : KubernetesObject
 {
+    private const string UidIndex = "uid";
+
     public KindDescription Kind => kind;
 
     public KubernetesObject? Find(string ns, string name) => informer.Lister.Find(ns, name);
+
+    public IReadOnlyList<KubernetesObject> ByUid(string uid)
+    {
+        informer.AddIndex(UidIndex, UidOf);
+        return ByIndex(UidIndex, uid);
+    }
 
     public IReadOnlyList<KubernetesObject> List(string ns) => informer.Lister.List(ns);
 
@@ -16,4 +24,6 @@ internal sealed class WatchedCache<T>(KindDescription kind, SharedInformer<T> in
         informer.Lister.ByIndex(index, value);
 
     public bool HasReached(long version) => informer.ReachedVersion >= version;
+
+    private static IEnumerable<string> UidOf(T value) => [value.Metadata.Uid];
 }
