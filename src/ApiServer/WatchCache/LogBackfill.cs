@@ -1,4 +1,3 @@
-using System.Text;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 
@@ -10,9 +9,6 @@ namespace Keelson.ApiServer.WatchCache;
 /// </summary>
 internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, EventLog log, EventWindow window)
 {
-    /// <summary>No event may come to show that a pass has reached the log.</summary>
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _lock = new();
     private Task _reading = Task.CompletedTask;
 
@@ -45,9 +41,7 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
     private async Task<long?> TryPrependAsync(Revision after, Revision end, CancellationToken stopping)
     {
         var earlier = new EventLog(index, after);
-        bool isCreated = false;
-        await foreach (WatchReply batch in
-            storage.WatchAsync(Encoding.UTF8.GetBytes(index.Prefix), after, ProgressInterval, stopping))
+        await foreach (var (batch, reached) in HistoryPass.ReadAsync(storage, index.Prefix, after, stopping))
         {
             if (batch.End is not null || !TryAdd(earlier, batch, end))
             {
@@ -55,16 +49,12 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
                 return Math.Max(0, batch.CompactRevision.Value - 2);
             }
 
-            // The first reply only confirms the watch. Later ones without events report its progress.
-            Revision reached = batch.Events is [.., var last] ? last.Current.ModRevision : batch.Header.Revision;
-            if ((isCreated || batch.Events.Count > 0) && reached >= end)
+            if (reached >= end)
             {
                 log.Prepend(earlier, end);
                 window.Add(earlier.Bytes);
                 return null;
             }
-
-            isCreated = true;
         }
 
         return 0;

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -12,11 +11,6 @@ namespace Keelson.ApiServer.WatchCache;
 /// </summary>
 internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log)
 {
-    /// <summary>
-    /// Progress notifications are needed because no event may come to show that a pass has reached the log.
-    /// </summary>
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _lock = new();
     private readonly HashSet<CatchUpRequest> _waiting = [];
     private bool _isSharing;
@@ -113,9 +107,7 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
         await storage.HistoryPasses.WaitAsync(cancellation);
         try
         {
-            bool isCreated = false;
-            await foreach (WatchReply batch in storage.WatchAsync(
-                Encoding.UTF8.GetBytes(index.Prefix), first, ProgressInterval, cancellation))
+            await foreach (var (batch, reached) in HistoryPass.ReadAsync(storage, index.Prefix, first, cancellation))
             {
                 if (batch.End is not null)
                 {
@@ -123,13 +115,10 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
                     return;
                 }
 
-                // The first reply only confirms the watch. Later ones without events report its progress.
-                if ((isCreated || batch.Events.Count > 0) && !Distribute(batch, requests, scopes, last))
+                if (!Distribute(batch, requests, scopes, reached) || reached >= last)
                 {
                     return;
                 }
-
-                isCreated = true;
             }
         }
         finally
@@ -138,9 +127,9 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
         }
     }
 
-    /// <summary>False if the pass has reached the log, or the remaining requests are all further ahead.</summary>
+    /// <summary>False if the remaining requests are all further ahead.</summary>
     private bool Distribute(
-        WatchReply batch, List<CatchUpRequest> requests, ScopeMap<CatchUpRequest[]> scopes, Revision last)
+        WatchReply batch, List<CatchUpRequest> requests, ScopeMap<CatchUpRequest[]> scopes, Revision reached)
     {
         foreach (WatchEvent change in batch.Events)
         {
@@ -151,10 +140,9 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
             }
         }
 
-        Revision reached = batch.Events.Count > 0 ? batch.Events[^1].Current.ModRevision : batch.Header.Revision;
         requests.ForEach(request => request.Advance(reached));
         requests.RemoveAll(static request => request.Done.IsCompleted);
-        return reached < last && requests.Exists(request => request.Position <= reached);
+        return requests.Exists(request => request.Position <= reached);
     }
 
     /// <summary>After a compaction, the requests that need only later events try again.</summary>

@@ -15,6 +15,9 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
 {
     public const string Protobuf = "application/vnd.kubernetes.protobuf";
 
+    /// <summary>Whether the server takes the requests for those of another machine.</summary>
+    public bool IsRemote { get; init; }
+
     /// <summary>Follows a watch: a line is an event. Ends when the server ends it, or with the request.</summary>
     public async Task WatchAsync(string path, string form, WatchLines lines, CancellationToken cancellation)
     {
@@ -51,6 +54,7 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
         features.Set(user);
         HttpContext context = application.CreateContext(features);
         context.RequestAborted = cancellation;
+        context.Connection.RemotePort = IsRemote ? IPEndPoint.MaxPort : 0;
         await InProcessHandler.CopyAsync(message, context.Request, cancellation);
         await application.ProcessRequestAsync(context);
         await context.Response.BodyWriter.FlushAsync(CancellationToken.None);

@@ -30,10 +30,6 @@ internal sealed class PodHistory(MemoryStore store, SeededRandom random)
         _ => "2",
     });
 
-    /// <summary>The generation tells all states of a pod apart.</summary>
-    public static string Describe(string type, Pod pod, long revision) =>
-        $"{type} {pod.Metadata.Namespace}/{pod.Metadata.Name} #{pod.Metadata.Generation} at {revision}";
-
     public long DrawRevision() => _changes[random.Below(_changes.Count)].Revision;
 
     public async Task ChangeAsync()
@@ -55,15 +51,15 @@ internal sealed class PodHistory(MemoryStore store, SeededRandom random)
         where change.Revision > after && change.Revision <= through
         let matched = query.Matches(change.Before)
         let matches = query.Matches(change.After)
-        where matched || matches
+        where (matched || matches) && query.StateOf(change.Before) != query.StateOf(change.After)
         select matches
-            ? Describe(matched ? "MODIFIED" : "ADDED", change.After!, change.Revision)
-            : Describe("DELETED", change.Before!, change.Revision)).FirstOrDefault();
+            ? query.Describe(matched ? "MODIFIED" : "ADDED", change.After!, change.Revision)
+            : query.Describe("DELETED", change.Before!, change.Revision)).FirstOrDefault();
 
     public IEnumerable<string> InitialEventsOf(PodQuery query, long revision) => _changes
         .Where(change => change.Revision <= revision).Reverse().DistinctBy(static change => change.Key)
         .Where(change => query.Matches(change.After))
-        .Select(static change => Describe("ADDED", change.After!, change.Revision));
+        .Select(change => query.Describe("ADDED", change.After!, change.Revision));
 
     private Pod DrawPod()
     {

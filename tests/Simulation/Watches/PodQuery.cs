@@ -5,6 +5,11 @@ namespace Keelson.Simulation.Watches;
 /// <summary>What a watch selects. Null stands for any.</summary>
 internal sealed record PodQuery(string? Namespace, string? Name, string? Node, string? App)
 {
+    /// <summary>All pods as the network of every node sees them. Of what changes here, that is their labels.</summary>
+    public static PodQuery Redacted { get; } = new(null, null, null, null) { IsRedacted = true };
+
+    public bool IsRedacted { get; private init; }
+
     /// <param name="isNarrow">Of one pod or one node.</param>
     public static PodQuery Draw(SeededRandom random, bool isNarrow)
     {
@@ -19,11 +24,21 @@ internal sealed record PodQuery(string? Namespace, string? Name, string? Node, s
         && Allows(Namespace, pod.Metadata.Namespace) && Allows(Name, pod.Metadata.Name)
         && Allows(Node, pod.Spec.NodeName) && Allows(App, pod.Metadata.Labels!["app"]);
 
+    /// <summary>Tells apart all states of a pod that the watch can.</summary>
+    public string? StateOf(Pod? pod) => pod is null ? null
+        : IsRedacted ? $"{pod.Metadata.Labels!["app"]} on {pod.Spec.NodeName}"
+        : $"#{pod.Metadata.Generation}";
+
+    public string Describe(string type, Pod pod, long revision) =>
+        $"{type} {pod.Metadata.Namespace}/{pod.Metadata.Name} {StateOf(pod)} at {revision}";
+
     /// <summary>Labels repeat a pod's name and node, so that a fault can select by them without the index.</summary>
     public string ToPath(WatchFault fault)
     {
         List<string> fields = [];
-        List<string> labels = App is null ? [] : [$"app={App}"];
+        List<string> labels = App is not null ? [$"app={App}"]
+            : IsRedacted && fault == WatchFault.ViewNotCompared ? ["app"]
+            : [];
         if (Name is not null)
         {
             bool isPrefix = fault == WatchFault.NameTakenAsPrefix && Name == "p1";

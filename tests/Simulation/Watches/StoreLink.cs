@@ -14,6 +14,9 @@ internal sealed class StoreLink(SeededRandom random, TimeProvider time, Func<lon
 
     public long Compacted { get; set; }
 
+    /// <summary>The revision at which the newest server began.</summary>
+    public long ServerStart { get; set; }
+
     /// <summary>Passes over the history so far.</summary>
     public int Passes { get; private set; }
 
@@ -26,7 +29,12 @@ internal sealed class StoreLink(SeededRandom random, TimeProvider time, Func<lon
     {
         // Only a pass asks for frequent progress.
         int passes = command.ProgressInterval is null ? 0 : 1;
-        long skipped = passes > 0 && fault == WatchFault.CatchUpBeginsLate ? command.Start.Value : 0;
+        long skipped = passes == 0 ? 0 : fault switch
+        {
+            WatchFault.CatchUpBeginsLate => command.Start.Value,
+            WatchFault.BackfillLeavesGap => ServerStart,
+            _ => 0,
+        };
         Passes += passes;
         ConcurrentPassesMax = Math.Max(ConcurrentPassesMax, _running += passes);
         try

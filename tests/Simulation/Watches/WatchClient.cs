@@ -64,7 +64,7 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
             ? $"resourceVersion={_position}"
             : "sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
         var frames = new WatchLines();
-        Task watching = frames.EndAfterAsync(run.Server.WatchAsync(
+        Task watching = frames.EndAfterAsync(run.ServerFor(query).WatchAsync(
             $"{query.ToPath(run.Fault)}&timeoutSeconds=3600&{start}",
             isProtobuf ? DirectHandler.Protobuf : "application/json",
             frames,
@@ -97,7 +97,7 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
         }
 
         bool isShared = isProtobuf && _position > 0;
-        string found = PodHistory.Describe(isShared ? run.TypeOf(revision, type) : type, pod, revision);
+        string found = query.Describe(isShared ? run.TypeOf(revision, type) : type, pod, revision);
         run.Record(found);
         if (_position == 0)
         {

@@ -30,4 +30,13 @@ public enum WatchFault
 
     /// <summary>All watches of a change get the frame of the first, whatever the type of their event.</summary>
     FrameSharedAcrossTypes,
+
+    /// <summary>The history that a new server puts before its log ends one revision early.</summary>
+    BackfillLeavesGap,
+
+    /// <summary>Of the many watchers of a scope, only the first slice is woken.</summary>
+    SweepStopsEarly,
+
+    /// <summary>Watches of redacted pods also get the changes that they cannot see.</summary>
+    ViewNotCompared,
 }

@@ -1,5 +1,7 @@
 using Keelson.ApiServer;
 using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Pipeline;
+using Keelson.ApiServer.WatchCache;
 using Keelson.Rpc.Server;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.World;
@@ -31,6 +33,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private readonly List<WatchClient> _clients = [];
     private readonly Dictionary<long, string> _firstTypes = [];
     private TimeProvider _time = null!;
+    private ApiApplication _server = null!;
     private string? _violation;
     private int _items;
 
@@ -40,7 +43,14 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
 
     public StoreLink Link => field ??= new(_random, _time, () => Pods.Revision, fault);
 
-    public DirectHandler Server { get; private set; } = null!;
+    /// <summary>In some runs, too many to be woken at once.</summary>
+    private int RedactedWatches => seed % 16 == 2 ? WatcherSet.SliceSize + 10 : 2;
+
+    public DirectHandler ServerFor(PodQuery query) =>
+        new(_server, KnownUser.Of(query.IsRedacted ? "system:keelson-network" : "watcher", ["system:masters"]))
+        {
+            IsRemote = true,
+        };
 
     public SeedReport Run()
     {
@@ -75,9 +85,11 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         _store.Deliver = Link.DeliverAsync;
         await Pods.ChangeAsync();
         await StartServerAsync();
-        for (int index = 0; index < WideWatches + NarrowWatches; index++)
+        for (int index = 0; index < WideWatches + NarrowWatches + RedactedWatches; index++)
         {
-            _clients.Add(new(this, PodQuery.Draw(_random, index >= WideWatches), isProtobuf: _random.Below(3) > 0));
+            PodQuery query =
+                index < WideWatches + NarrowWatches ? PodQuery.Draw(_random, index >= WideWatches) : PodQuery.Redacted;
+            _clients.Add(new(this, query, isProtobuf: _random.Below(3) > 0));
             _ = _clients[^1].RunAsync(time);
         }
 
@@ -93,9 +105,11 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private async Task StartServerAsync()
     {
         var http = new HttpServer(new HttpServerOptions { Listen = [] });
+        TimeProvider time = fault == WatchFault.SweepStopsEarly ? new TimeWithoutSlices(_time) : _time;
+        Link.ServerStart = Pods.Revision;
         ApiServerCore core =
-            await ApiServerCore.StartAsync(ControlPlaneRun.OptionsOf(seed), _store, http, _time, NullLogger.Instance);
-        Server = new DirectHandler(core.Application, KnownUser.Of("watcher", ["system:masters"]));
+            await ApiServerCore.StartAsync(ControlPlaneRun.OptionsOf(seed), _store, http, time, NullLogger.Instance);
+        _server = core.Application;
         _clients.ForEach(static client => client.Disconnect(TimeSpan.Zero));
     }
 
@@ -134,5 +148,18 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         int passes = Link.Passes;
         await Task.Delay(UntilBookmarks + TimeSpan.FromSeconds(_random.Below(60)), _time);
         Require(Link.Passes == passes, $"{Link.Passes - passes} passes over the history for watches that were current");
+    }
+
+    /// <summary>Plants <see cref="WatchFault.SweepStopsEarly"/>.</summary>
+    private sealed class TimeWithoutSlices(TimeProvider time) : TimeProvider
+    {
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override long GetTimestamp() => time.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.CreateTimer(dueTime == WatcherSet.SlicePeriod ? static _ => { } : callback, state, dueTime, period);
     }
 }

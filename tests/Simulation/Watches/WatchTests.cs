@@ -29,8 +29,18 @@ public sealed class WatchTests
     [TestCase(WatchFault.CatchUpBeginsLate, "instead of")]
     [TestCase(WatchFault.CatchUpNotShared, "do not share one")]
     [TestCase(WatchFault.FrameSharedAcrossTypes, "instead of")]
-    public void Run_WithAPlantedFault_IsFoundOut(WatchFault fault, string violation) => Assert.That(
-        Enumerable.Range(1, SeedsMax).Select(seed => new WatchRun((ulong)seed, fault).Run().Violation ?? "")
+    [TestCase(WatchFault.ViewNotCompared, "IsRedacted = True.*got MODIFIED")]
+    [TestCase(WatchFault.SweepStopsEarly, "IsRedacted = True.*still lacks")]
+    public void Run_WithAPlantedFault_IsFoundOut(WatchFault fault, string violation) =>
+        AssertFound(fault, violation, Enumerable.Range(1, SeedsMax));
+
+    /// <summary>With these seeds no log drops an event, so the history is read only to extend a log.</summary>
+    [Test]
+    public void Run_WithAGapBeforeTheLog_IsFoundOut() => AssertFound(
+        WatchFault.BackfillLeavesGap, "lacks|instead of", Enumerable.Range(1, SeedsMax).Select(seed => 4 * seed));
+
+    private static void AssertFound(WatchFault fault, string violation, IEnumerable<int> seeds) => Assert.That(
+        seeds.Select(seed => new WatchRun((ulong)seed, fault).Run().Violation ?? "")
             .Any(found => Regex.IsMatch(found, violation)),
         $"{SeedsMax} seeds do not find it");
 }
