@@ -117,13 +117,13 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _running = Task.WhenAll(
             _storage.Encryption.RunAsync(_loops),
             _admission.Definitions.RunAsync(Writer, _handlers.Aggregator.Registered, _stop.Token));
-        // Requests are served once RBAC has been read, so admission and flow control are read before it.
+        // Requests are served once RBAC has been read, so what else they need begins before it.
         _storage.Cacher.Start(
             _admission.Quotas.Listener,
             _admission.Dynamic.Listener,
             _filters.Flows.Listener,
-            _authorization.Rbac,
             _authorization.Nodes,
+            _authorization.Rbac,
             _handlers.Aggregator,
             _admission.Definitions.Catalog);
         if (isHealthy)
@@ -148,6 +148,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _admission.Addresses.StartAsync(stopping);
         await _filters.Access.StartAsync(stopping);
         await Task.WhenAll(_filters.Trust.WriteAsync(stopping), _filters.Flows.RestoreAsync(stopping));
+        await _authorization.Nodes.PrepareAsync(_context.Time, stopping);
         _filters.Gate.Open();
         _running = Task.WhenAll(
             _running,

@@ -14,13 +14,15 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 
 /// <summary>
 /// Which objects belong to which nodes: through their pods, the pods' claims and the claims' volumes (kubernetes,
-/// plugin/pkg/auth/authorizer/node/graph.go). Read when the first node asks, and kept up to date by the watch cache
-/// from then on, so that a server without nodes does nothing for them.
+/// plugin/pkg/auth/authorizer/node/graph.go). Read at the start, or else when a node asks, and kept up to date by the
+/// watch cache from then on.
 /// </summary>
 internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogger logger) : ICacheListener
 {
     private static readonly KindDescription[] Kinds =
         [Pod.Definition, PersistentVolume.Definition, VolumeAttachment.Definition, ResourceSlice.Definition];
+
+    private static readonly TimeSpan PrepareTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ServedKind[] _kinds = [.. kinds.All.Where(static kind => Kinds.Contains(kind.Description))];
     private readonly Lock _gate = new();
@@ -77,6 +79,13 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
             return _links.IsRelated(node, kind, ns, name);
         }
     }
+
+    /// <summary>
+    /// Reads the graph before the nodes reconnect. Afterwards, their watches would hold all seats while they wait for
+    /// it, and their retries would take the processors from the read. A server starts even if this fails.
+    /// </summary>
+    public async Task PrepareAsync(TimeProvider time, CancellationToken stopping) =>
+        await Task.WhenAny(ReadAsync(), Task.Delay(PrepareTimeout, time, stopping));
 
     /// <summary>Reads the graph unless that was done; false if the store does not respond.</summary>
     public Task<bool> ReadAsync()
