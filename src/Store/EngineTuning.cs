@@ -114,6 +114,14 @@ internal sealed record EngineTuning
     /// <summary>Whether puts may use the disk's reserve, because the engine's owner limits them.</summary>
     public bool LendsReserve { get; init; }
 
+    /// <summary>For a member whose files take memory, beside many others in its process.</summary>
+    public EngineTuning ForMemory() => this with
+    {
+        FirstLogSegmentBytes = LogOptions.SegmentBytesMin,
+        GrownLogSegmentBytes = 4 << 20,
+        LendsReserve = true,
+    };
+
     /// <summary>For a cluster member that goes on with a low disk, and fails fast once its log is full.</summary>
     public EngineTuning ForUnattended() => this with { LendsReserve = true, FullDiskWait = TimeSpan.FromSeconds(1) };
 

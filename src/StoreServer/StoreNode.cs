@@ -133,7 +133,7 @@ public sealed class StoreNode : IAsyncDisposable
             // Cancellation applies only during the start: a serving node is stopped gracefully by its owner.
             await using (stopping.Register(node._stopping.Cancel))
             {
-                await node.OpenStoreAsync();
+                await (options.IsInMemory ? node.OpenInMemoryAsync() : node.OpenStoreAsync());
                 await node._cluster!.PublishAsync(node._stopping.Token);
             }
 
@@ -208,6 +208,19 @@ public sealed class StoreNode : IAsyncDisposable
             Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
             Memory = new PeersFile(directory, _logger),
         };
+        OpenMember(start, peers, () => LogDirectory.Open(directory), started);
+    }
+
+    private async Task OpenInMemoryAsync()
+    {
+        long started = Stopwatch.GetTimestamp();
+        var disk = new MemoryDisk();
+        var peers = new PeerTls(NodeTls.Load(_options, "", TimeProvider.System, _logger).Peers, checksAddresses: true);
+        OpenMember(await Bootstrap.FindAsync(disk, _options, peers, _stopping.Token), peers, () => disk, started);
+    }
+
+    private void OpenMember(MemberStart start, PeerTls peers, Func<IDisk> openDisk, long started)
+    {
         _cluster = new ClusterMember(_options, start, peers, _meter, _logger);
         string id = _cluster.Identity.Member.ToString();
         ReplicaOptions replication = _cluster.Replication;
@@ -225,7 +238,7 @@ public sealed class StoreNode : IAsyncDisposable
                     _keys?.Follow(state);
                 },
             },
-            Open = () => new EngineDependencies(LogDirectory.Open(directory), new SystemClock(), new SystemRandom())
+            Open = () => new EngineDependencies(openDisk(), new SystemClock(), new SystemRandom())
             {
                 Threads = EngineThreads.Serving(new SocketThreads()),
             },
@@ -252,7 +265,8 @@ public sealed class StoreNode : IAsyncDisposable
             CompactRevision = () => _member is null ? 0 : Engine.State.CompactRevision,
         },
         Failed = Fail,
-        Tuning = _options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default,
+        Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
+            : _options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default,
     }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)

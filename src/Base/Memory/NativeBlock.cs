@@ -48,7 +48,7 @@ public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
         nint pageBytes = Environment.SystemPageSize;
         nint start = (block.Address + pageBytes - 1) / pageBytes * pageBytes;
         nint end = (block.Address + length) / pageBytes * pageBytes;
-        if (start < end)
+        if (start < end && Platform.UsesLinuxCalls)
         {
             // Linux before 5.14 refuses, and maps them one by one.
             _ = Advise(start, end - start, PopulateForWriting);
@@ -69,8 +69,11 @@ public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
     /// </summary>
     public static NativeBlock FromAddress(nint address, int length) => new((byte*)address, length);
 
-    /// <summary>Frees the memory: also right for aligned blocks (on Linux both come from one allocator).</summary>
+    /// <summary>Frees the memory. Except on Windows, that of an aligned block too.</summary>
     public void Free() => NativeMemory.Free(_address);
+
+    /// <summary>Frees a block from <see cref="AllocateAligned"/>.</summary>
+    public void FreeAligned() => NativeMemory.AlignedFree(_address);
 
     public bool Equals(NativeBlock other) => _address == other._address && Length == other.Length;
 

@@ -1,28 +1,32 @@
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Files that only their owner can read, in a directory that only the owner can enter.</summary>
+/// <remarks>On Windows they inherit the permissions of their parent.</remarks>
 public static class PrivateFiles
 {
-    public static void CreateDirectory(string path) =>
-        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    public static void CreateDirectory(string path) => _ = OperatingSystem.IsWindows()
+        ? Directory.CreateDirectory(path)
+        : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
     /// <summary>Replaces a file atomically, unless nothing would change: a start must not need disk space.</summary>
     public static void Write(string path, string text)
     {
         const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        if (File.Exists(path) && File.GetUnixFileMode(path) == Private && File.ReadAllText(path) == text)
+        if (File.Exists(path) && (OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == Private)
+            && File.ReadAllText(path) == text)
         {
             return;
         }
 
         string temporary = $"{path}.new";
         File.Delete(temporary);
-        using (var stream = new FileStream(temporary, new FileStreamOptions
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
         {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = Private,
-        }))
+            options.UnixCreateMode = Private;
+        }
+
+        using (var stream = new FileStream(temporary, options))
         {
             stream.Write(System.Text.Encoding.UTF8.GetBytes(text));
             stream.Flush(flushToDisk: true);

@@ -88,7 +88,7 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
         }
         finally
         {
-            chunk.Free();
+            chunk.FreeAligned();
         }
 
         if (end == SegmentBytes)

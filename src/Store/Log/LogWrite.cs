@@ -74,7 +74,7 @@ internal sealed class LogWrite
     {
         if (!_buffer.IsNull)
         {
-            _buffer.Free();
+            _buffer.FreeAligned();
             _buffer = default;
         }
     }
@@ -91,7 +91,7 @@ internal sealed class LogWrite
         if (!_buffer.IsNull)
         {
             Bytes.CopyTo(larger.Span);
-            _buffer.Free();
+            _buffer.FreeAligned();
         }
 
         _buffer = larger;

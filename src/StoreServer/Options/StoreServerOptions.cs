@@ -89,6 +89,9 @@ public sealed record StoreServerOptions
     /// </summary>
     public bool IsUnattended { get; init; }
 
+    /// <summary>The store is the only member of its cluster, has no directory, and ends with its node.</summary>
+    public bool IsInMemory { get; init; }
+
     /// <summary>Members are not changed in a way that could cost the quorum.</summary>
     public bool StrictReconfigurationCheck { get; init; } = true;
 

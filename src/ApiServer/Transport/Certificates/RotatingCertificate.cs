@@ -31,6 +31,11 @@ internal sealed class RotatingCertificate
         public X509Certificate2 Certificate { get; } = load();
 
         public SslStreamCertificateContext Context =>
-            field ??= SslStreamCertificateContext.Create(Certificate, additionalCertificates: null, offline: true);
+            field ??= SslStreamCertificateContext.Create(ForTls(), additionalCertificates: null, offline: true);
+
+        /// <summary>The TLS of Windows cannot use a key that exists only in this process.</summary>
+        private X509Certificate2 ForTls() => OperatingSystem.IsWindows()
+            ? X509CertificateLoader.LoadPkcs12(Certificate.Export(X509ContentType.Pkcs12), password: null)
+            : Certificate;
     }
 }

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Store.Host.Disk;
 
 namespace Keelson.Store.Host.Threads;
@@ -20,6 +21,9 @@ internal sealed class ThreadSignal
     /// <summary>A year. Longer waits end early, which is allowed.</summary>
     private const long SecondsMax = 365L * 24 * 3600;
 
+    /// <summary>Stands in for the futex where there is none.</summary>
+    private readonly object? _monitor = Platform.UsesLinuxCalls ? null : new();
+
     // The futex word. The kernel identifies it by its address, which cannot change while a thread sleeps in the call.
     private int _state;
 
@@ -28,7 +32,7 @@ internal sealed class ThreadSignal
     {
         if (Interlocked.Exchange(ref _state, Signalled) == Sleeping)
         {
-            LinuxCalls.WakeOne(ref _state);
+            Wake();
         }
     }
 
@@ -47,9 +51,40 @@ internal sealed class ThreadSignal
         if (Interlocked.CompareExchange(ref _state, Sleeping, Idle) == Idle)
         {
             double seconds = timeout == Timeout.InfiniteTimeSpan ? SecondsMax : timeout.TotalSeconds;
-            LinuxCalls.WaitWhile(ref _state, Sleeping, Math.Min(seconds, SecondsMax));
+            Sleep(Math.Min(seconds, SecondsMax));
         }
 
         return Interlocked.Exchange(ref _state, Idle) == Signalled;
+    }
+
+    private void Wake()
+    {
+        if (_monitor is null)
+        {
+            LinuxCalls.WakeOne(ref _state);
+            return;
+        }
+
+        lock (_monitor)
+        {
+            Monitor.Pulse(_monitor);
+        }
+    }
+
+    private void Sleep(double seconds)
+    {
+        if (_monitor is null)
+        {
+            LinuxCalls.WaitWhile(ref _state, Sleeping, seconds);
+            return;
+        }
+
+        lock (_monitor)
+        {
+            if (Volatile.Read(ref _state) == Sleeping)
+            {
+                Monitor.Wait(_monitor, (int)Math.Clamp(Math.Ceiling(seconds * 1000), 0, int.MaxValue));
+            }
+        }
     }
 }
