@@ -56,6 +56,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <summary>The served kinds; they can change while the server runs.</summary>
     public KindCatalog Kinds => _storage.Kinds;
 
+    public WatchCache.Cacher Cacher => _storage.Cacher;
+
     public ObjectWriter Writer => _admission.Writer;
 
     /// <summary>Handles requests, whichever way they come.</summary>

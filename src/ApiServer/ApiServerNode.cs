@@ -63,6 +63,8 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The served kinds; they can change while the server runs.</summary>
     internal KindCatalog Kinds => _core!.Kinds;
 
+    internal WatchCache.Cacher Cacher => _core!.Cacher;
+
     private IPEndPoint EndPoint => new(_address, ((IPEndPoint)_server.EndPoints[0]).Port);
 
     /// <exception cref="IOException">

@@ -79,7 +79,10 @@ public sealed class ControllerHost : IAsyncDisposable
             "cronjob-controller", static (watches, options) => new CronJobController(watches, options.Time)),
         ["horizontal-pod-autoscaler-controller"] = new(
             "horizontal-pod-autoscaler",
-            static (watches, options) => new AutoscalerController(watches, options.Autoscalers, options.Time)),
+            static (watches, options) => new AutoscalerController(watches, options.Autoscalers, options.Time))
+        {
+            ClockOf = TestClocks.Polling,
+        },
         ["job-controller"] = new("job-controller", static (watches, _) => new JobController(watches)),
         ["ttl-after-finished-controller"] = new(
             "ttl-after-finished-controller", static (watches, _) => new FinishedJobController(watches)),
@@ -128,7 +131,11 @@ public sealed class ControllerHost : IAsyncDisposable
             "clusterrole-aggregation-controller", static (watches, _) => new RoleAggregationController(watches)),
         ["node-lifecycle-controller"] = new(
             "node-controller",
-            static (watches, options) => new NodeLifecycleController(watches, options.Time, options.Evictions)),
+            static (watches, options) =>
+                new NodeLifecycleController(watches, options.Time.Heartbeat(), options.Evictions))
+        {
+            ClockOf = TestClocks.Heartbeat,
+        },
         ["node-ipam-controller"] = new(
             "node-controller", static (watches, options) =>
                 new PodRangeController(watches, options.ClusterCidr, options.SecondaryClusterCidr)),
@@ -138,7 +145,10 @@ public sealed class ControllerHost : IAsyncDisposable
         ["persistentvolume-attach-detach-controller"] = new(
             "attachdetach-controller", static (watches, _) => new AttachmentController(watches)),
         ["pod-garbage-collector-controller"] = new(
-            "pod-garbage-collector", static (watches, _) => new PodGarbageCollector(watches)),
+            "pod-garbage-collector", static (watches, _) => new PodGarbageCollector(watches))
+        {
+            ClockOf = TestClocks.Polling,
+        },
     };
 
     private const string DiscoveringAccount = "generic-garbage-collector";
@@ -164,7 +174,7 @@ public sealed class ControllerHost : IAsyncDisposable
         }
 
         _discovery = new KindDiscovery(
-            options.ClientOf(DiscoveringAccount), options.Informers, _kinds, options.Time, options.Logger);
+            options.ClientOf(DiscoveringAccount), options.Informers, _kinds, options.Time.Heartbeat(), options.Logger);
     }
 
     /// <summary>The names of all controllers.</summary>
@@ -212,7 +222,7 @@ public sealed class ControllerHost : IAsyncDisposable
     /// </summary>
     private async Task WaitForCachesAsync(CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(SyncTimeout, _options.Time);
+        using var timeout = new CancellationTokenSource(SyncTimeout, _options.Time.Steady());
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
@@ -232,7 +242,10 @@ public sealed class ControllerHost : IAsyncDisposable
         [
             .. _options.Controllers.Select(static name => All[name])
                 .Where(role => _options.HasProvisioner || role.Account != Provisioner)
-                .Select(role => new ControllerLoop(role.Account, watches => role.Create(watches, _options), services)),
+                .Select(role => new ControllerLoop(
+                    role.Account,
+                    watches => role.Create(watches, _options),
+                    services with { Time = role.ClockOf(services.Time) })),
         ];
     }
 }

@@ -45,6 +45,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     /// <summary>An administrator's client that bypasses the network.</summary>
     public ApiClient Admin { get; private set; } = null!;
 
+    public ControlPlaneComponents Components { get; private set; } = null!;
+
+    public IKeyValueStore KeyValues { get; private set; } = null!;
+
     public IReadOnlyList<string> StoreAddresses => _store?.Addresses ?? _options.ExternalStore!.Servers.Split(',');
 
     /// <summary>Completes when the master cannot go on: its store member has failed, or was removed.</summary>
@@ -124,7 +128,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
         // The store's own lock is enough for a single machine.
         _resources.Push(_options.HoldsElections ? MachineDirectory.Hold(Directory) : null);
-        CertificateFiles certificates = _resources.Push(new CertificateFiles(Directory, _context.Time));
+        CertificateFiles certificates =
+            _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
         if (_options.ExternalStore is { } external)
         {
             // That store has its own quota.
@@ -179,7 +184,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Listen = _options.Listen,
         Certificates = certificates,
         DataDirectory = Directory,
-        Time = _context.Time,
+        Time = _context.Time.Steady(),
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },
@@ -197,7 +202,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         RuleComparison? rules = _options.HoldsElections
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.ClusterFlags, _context.Time))
             : null;
-        Admin = components.Admin;
+        (Admin, Components, KeyValues) = (components.Admin, components, store);
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
     }

@@ -202,7 +202,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
             VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
         };
         var removals = new DirectoryRemovals(_agent);
-        var reports = new NodeReports(_agent, description)
+        TimeProvider heartbeat = _agent.Time.Heartbeat();
+        var reports = new NodeReports(_agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) }, description)
         {
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,

@@ -24,7 +24,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     private const string Extra = "authentication.kubernetes.io/";
 
     private readonly ObjectReader _objects = new(storage);
-    private readonly ConcurrentDictionary<string, (TokenResult Result, long At)> _known =
+    private readonly ConcurrentDictionary<string, (TokenResult Result, DateTimeOffset At)> _known =
         new(StringComparer.Ordinal);
 
     public async ValueTask<TokenResult?> FindAsync(
@@ -37,8 +37,9 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
         }
 
         string key = $"{string.Join(' ', audiences)} {token}";
-        if (_known.TryGetValue(key, out (TokenResult Result, long At) known)
-            && time.GetElapsedTime(known.At) < CacheTtl)
+        // By the date, as tokens expire: a clock that is set ends the entry.
+        if (_known.TryGetValue(key, out (TokenResult Result, DateTimeOffset At) known)
+            && (time.GetUtcNow() - known.At).Duration() < CacheTtl)
         {
             return known.Result;
         }
@@ -60,7 +61,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
             _known.Clear();
         }
 
-        _known[key] = (result, time.GetTimestamp());
+        _known[key] = (result, time.GetUtcNow());
         return result;
     }
 

@@ -28,6 +28,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     private readonly PooledBuffer _frames = new();
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
     private long _bookmarkAt;
+    private Revision _bookmarked;
+    private bool _isRemote;
 
     /// <summary>In the watch cache's milliseconds.</summary>
     public required long EndsAt { get; init; }
@@ -40,7 +42,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        var watcher = new WatchSignal(source.Scope) { IsRemote = http.Connection.RemotePort > 0 };
+        _isRemote = http.Connection.RemotePort > 0;
+        var watcher = new WatchSignal(source.Scope) { IsRemote = _isRemote };
         source.Cache.Log.Register(watcher);
         try
         {
@@ -74,12 +77,13 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         // Without a version and without initial events, the watch begins now.
         source.Position = source.Position.Value == 0 ? source.Cacher.Reached : source.Position;
         _bookmarkAt = FindNextBookmark();
+        Revision first = source.Position;
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
         for (long last = long.MaxValue; source.Cacher.Now < EndsAt && source.Position.Value < last;)
         {
             last = source.Kind.IsWithdrawn ? Math.Min(last, source.Cacher.Reached.Value) : last;
             cancellation.ThrowIfCancellationRequested();
-            if (await source.ReadAsync() is { } error)
+            if ((FindExpiry(first) ?? await source.ReadAsync()) is { } error)
             {
                 Serializer.WriteError(_frames, error);
                 await FlushAsync(output, cancellation);
@@ -98,6 +102,11 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             }
         }
     }
+
+    private StatusError? FindExpiry(Revision first) =>
+        source.Cacher.Overrides is var wanted && first < wanted.ExpiredBefore && call.User.Name != wanted.ExemptUser
+            ? StatusErrors.Expired($"too old resource version: {first.Value} ({wanted.ExpiredBefore.Value})")
+            : null;
 
     /// <summary>Sends the existing objects as ADDED events. Returns false if the stream has ended.</summary>
     private async ValueTask<bool> SendExistingAsync(PipeWriter output, CancellationToken cancellation)
@@ -166,8 +175,11 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             }
         }
 
-        if (_wantsBookmarks && source.Cacher.Now >= _bookmarkAt)
+        Revision demanded = source.Cacher.Overrides.BookmarkAt;
+        bool isDemanded = _bookmarked < demanded && demanded <= source.Position && !_isRemote;
+        if (_wantsBookmarks && (isDemanded || source.Cacher.Now >= _bookmarkAt))
         {
+            _bookmarked = source.Position;
             Serializer.WriteBookmark(_frames, source.Kind, source.Position, endsInitialEvents: false);
             _bookmarkAt = FindNextBookmark();
         }

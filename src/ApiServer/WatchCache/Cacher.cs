@@ -55,6 +55,8 @@ internal sealed class Cacher : IAsyncDisposable
 
     public FrameCache Frames { get; } = new();
 
+    public WatchOverrides Overrides { get; private set; } = new();
+
     /// <summary>Every event up to this revision is in the logs.</summary>
     public Revision Reached => new(Volatile.Read(ref _reached));
 
@@ -93,6 +95,17 @@ internal sealed class Cacher : IAsyncDisposable
                 cache.Kind = served[prefix].First();
             }
         }
+    }
+
+    /// <summary>Changes <see cref="Overrides"/>, for running watches too.</summary>
+    public void Override(Func<WatchOverrides, WatchOverrides> change)
+    {
+        lock (_applyLock)
+        {
+            Overrides = change(Overrides);
+        }
+
+        WakeAll();
     }
 
     /// <param name="listeners">Notified of every event in this order, before all watches.</param>

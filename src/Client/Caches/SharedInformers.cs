@@ -175,7 +175,8 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
             if (!_informers.TryGetValue(key, out StartedInformer? entry))
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-                var services = new InformerServices(client.Connection, time, logger, DetectsChanges, stop.Token);
+                var services =
+                    new InformerServices(client.Connection, time.Steady(), logger, DetectsChanges, stop.Token);
                 entry = new StartedInformer(create(services), stop, stop.Token)
                 {
                     IsBuiltIn =

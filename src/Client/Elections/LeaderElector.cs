@@ -27,7 +27,7 @@ public sealed class LeaderElector
         options.Validate();
         _client = client;
         _options = options;
-        _time = time;
+        _time = time.Steady();
         _logger = logger;
         _jitter = new Backoff(time, options.Identity);
     }

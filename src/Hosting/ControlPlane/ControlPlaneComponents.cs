@@ -26,6 +26,8 @@ namespace Keelson.Hosting.ControlPlane;
 /// </summary>
 internal sealed class ControlPlaneComponents : IAsyncDisposable
 {
+    public const string AdminUser = "system:apiserver";
+
     private readonly ApiServerNode _server;
     private readonly CertificateFiles _certificates;
     private readonly HostContext _context;
@@ -50,7 +52,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _informers = Components.CreateInformers(Admin, Time, context.LoggerOf("Caches"));
     }
 
-    public ApiClient Admin => ClientOf("system:apiserver", "system:masters");
+    public ApiClient Admin => ClientOf(AdminUser, "system:masters");
+
+    public IEnumerable<SimulatedMachine> SimulatedNodes => _nodes.OfType<SimulatedMachine>();
 
     private TimeProvider Time => _context.Time;
 
@@ -58,7 +62,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     public async Task StartAsync(ControlPlaneOptions options, RuntimeCheck? runtime, bool hasRunBefore)
     {
         var retries = new StartRetries(_nodeLogger, Time, _stop.Token) { HasRunBefore = hasRunBefore };
-        _starting = StartPartsAsync(options, runtime, retries);
+        _starting = Time.TrackAsync(() => StartPartsAsync(options, runtime, retries));
         await await Task.WhenAny(_starting, retries.Waiting);
     }
 
@@ -72,8 +76,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private ApiClient ClientOf(string user, params string[] groups) => new(HttpConnection.Over(
-        _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", Time));
+    /// <summary>A client that bypasses the network.</summary>
+    public ApiClient ClientOf(string user, params string[] groups) => new(Time.Track(HttpConnection.Over(
+        _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", Time.Steady())));
 
     /// <summary>Null where there is nobody to compete with.</summary>
     private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) =>
@@ -111,6 +116,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             ClusterCidr = options.PodRanges.Primary(),
             SecondaryClusterCidr = options.PodRanges.Secondary(),
             Autoscalers = options.Autoscalers,
+            Evictions = options.Evictions,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
             Time = Time,
@@ -178,9 +184,10 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             string name = $"simulated-{index}";
             await retries.RunAsync(name, async () =>
             {
-                NodeAgentHost node =
-                    await SimulatedNode.StartAsync(index, ClientOfNode(name), pods, Time, _nodeLogger);
-                _nodes.Add(node);
+                var machine =
+                    new SimulatedMachine(SimulatedNode.Configure(index, ClientOfNode(name), pods, Time, _nodeLogger));
+                NodeAgentHost node = await machine.StartAsync();
+                _nodes.Add(machine);
                 _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
             });
         }

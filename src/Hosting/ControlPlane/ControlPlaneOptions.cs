@@ -3,6 +3,7 @@ using Keelson.ApiServer;
 using Keelson.Base.Codec;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
+using Keelson.Controllers.NodeLifecycle;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
@@ -58,6 +59,8 @@ internal sealed record ControlPlaneOptions
     public bool HasProvisioner { get; init; } = true;
 
     public AutoscalerOptions Autoscalers { get; init; } = new();
+
+    public EvictionLimits Evictions { get; init; } = new();
 
     /// <summary>The file of the local cloud; null for none.</summary>
     public string? CloudConfig { get; init; }

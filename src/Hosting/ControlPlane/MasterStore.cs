@@ -19,6 +19,11 @@ internal static class MasterStore
     /// <summary>The settings that need no certificates, and can be validated before anything is written.</summary>
     public static StoreServerOptions OnSocket(ControlPlaneOptions options)
     {
+        if (options.Store.IsInMemory)
+        {
+            return options.Store with { ListenClientUrls = [] };
+        }
+
         var socket = EndpointUrl.Unix(StoreMembers.SocketIn(options.DataDirectory));
         return options.Store with
         {

@@ -18,13 +18,19 @@ public static class SimulatedNode
     /// <param name="index">Gives the node its name and addresses; from 0, below 65,536.</param>
     /// <param name="pods">The same for all.</param>
     public static Task<NodeAgentHost> StartAsync(
+        int index, ApiClient client, NodePods pods, TimeProvider time, ILogger logger) =>
+        NodeAgentHost.StartAsync(Configure(index, client, pods, time, logger));
+
+    /// <summary>A node with a new <see cref="SimulatedRuntime"/>. One agent after another may start with it.</summary>
+    /// <inheritdoc cref="StartAsync" path="/param"/>
+    public static NodeAgentOptions Configure(
         int index, ApiClient client, NodePods pods, TimeProvider time, ILogger logger)
     {
         string name = string.Create(CultureInfo.InvariantCulture, $"simulated-{index}");
         ArgumentOutOfRangeException.ThrowIfGreaterThan(index, ushort.MaxValue);
         var network = new IPNetwork(AddressOf(index, 0), NetworkPrefix);
         var runtime = new SimulatedRuntime(name, network, time);
-        return NodeAgentHost.StartAsync(new NodeAgentOptions
+        return new NodeAgentOptions
         {
             NodeName = name,
             Client = client,
@@ -35,7 +41,7 @@ public static class SimulatedNode
             RecordsOnlyWarnings = true,
             Time = time,
             Logger = logger,
-        });
+        };
     }
 
     /// <summary>What the node's containers pretend to use, as the page /stats/summary of a real node has it.</summary>

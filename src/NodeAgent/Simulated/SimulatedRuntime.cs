@@ -277,6 +277,14 @@ public sealed class SimulatedRuntime(string node, IPNetwork pods, TimeProvider t
     public Task<IReadOnlyList<ContainerUsage>> ListUsageAsync(CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<ContainerUsage>>([]);
 
+    /// <summary>Ends the running containers of a pod, as if they had crashed. False if it has none.</summary>
+    public bool EndContainers(string podUid, int exitCode)
+    {
+        SimulatedContainer[] running = Array.FindAll(ListRunning(), container => container.Status.PodUid == podUid);
+        Array.ForEach(running, container => End(container, exitCode));
+        return running.Length > 0;
+    }
+
     /// <summary>The containers that run now.</summary>
     internal SimulatedContainer[] ListRunning()
     {

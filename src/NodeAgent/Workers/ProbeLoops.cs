@@ -1,3 +1,4 @@
+using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -37,7 +38,7 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodWorkerState,
             if (!_running.ContainsKey(key))
             {
                 var target = new ProbeTarget(container, last.Id, now.PodAddress);
-                var loop = new ProbeLoop(agent.Prober, agent.Time, target, probe)
+                var loop = new ProbeLoop(agent.Prober, agent.Time.Polling(), target, probe)
                 {
                     OnResult = result => RecordEvent(now.Pod, container.Name, key.Kind, result),
                 };
