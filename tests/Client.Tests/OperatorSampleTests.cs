@@ -71,6 +71,7 @@ public sealed partial class OperatorSampleTests
     }
 
     [TestCase("Operator/Greeting.cs")]
+    [TestCase("Operator/Greeter.cs")]
     [TestCase("Operator/Program.cs")]
     public void Guide_ShowsTheSample(string file)
     {

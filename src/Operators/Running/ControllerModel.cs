@@ -1,0 +1,15 @@
+namespace Keelson.Operators.Running;
+
+/// <summary>What the builder was told about a controller.</summary>
+internal sealed class ControllerModel<T>
+    where T : KubernetesObject
+{
+    /// <summary>Each connects a cache to the queue.</summary>
+    public List<Action<OperatorCaches, Action<ObjectKey>>> Sources { get; } = [];
+
+    public OrderedDictionary<string, Func<IServiceProvider, IFinalizer<T>>> Finalizers { get; } = [];
+
+    public Func<IServiceProvider, IReconciler<T>>? Reconciler { get; set; }
+
+    public int Workers { get; set; }
+}

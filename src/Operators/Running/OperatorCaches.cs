@@ -1,0 +1,33 @@
+using System.Collections.Concurrent;
+using Keelson.Client.Caches;
+using Keelson.Objects.MetaV1;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Keelson.Operators.Running;
+
+/// <summary>One informer for each kind, limited to the operator's namespace and selectors.</summary>
+internal sealed class OperatorCaches(IServiceProvider services, OperatorModel model)
+{
+    private readonly string _namespace = services.GetRequiredService<IOptions<OperatorOptions>>().Value.Namespace ?? "";
+    private readonly ConcurrentDictionary<KindDescription, Func<bool>> _hasSynced = new();
+
+    /// <summary>The hosted service starts and ends them.</summary>
+    public SharedInformers Informers { get; } = new(
+        services.GetRequiredService<ApiClient>(),
+        services.GetRequiredService<TimeProvider>(),
+        new DetailLogger(services.GetRequiredService<ILogger<SharedInformers>>()));
+
+    public IEnumerable<KindDescription> Unsynced => from kind in _hasSynced where !kind.Value() select kind.Key;
+
+    public SharedInformer<T> For<T>()
+        where T : KubernetesObject, IDescribedKind
+    {
+        SharedInformer<T> informer = Informers.For<T>(
+            T.Definition.IsNamespaced ? _namespace : "",
+            new ListOptions { LabelSelector = model.Selectors.GetValueOrDefault(typeof(T), "") });
+        _hasSynced.TryAdd(T.Definition, () => informer.HasSynced);
+        return informer;
+    }
+}
