@@ -35,6 +35,8 @@ public sealed class PackageTests
     [TestCase("Keelson.Extensions", "lib/net10.0/Keelson.Extensions.dll")]
     [TestCase("Keelson.Objects", "lib/net10.0/Keelson.Objects.dll")]
     [TestCase("Keelson.Store", "lib/net10.0/Keelson.Store.dll")]
+    [TestCase("Keelson.Operators", "lib/net10.0/Keelson.Operators.dll")]
+    [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
     [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
     public void Package_Opened_HasWhatAStrangerLooksFor(string name, string file)
     {
@@ -61,6 +63,8 @@ public sealed class PackageTests
     [TestCase("Keelson.Extensions", 1)]
     [TestCase("Keelson.Objects", 3)]
     [TestCase("Keelson.Store", 1)]
+    [TestCase("Keelson.Operators", 1)]
+    [TestCase("Keelson.Testing", 7)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
         PEReader[] libraries = [.. Open(name, "lib/net10.0", ".dll").Select(static file => new PEReader(file))];
@@ -82,10 +86,11 @@ public sealed class PackageTests
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Objects")]
     [TestCase("Keelson.Store")]
-    public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name)
+    [TestCase("Keelson.Operators")]
+    [TestCase("Keelson.Testing", "ref/net10.0")]
+    public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net10.0")
     {
-        const string Folder = "lib/net10.0";
-        foreach ((Stream library, Stream documentation) in Open(name, Folder, ".dll").Zip(Open(name, Folder, ".xml")))
+        foreach ((Stream library, Stream documentation) in Open(name, folder, ".dll").Zip(Open(name, folder, ".xml")))
         {
             using var file = new PEReader(library);
             List<string> documented =
@@ -99,12 +104,12 @@ public sealed class PackageTests
         }
     }
 
-    [Test]
-    public void Cluster_WithTheServersLibraries_HasWhatTheyNeed()
+    [TestCase("Cluster", "Etcd Raft Rpc StoreServer")]
+    [TestCase("Testing Client Cluster", "ApiServer Controllers Hosting Network NodeAgent Scheduler")]
+    public void Package_WithTheServersLibraries_HasWhatTheyNeed(string packages, string libraries)
     {
-        IEnumerable<string> needed = new[] { "Etcd", "Raft", "Rpc", "StoreServer" }.SelectMany(ReadReferences)
-            .Distinct();
-        Assert.That(needed, Is.SubsetOf(ReadReferences("Cluster")));
+        IEnumerable<string> needed = libraries.Split(' ').SelectMany(ReadReferences).Distinct();
+        Assert.That(needed, Is.SubsetOf(packages.Split(' ').SelectMany(ReadReferences)));
 
         static IEnumerable<string> ReadReferences(string project) =>
             XDocument.Load(Path.Combine(Shell.Repository, $"src/{project}/Keelson.{project}.csproj"))
@@ -112,16 +117,17 @@ public sealed class PackageTests
                 .Select(static each => each.Attribute("Include")!.Value);
     }
 
-    [Test]
-    public async Task Store_FromAFolderOfPackages_RunsItsReadme()
+    [TestCase("Keelson.Extensions", "Store", "under way, revision 3\n")]
+    [TestCase("Keelson.Testing", "Testing", "ran at 03:00\n")]
+    public async Task Package_FromAFolderOfPackages_RunsTheReadme(string name, string readme, string output)
     {
-        string program = Write("packages", "PackageReference", $"Include='Keelson.Extensions' Version='{Version}'");
+        string program = Write($"run-{name}", "PackageReference", $"Include='{name}' Version='{Version}'", readme);
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         await Shell.RunAsync(
             program,
             "dotnet", "build", "-o", "out", $"-p:RestoreAdditionalProjectSources={Feed}",
             $"-p:RestorePackagesPath={_directory}/cache", $"-p:RestoreFallbackFolders={home}/.nuget/packages");
-        Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo("under way, revision 3\n"));
+        Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo(output));
     }
 
     /// <summary>With --source no other place is asked, and the cache is empty.</summary>
@@ -129,6 +135,8 @@ public sealed class PackageTests
     [TestCase("Keelson.Client")]
     [TestCase("Keelson.Cluster")]
     [TestCase("Keelson.Extensions")]
+    [TestCase("Keelson.Operators")]
+    [TestCase("Keelson.Testing")]
     public async Task Package_WithTheFolderAsItsOnlySource_IsAdded(string name)
     {
         string program = Write($"add-{name}", "None", "Include='Program.cs'");
@@ -192,11 +200,11 @@ public sealed class PackageTests
         ? $"{NameOf(library, library.GetTypeDefinition(type.GetDeclaringType()))}.{library.GetString(type.Name)}"
         : $"{library.GetString(type.Namespace)}.{library.GetString(type.Name)}";
 
-    /// <summary>A program of its own: the code in the store's readme.</summary>
-    private string Write(string name, string kind, string reference)
+    /// <summary>A program of its own: the code in a project's readme.</summary>
+    private string Write(string name, string kind, string reference, string project = "Store")
     {
         string folder = Directory.CreateDirectory(Path.Combine(_directory, name)).FullName;
-        string readme = File.ReadAllText(Path.Combine(Shell.Repository, "src/Store/README.md"));
+        string readme = File.ReadAllText(Path.Combine(Shell.Repository, $"src/{project}/README.md"));
         File.WriteAllText(Path.Combine(folder, "Program.cs"), readme.Split("```csharp")[1].Split("```")[0]);
         File.WriteAllText(Path.Combine(folder, "Program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">

@@ -27,6 +27,8 @@ internal static class ReferenceRules
             "Base", "Raft", "Store", "Rpc", "Etcd", "StoreServer", "Objects", "Validation", "Client", "ApiServer",
             "Controllers", "Scheduler", "Network", "NodeAgent",
         ],
+        ["Operators"] = ["Client"],
+        ["Testing"] = ["Client", "Cluster", "Hosting"],
         ["Cli"] = ["Hosting"],
     };
 
@@ -34,7 +36,7 @@ internal static class ReferenceRules
     private static readonly string[] Published =
         [
             "Keelson.Base", "Keelson.Store", "Keelson.Extensions", "Keelson.Cluster", "Keelson.Client",
-            "Keelson.Objects",
+            "Keelson.Objects", "Keelson.Operators", "Keelson.Testing",
         ];
 
     // Abstractions only: the program that embeds the store chooses the implementations.
@@ -53,7 +55,7 @@ internal static class ReferenceRules
         }
 
         return project.Folder.StartsWith("samples/", StringComparison.Ordinal)
-            ? project.References.Where(name => !Published.Contains(name))
+            ? project.References.Where(name => !Published.Contains(name) && project.Name != $"{name}.Tests")
                 .Select(name => ViolationOf(project, name, "a sample references published packages only"))
             : [];
     }

@@ -14,7 +14,7 @@ internal static class PublicApi
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly string[] Libraries =
-        ["Base", "Client", "Cluster", "Extensions", "Objects", "Store", "Validation"];
+        ["Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Store", "Testing", "Validation"];
 
     public static IEnumerable<string> Read(Build build)
     {

@@ -1,0 +1,2 @@
+global using Keelson.Client;
+global using Keelson.Objects;

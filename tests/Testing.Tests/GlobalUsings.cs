@@ -1,0 +1,3 @@
+global using Keelson.Client;
+global using Keelson.Objects.CoreV1;
+global using NUnit.Framework;

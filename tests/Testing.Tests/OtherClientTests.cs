@@ -1,0 +1,52 @@
+using System.Diagnostics;
+using k8s;
+using k8s.Models;
+using Keelson.Support;
+
+namespace Keelson.Testing.Tests;
+
+/// <summary>Goal: the kubeconfig works with KubernetesClient and kubectl.</summary>
+public sealed class OtherClientTests : ClusterFixture
+{
+    [Test]
+    [Category("Long")]
+    public async Task Kubectl_SeesARollout()
+    {
+        Assume.That(Environment.GetEnvironmentVariable("KEELSON_WITHOUT_PEERS"), Is.Not.EqualTo("1"), "no kubectl");
+        await Cluster.ApplyAsync(Web);
+        string[] flags = ["--kubeconfig", Cluster.KubeconfigPath, "--cache-dir", $"{Cluster.KubeconfigPath}.cache"];
+        var start = new ProcessStartInfo(
+            Path.Combine(ManualPage.Root, ".peers/bin/kubectl"),
+            ["rollout", "status", "deployment/web", "--timeout=2m", .. flags])
+        {
+            RedirectStandardOutput = true,
+        };
+
+        using Process kubectl = Process.Start(start)!;
+
+        Assert.That(await kubectl.StandardOutput.ReadToEndAsync(), Does.Contain("successfully rolled out"));
+    }
+
+    [Test]
+    public async Task Client_RunsADeployment_AndItsTokensExpireByTheClock()
+    {
+        using var client =
+            new Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(Cluster.KubeconfigPath));
+        await client.AppsV1.CreateNamespacedDeploymentAsync(KubernetesYaml.Deserialize<V1Deployment>(Web), "default");
+        await Cluster.WaitUntilAsync(
+            cancel => client.AppsV1.ReadNamespacedDeploymentAsync("web", "default", cancellationToken: cancel),
+            static web => web.Status.ReadyReplicas == 1);
+        string old = await IssueAsync();
+        Assert.That(await IsValidAsync(old));
+
+        await Cluster.AdvanceAsync(TimeSpan.FromDays(1));
+
+        Assert.That((await IsValidAsync(old), await IsValidAsync(await IssueAsync())), Is.EqualTo((false, true)));
+
+        async Task<string> IssueAsync() => (await client.CoreV1.CreateNamespacedServiceAccountTokenAsync(
+            new() { Spec = new() { Audiences = [] } }, "default", "default")).Status.Token;
+
+        async Task<bool> IsValidAsync(string token) => (await client.AuthenticationV1.CreateTokenReviewAsync(
+            new() { Spec = new() { Token = token } })).Status.Authenticated == true;
+    }
+}
