@@ -97,6 +97,9 @@ public sealed class StoreNode : IAsyncDisposable
     /// <summary>Whether this member is the Raft leader.</summary>
     internal bool IsLeader => _member?.Replica.Status.Role == RaftRole.Leader;
 
+    private IFileCalls FileCalls =>
+        _options.UnsafeNoFsync ? new UnsyncedFileCalls(LinuxFileCalls.Instance) : LinuxFileCalls.Instance;
+
     /// <summary>
     /// Null when the node could not start: the log says why. Also null when <paramref name="stopping"/> came first: a
     /// member waits for a majority of its cluster before it serves, and that may never come.
@@ -208,7 +211,7 @@ public sealed class StoreNode : IAsyncDisposable
             Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
             Memory = new PeersFile(directory, _logger),
         };
-        OpenMember(start, peers, () => LogDirectory.Open(directory), started);
+        OpenMember(start, peers, () => LogDirectory.Open(directory, FileCalls), started);
     }
 
     private async Task OpenInMemoryAsync()
@@ -271,7 +274,7 @@ public sealed class StoreNode : IAsyncDisposable
 
     private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)
     {
-        using var disk = RealDisk.Open(directory);
+        using var disk = RealDisk.Open(directory, FileCalls);
         if (disk.FindMissingFastPath() is { } missing)
         {
             _logger.SlowFileSystem(directory, missing);

@@ -92,6 +92,9 @@ public sealed record StoreServerOptions
     /// <summary>The store is the only member of its cluster, has no directory, and ends with its node.</summary>
     public bool IsInMemory { get; init; }
 
+    /// <summary>Writes do not wait for the disk, so a power failure can lose or damage the data. For tests.</summary>
+    public bool UnsafeNoFsync { get; init; }
+
     /// <summary>Members are not changed in a way that could cost the quorum.</summary>
     public bool StrictReconfigurationCheck { get; init; } = true;
 

@@ -187,7 +187,7 @@ internal sealed class OptionsReaderTests
             Is.EqualTo(address));
 
     [TestCase("--snapshot-count 500", "--snapshot-count has no effect")]
-    [TestCase("--unsafe-no-fsync", "--unsafe-no-fsync has no effect")]
+    [TestCase("--memory-mlock", "--memory-mlock has no effect")]
     public void Flag_WithoutEffectHere_IsAWarning(string line, string warning) =>
         Assert.That(Serve(line).Warnings, Has.One.StartsWith(warning));
 

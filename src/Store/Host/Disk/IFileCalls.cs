@@ -22,4 +22,7 @@ internal interface IFileCalls
 
     /// <summary>fdatasync(2).</summary>
     int SyncData(SafeFileHandle file);
+
+    /// <summary>fsync(2) of a directory.</summary>
+    int SyncDirectory(SafeFileHandle directory) => LinuxCalls.Sync(directory);
 }

@@ -9,13 +9,16 @@ internal static class LogDirectory
 
     /// <summary>Opens a store's directory together with that of its log.</summary>
     /// <exception cref="IOException">The log is not where it was, or belongs to another directory.</exception>
-    public static IOwnedDisk Open(string directory)
+    public static IOwnedDisk Open(string directory, IFileCalls? calls = null)
     {
-        RealDisk data = RealDisk.Open(directory);
+        calls ??= LinuxFileCalls.Instance;
+        RealDisk data = RealDisk.Open(directory, calls);
         try
         {
             LogLink link = LogLink.Read(directory, LogLink.InData);
-            return link.Id.Length == 0 ? data : new SplitDisk(data, RealDisk.Open(Follow(Full(directory), link)));
+            return link.Id.Length == 0
+                ? data
+                : new SplitDisk(data, RealDisk.Open(Follow(Full(directory), link), calls));
         }
         catch
         {

@@ -61,11 +61,11 @@ internal sealed class RealDisk : IOwnedDisk
     /// <exception cref="DiskException">InUse if somebody else has it open.</exception>
     public static RealDisk Open(string directory) => Open(directory, LinuxFileCalls.Instance);
 
-    /// <summary>Opens a directory with the given system calls, for tests.</summary>
+    /// <summary>Opens a directory with the given system calls.</summary>
     public static RealDisk Open(string directory, IFileCalls calls)
     {
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
-        MakeDirectory(full);
+        MakeDirectory(full, calls);
         SafeFileHandle directoryHandle = OpenHandle(full, LinuxCalls.ReadOnly);
         SafeFileHandle? lockHandle = null;
         try
@@ -145,7 +145,7 @@ internal sealed class RealDisk : IOwnedDisk
         Check(LinuxCalls.Unlink(ref path[0]), "unlink", name);
     }
 
-    public void Sync() => Check(LinuxCalls.Sync(_directoryHandle), "fsync", _directory);
+    public void Sync() => Check(_calls.SyncDirectory(_directoryHandle), "fsync", _directory);
 
     public void Dispose()
     {
@@ -223,7 +223,7 @@ internal sealed class RealDisk : IOwnedDisk
 
     private static byte[] Terminated(string path) => StrictUtf8.Encode(path + '\0');
 
-    private static void MakeDirectory(string full)
+    private static void MakeDirectory(string full, IFileCalls calls)
     {
         string? parent = Path.GetDirectoryName(full);
         if (parent is null || Directory.Exists(full))
@@ -231,7 +231,7 @@ internal sealed class RealDisk : IOwnedDisk
             return;
         }
 
-        MakeDirectory(parent);
+        MakeDirectory(parent, calls);
         byte[] path = Terminated(full);
         if (LinuxCalls.MakeDirectory(ref path[0], DirectoryMode) != 0)
         {
@@ -244,7 +244,7 @@ internal sealed class RealDisk : IOwnedDisk
 
         // The directory's own name must survive a power cut as well.
         using SafeFileHandle handle = OpenHandle(parent, LinuxCalls.ReadOnly);
-        Check(LinuxCalls.Sync(handle), "fsync", parent);
+        Check(calls.SyncDirectory(handle), "fsync", parent);
     }
 
     private string PathOf(string name)
