@@ -86,12 +86,20 @@ internal sealed class EtcdEndpoint : IDisposable
                 cancellationToken)
             : ConnectAsync(
                 new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
-                context.DnsEndPoint,
+                Reachable(context.DnsEndPoint),
                 cancellationToken));
         return options.TlsPerConnection is { } tls && address.Scheme is ("https" or "unixs")
             ? await SecureAsync(stream, tls(), context.DnsEndPoint.Host, cancellationToken)
             : stream;
     }
+
+    /// <summary>Go dials this machine for an unspecified address, and .NET refuses it.</summary>
+    private static EndPoint Reachable(DnsEndPoint target) => target.Host switch
+    {
+        "0.0.0.0" => new IPEndPoint(IPAddress.Loopback, target.Port),
+        "::" or "[::]" => new IPEndPoint(IPAddress.IPv6Loopback, target.Port),
+        _ => target,
+    };
 
     /// <summary>The handler uses a TLS stream as it is, and encrypts other streams itself.</summary>
     private static async ValueTask<Stream> SecureAsync(

@@ -65,7 +65,7 @@ internal sealed class ExternalStore(ExternalStoreOptions options, HostContext co
                     + $"and is this its address ({options.FlagName})?");
             }
 
-            await Task.Delay(RetryDelays.AfterFailure, context.Time, stop);
+            await Task.Delay(RetryDelays.UntilReady, context.Time, stop);
         }
     }
 
