@@ -21,6 +21,9 @@ public sealed record AccessOptions
     /// <summary>Authenticates the tokens that no other authenticator accepts; null for none.</summary>
     public ReviewWebhookOptions? TokenWebhook { get; init; }
 
+    /// <summary>Whether the tokens in kube-system's bootstrap secrets are accepted. Machines join with them.</summary>
+    public bool AllowsBootstrapTokens { get; init; } = true;
+
     /// <summary>Null if no proxy may name users.</summary>
     public RequestHeaderOptions? RequestHeaders { get; init; }
 

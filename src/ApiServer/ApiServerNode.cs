@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Security.Cryptography;
 using System.Text;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Pipeline;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -31,23 +32,24 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     private readonly HttpServer _server;
     private readonly IPAddress _address;
+    private readonly ServerKeys _keys;
     private ApiServerCore? _core;
     private CertificateRenewal? _renewal;
 
-    private ApiServerNode(ApiServerOptions options, CertificateFiles certificates)
+    private ApiServerNode(ApiServerOptions options, ILogger logger)
     {
         _address = options.AdvertisedAddress ?? ReachableBy(options.Listen.Address);
-        RotatingCertificate serving = ServingTls.Load(
-            certificates, "serving", [_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.ExtraNames);
+        _keys = new ServerKeys(options.KeyFiles, options.Certificates, logger);
+        (Func<SslStreamCertificateContext> serving, RootCertificates) =
+            _keys.LoadServing([_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.ExtraNames);
         _server = new HttpServer(new HttpServerOptions
         {
-            Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving.Context))],
+            Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving(), options))],
             IdleTimeout = IdleTimeout,
             StreamsPerConnectionMax = StreamsPerConnectionMax,
             ResponseHeaderEncoding = Encoding.UTF8,
             UnsentAnswers = options.UnsentAnswers,
         });
-        RootCertificates = certificates.Servers.Certificate.ExportCertificatePem();
         KubeconfigPath = Path.Combine(Path.GetFullPath(options.DataDirectory), "admin.kubeconfig");
     }
 
@@ -57,7 +59,13 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The CA certificates, in PEM form, by which clients verify the server.</summary>
     public string RootCertificates { get; }
 
-    /// <summary>For a cluster administrator.</summary>
+    /// <summary>The version of Kubernetes that is served, as /version has it.</summary>
+    public static string Version => ServedApi.Version;
+
+    /// <inheritdoc cref="ServerKeys.Issuer"/>
+    public CertificateFiles? Issuer => _keys.Issuer;
+
+    /// <summary>For a cluster administrator. Without an <see cref="Issuer"/> the file is not written.</summary>
     public string KubeconfigPath { get; }
 
     /// <summary>The served kinds; they can change while the server runs.</summary>
@@ -73,15 +81,15 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <exception cref="FormatException">The token file is invalid.</exception>
     public static async Task<ApiServerNode> StartAsync(ApiServerOptions options, IKeyValueStore store, ILogger logger)
     {
-        CertificateFiles certificates = options.Certificates;
-        var node = new ApiServerNode(options, certificates);
+        var node = new ApiServerNode(options, logger);
         try
         {
             node._core = await ApiServerCore.StartAsync(options, store, node._server, options.Time, logger);
             await node._server.StartAsync(node._core.Application, CancellationToken.None);
             await node._core.AnnounceAsync(node.EndPoint);
-            node._renewal = new CertificateRenewal(certificates, node.KubeconfigPath, node.Address, logger);
-            node._renewal.Start();
+            string? kubeconfig = node.Issuer is null ? null : node.KubeconfigPath;
+            node._renewal = options.Certificates is { } own ? new(own, kubeconfig, node.Address, logger) : null;
+            node._renewal?.Start();
             logger.ServingApi(node.Address);
             return node;
         }
@@ -100,6 +108,9 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <param name="groups">"system:authenticated" and a service account's groups are added.</param>
     public HttpMessageHandler CreateHandler(string user, params string[] groups) =>
         new InProcessHandler(_core!.Application, KnownUser.Of(user, groups));
+
+    /// <summary>The key that signs the tokens of service accounts; the caller owns it.</summary>
+    public AsymmetricAlgorithm LoadTokenKey() => _keys.LoadTokenKey();
 
     /// <summary>Includes a node of this process that has no port in metrics.k8s.io.</summary>
     /// <param name="summarize">Gives what the page /stats/summary of a node has.</param>
@@ -133,12 +144,14 @@ public sealed class ApiServerNode : IAsyncDisposable
         return new IPAddress(bytes);
     }
 
-    private static SslServerAuthenticationOptions Tls(SslStreamCertificateContext serving) => new()
+    private static SslServerAuthenticationOptions Tls(SslStreamCertificateContext serving, ApiServerOptions options) => new()
     {
+        EnabledSslProtocols = options.TlsVersions,
+        CipherSuitesPolicy = options.CipherSuites,
         ServerCertificateContext = serving,
         // Certificates are optional: clients without one are anonymous. They are verified for each request.
         ClientCertificateRequired = true,
         CertificateChainPolicy = ChainPolicies.Unverified(),
-        RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is null or X509Certificate2,
+        RemoteCertificateValidationCallback = static (_, presented, chain, _) => ClientTrust.Receive(presented, chain),
     };
 }

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Addresses;
 using Keelson.ApiServer.Audit;
@@ -30,10 +32,23 @@ public sealed record ApiServerOptions
     /// </summary>
     public bool TrustsUnknownNodes { get; init; }
 
-    /// <summary>Owned by the caller; must stay valid while the server runs.</summary>
-    public required CertificateFiles Certificates { get; init; }
+    /// <summary>The types of a node's addresses by which it is called, the preferred one first.</summary>
+    public IReadOnlyList<string> NodeAddressTypes { get; init; } = ["InternalIP"];
 
-    /// <summary>Where <c>admin.kubeconfig</c> is written.</summary>
+    /// <summary>
+    /// Owned by the caller; must stay valid while the server runs. Null if it has only <see cref="KeyFiles"/>.
+    /// </summary>
+    public required CertificateFiles? Certificates { get; init; }
+
+    public KeyFileOptions KeyFiles { get; init; } = new();
+
+    /// <summary>The versions of TLS that clients may use; by default those of the platform.</summary>
+    public SslProtocols TlsVersions { get; init; }
+
+    /// <summary>Null for those of the platform.</summary>
+    public CipherSuitesPolicy? CipherSuites { get; init; }
+
+    /// <summary>Where <c>admin.kubeconfig</c> is written, if the server has its own CAs for it.</summary>
     public required string DataDirectory { get; init; }
 
     /// <summary>Memory for the latest events; watches read older ones from the store.</summary>
@@ -69,6 +84,11 @@ public sealed record ApiServerOptions
 
     /// <summary>Issuers of tokens, webhooks and proxies; by default there are none.</summary>
     public AccessOptions Access { get; init; } = new();
+
+    public AdmissionOptions Admission { get; init; } = new();
+
+    /// <summary>/healthz and /readyz fail until this completes, so that clients wait for other components.</summary>
+    public Task Readiness { get; init; } = Task.CompletedTask;
 
     /// <summary>Null if no request is recorded.</summary>
     public AuditOptions? Audit { get; init; }

@@ -18,7 +18,7 @@ public sealed class CertificateFiles : IDisposable
 
     private const int TokenKeyBits = 2048;
 
-    private static readonly TimeSpan Validity = TimeSpan.FromDays(365);
+    internal static readonly TimeSpan Validity = TimeSpan.FromDays(365);
 
     /// <summary>Certificates that expire sooner are renewed.</summary>
     private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
@@ -92,23 +92,12 @@ public sealed class CertificateFiles : IDisposable
     /// <summary>The server's certificate, for its names and addresses.</summary>
     internal RotatingCertificate LoadServing(
         string file, IEnumerable<string> names, IEnumerable<IPAddress> addresses) =>
-        LoadServer(file, "CN=keelson-apiserver", names, addresses);
+        LoadServer(file, ServingTls.Subject, names, addresses);
 
     private RotatingCertificate LoadServer(
         string file, string subject, IEnumerable<string> names, IEnumerable<IPAddress> addresses)
     {
-        var builder = new SubjectAlternativeNameBuilder();
-        foreach (string name in names)
-        {
-            builder.AddDnsName(name);
-        }
-
-        foreach (IPAddress address in addresses)
-        {
-            builder.AddIpAddress(address);
-        }
-
-        X509Extension extension = builder.Build();
+        X509Extension extension = ServingTls.Encode(names, addresses);
         return Track(
             file,
             () => Servers.Sign(

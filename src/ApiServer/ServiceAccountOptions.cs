@@ -16,7 +16,7 @@ public sealed record ServiceAccountOptions
         init;
     }
 
-    /// <summary>Files with further RSA keys whose tokens are accepted: a former key, or the next one.</summary>
+    /// <summary>Files with further keys whose tokens are accepted: a former key, or the next one.</summary>
     public IReadOnlyList<string> KeyFiles { get; init; } = [];
 
     /// <summary>The advertised URL of the public keys; null for this server.</summary>

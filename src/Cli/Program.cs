@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Keelson.ApiServer;
 using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
@@ -41,6 +42,12 @@ internal static class Program
             return exitCode;
         }
 
+        bool isUpstream = Path.GetFileName(program) == KubeApiServerLine.ProgramName;
+        if (isUpstream || args is [ApiServerCommand.Name, ..])
+        {
+            return await RunApiServerAsync(args, isUpstream);
+        }
+
         int code = await RunAsync(args);
         while (StopSignals.TakeRestart() is { } reason)
         {
@@ -60,6 +67,7 @@ internal static class Program
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
             InstallCommand.Create(RunAsync).InGroup(HelpGroup.Cluster),
+            EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
             TokenCommand.Create().InGroup(HelpGroup.Machines),
             JoinCommand.Create(RunAsync).InGroup(HelpGroup.Machines),
             LeaveCommand.Create().InGroup(HelpGroup.Machines),
@@ -77,6 +85,31 @@ internal static class Program
         };
         root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
         return root;
+    }
+
+    /// <param name="isUpstream">Whether the program was started by kube-apiserver's name.</param>
+    private static async Task<int> RunApiServerAsync(string[] args, bool isUpstream)
+    {
+        if (isUpstream && Array.Exists(args, static word => word is "--version" or "--version=true"))
+        {
+            await Console.Out.WriteLineAsync($"Kubernetes {ApiServerNode.Version}");
+            return ExitCode.Success;
+        }
+
+        try
+        {
+            ParseResult result = CreateCommands()
+                .Parse(isUpstream ? KubeApiServerLine.Translate(args) : KubeApiServerLine.WithoutUnused(args));
+            // Without the help page, which would bury the error in the output of a test or a pod.
+            return result.Errors.Count == 0
+                ? await RunAsync(result)
+                : throw new FormatException(string.Join('\n', result.Errors.Select(static error => error.Message)));
+        }
+        catch (FormatException exception)
+        {
+            await Console.Error.WriteLineAsync(exception.Message);
+            return ExitCode.Usage;
+        }
     }
 
     private static async Task<int> RunAsync(string[] args)

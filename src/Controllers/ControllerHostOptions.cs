@@ -37,8 +37,8 @@ public sealed record ControllerHostOptions
     /// <summary>Who signs the certificates that users and nodes ask for; nobody by default.</summary>
     public SigningAuthorities Signers { get; init; } = new();
 
-    /// <summary>The API server's key for the tokens of service accounts; without it, secrets get none.</summary>
-    public RSA? TokenKey { get; init; }
+    /// <summary>The API server's RSA or ECDSA key for service account tokens; without it, secrets get none.</summary>
+    public AsymmetricAlgorithm? TokenKey { get; init; }
 
     /// <summary>How long a legacy service account token may go unused before it is invalidated.</summary>
     public TimeSpan UnusedTokenTtl { get; init; } = TimeSpan.FromDays(365);

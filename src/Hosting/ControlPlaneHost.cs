@@ -197,8 +197,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
         var url = new Uri(Server.Address);
         SaveMachineFile(url);
-        ControlPlaneComponents components =
-            _services.Push(new ControlPlaneComponents(Server, api.Certificates, _context));
+        ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _context));
         RuleComparison? rules = _options.HoldsElections
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.ClusterFlags, _context.Time))
             : null;

@@ -152,7 +152,7 @@ internal static class ResourceRules
     }
 
     /// <summary>Resources with a domain, such as devices. In quotas they have the prefix "requests.".</summary>
-    private static bool IsExtended(string name) =>
+    internal static bool IsExtended(string name) =>
         !IsNative(name) && !name.StartsWith("requests.", StringComparison.Ordinal)
         && Names.FaultsOfQualifiedName($"requests.{name}").Count == 0;
 

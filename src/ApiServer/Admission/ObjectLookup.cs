@@ -31,6 +31,15 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
         return await ReadAsync(request, ns, name);
     }
 
+    /// <summary>Finds a cluster-scoped object that has to exist.</summary>
+    public async ValueTask<ApiResult<T>> GetAsync(AdmissionRequest request, string name)
+    {
+        ApiResult<Found<T>> found = await FindAsync(request, "", name);
+        return !found.IsOK ? found.Error
+            : found.Value.Value is { } value ? value
+            : StatusErrors.NotFound(T.Definition, name);
+    }
+
     /// <summary>Asks the store, for decisions that a retry cannot take back.</summary>
     public async ValueTask<ApiResult<Found<T>>> ReadAsync(AdmissionRequest request, string ns, string name)
     {

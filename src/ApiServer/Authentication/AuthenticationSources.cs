@@ -1,13 +1,13 @@
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication.Oidc;
-using Keelson.Rpc.Certificates;
+using Keelson.ApiServer.Transport.Certificates;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>The issuers, webhooks and proxies that an operator has added. Each is null if there is none.</summary>
 /// <exception cref="FormatException">A configuration is invalid.</exception>
-internal sealed class AuthenticationSources(AccessOptions options, Authority users, TimeProvider time, ILogger logger)
+internal sealed class AuthenticationSources(AccessOptions options, ClientTrust users, TimeProvider time, ILogger logger)
 {
     public OidcAuthenticator? Issuers { get; } =
         options is { AuthenticationFile: null, Oidc: null } ? null : new(options, time, logger);

@@ -15,16 +15,13 @@ namespace Keelson.ApiServer.Authentication;
 /// pkg/controlplane/controller/clusterauthenticationtrust).
 /// </summary>
 /// <param name="writer">Writes the ConfigMap.</param>
-internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, CertificateFiles certificates)
+internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds, ServerKeys keys)
 {
     private const string SystemNamespace = "kube-system";
     private const string Name = "extension-apiserver-authentication";
 
     /// <summary>Upstream's interval.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
-
-    private readonly string _clients = certificates.Clients.Certificate.ExportCertificatePem();
-    private readonly string _proxies = certificates.FrontProxies.Certificate.ExportCertificatePem();
 
     /// <summary>Authenticating proxies in front of this server; null if there are none.</summary>
     public RequestHeaders? OtherProxies { get; init; }
@@ -59,13 +56,17 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     private ConfigMap Add(ConfigMap map)
     {
         Dictionary<string, string> data = map.Data ??= [];
-        AddCA(data, "client-ca-file", _clients);
-        AddCA(data, "requestheader-client-ca-file", _proxies);
-        AddName(data, "requestheader-allowed-names", CertificateFiles.FrontProxyName);
-        AddName(data, "requestheader-username-headers", FrontProxy.UserHeader);
-        AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);
-        AddName(data, "requestheader-group-headers", FrontProxy.GroupHeader);
-        AddName(data, "requestheader-extra-headers-prefix", FrontProxy.ExtraPrefix);
+        AddAll(data, "client-ca-file", keys.Users.Pems, AddCA);
+        if (keys.FrontProxyCA is { } own)
+        {
+            AddCA(data, "requestheader-client-ca-file", own.Certificate.ExportCertificatePem());
+            AddName(data, "requestheader-allowed-names", CertificateFiles.FrontProxyName);
+            AddName(data, "requestheader-username-headers", FrontProxy.UserHeader);
+            AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);
+            AddName(data, "requestheader-group-headers", FrontProxy.GroupHeader);
+            AddName(data, "requestheader-extra-headers-prefix", FrontProxy.ExtraPrefix);
+        }
+
         if (OtherProxies is { Options: var other })
         {
             AddAll(data, "requestheader-client-ca-file", OtherProxies.CABundle, AddCA);

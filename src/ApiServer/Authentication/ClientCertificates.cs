@@ -3,15 +3,16 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>
-/// Identifies users by certificates that the client CA signed for client authentication. The result is cached
+/// Identifies users by certificates that a client CA signed for client authentication. The result is cached
 /// with the certificate, which lasts as long as the connection.
 /// </summary>
-internal sealed class ClientCertificates(Authority ca, TimeProvider time)
+internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time)
 {
     /// <summary>
     /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
@@ -31,7 +32,7 @@ internal sealed class ClientCertificates(Authority ca, TimeProvider time)
     {
         try
         {
-            return ca.HasSigned(certificate, Authority.ClientAuthentication, time.GetUtcNow())
+            return trust.Accepts(certificate, time.GetUtcNow())
                 ? new Verification(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
                 : Verification.Rejected;
         }

@@ -1,10 +1,10 @@
 using System.Formats.Asn1;
-using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Rpc.Certificates;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -17,9 +17,9 @@ namespace Keelson.ApiServer.Authentication;
 /// </summary>
 internal sealed class RequestHeaders
 {
-    private readonly Authority _users;
+    private readonly ClientTrust _users;
     private readonly TimeProvider _time;
-    private readonly CertificateFile<X509Certificate2Collection> _caBundle;
+    private readonly ClientTrust _proxies;
 
     /// <summary>For each verified proxy certificate, until when the result holds.</summary>
     private readonly ConditionalWeakTable<X509Certificate2, StrongBox<DateTimeOffset>> _known = [];
@@ -28,23 +28,23 @@ internal sealed class RequestHeaders
     /// <param name="users">The client CA, which signs user certificates with any name that an approver accepts.</param>
     /// <param name="logger">Logs changes of the file.</param>
     /// <exception cref="IOException">The file has no CAs, or has the client CA.</exception>
-    public RequestHeaders(RequestHeaderOptions options, Authority users, TimeProvider time, ILogger logger)
+    public RequestHeaders(RequestHeaderOptions options, ClientTrust users, TimeProvider time, ILogger logger)
     {
         (Options, _users, _time) = (options, users, time);
-        _caBundle = new([options.ClientCaFile], Read, (path, error) =>
+        var file = new CertificateFile<X509Certificate2Collection>([options.ClientCaFile], Read, (path, error) =>
         {
             if (error is not null)
             {
                 logger.AccessFileRefused(path, error);
             }
         });
+        _proxies = new ClientTrust(() => file.Current);
     }
 
     public RequestHeaderOptions Options { get; }
 
     /// <summary>As the file has them now, each in PEM form.</summary>
-    public IEnumerable<string> CABundle =>
-        _caBundle.Current.Select(static certificate => certificate.ExportCertificatePem());
+    public IEnumerable<string> CABundle => _proxies.Pems;
 
     /// <summary>
     /// Null if the client is no proxy, or names nobody. The headers are removed whoever sent them: aggregated servers
@@ -91,7 +91,7 @@ internal sealed class RequestHeaders
     private X509Certificate2Collection Read(IReadOnlyList<byte[]> files)
     {
         X509Certificate2Collection all = CertificatePem.ReadAuthorities(files);
-        return all.Any(certificate => certificate.GetPublicKeyString() == _users.Certificate.GetPublicKeyString())
+        return _users.Authorities.Any(user => all.Any(proxy => proxy.GetPublicKeyString() == user.GetPublicKeyString()))
             ? throw new CryptographicException(
                 "it contains the users' CA, so any user could impersonate others: use a separate CA for proxies")
             : all;
@@ -99,15 +99,10 @@ internal sealed class RequestHeaders
 
     private StrongBox<DateTimeOffset> Verify(X509Certificate2 certificate)
     {
-        var trust = new CertificateTrust(_caBundle.Current);
-        using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };
-        chain.ChainPolicy.VerificationTime = _time.GetUtcNow().LocalDateTime;
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(Authority.ClientAuthentication));
         try
         {
             bool isProxy = Options.AllowedNames.Contains(CertificateSubject.Read(certificate.SubjectName.RawData).Name)
-                && chain.Build(certificate)
-                && (trust.FindFault(certificate, chain, SslPolicyErrors.None) ?? KeyStrength.FindFault(chain)) is null;
+                && _proxies.Accepts(certificate, _time.GetUtcNow());
             return new(isProxy ? new DateTimeOffset(certificate.NotAfter) : default);
         }
         catch (AsnContentException)

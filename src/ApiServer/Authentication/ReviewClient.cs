@@ -25,8 +25,6 @@ internal sealed class ReviewClient(
     /// <summary>Upstream's number of attempts; the retry delays are upstream's too.</summary>
     private const int TriesMax = 5;
 
-    /// <summary>As upstream (apiserver, pkg/server/options: DefaultAuthWebhookRetryBackoff).</summary>
-    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
     private readonly HttpMessageHandler _handler = WebhookHandler.WithRetries(webhook.Handler, time);
@@ -39,20 +37,32 @@ internal sealed class ReviewClient(
     /// <summary>For all attempts together.</summary>
     public TimeSpan Timeout { get; init; } = TimeoutMax;
 
+    /// <summary>By default as upstream (apiserver, pkg/server/options: DefaultAuthWebhookRetryBackoff).</summary>
+    public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The answered review, or why there is none.</summary>
     /// <param name="review">JSON, in version v1.</param>
-    public async Task<(ApiDocument? Response, string Error)> PostAsync(
-        KindDescription kind, byte[] review, CancellationToken cancellation)
+    public Task<(ApiDocument? Response, string Error)> PostAsync(
+        KindDescription kind, byte[] review, CancellationToken cancellation) => PostAsync(
+            kind.Name,
+            version == "v1" ? review : ToBeta(kind, review),
+            body => ObjectJson.Read(kind, body),
+            cancellation);
+
+    /// <summary>The same for a kind that the server does not serve.</summary>
+    public async Task<(T? Response, string Error)> PostAsync<T>(
+        string kind, byte[] review, Func<byte[], T> decode, CancellationToken cancellation)
+        where T : class
     {
         using var deadline = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
-        WebhookReply reply = await SendWithRetriesAsync(version == "v1" ? review : ToBeta(kind, review), linked.Token);
+        WebhookReply reply = await SendWithRetriesAsync(review, linked.Token);
         cancellation.ThrowIfCancellationRequested();
-        (ApiDocument? response, string error) = reply.Body is null ? (null, reply.Error) : Read(kind, reply.Body);
+        (T? response, string error) = reply.Body is null ? (null, reply.Error) : Read(kind, reply.Body, decode);
         if (response is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
         {
             Volatile.Write(ref _reportedAt, time.GetTimestamp());
-            logger.ReviewFailed(kind.Name, _displayUrl, error);
+            logger.ReviewFailed(kind, _displayUrl, error);
         }
 
         return (response, error);
@@ -71,14 +81,15 @@ internal sealed class ReviewClient(
         return JsonBytes.Of(document.WriteTo);
     }
 
-    private static (ApiDocument? Response, string Error) Read(KindDescription kind, byte[] body)
+    private static (T? Response, string Error) Read<T>(string kind, byte[] body, Func<byte[], T> decode)
+        where T : class
     {
-        string error = $"the webhook's response is not a {kind.Name}";
+        string error = $"the webhook's response is not a {kind}";
         try
         {
             return DocumentNode.Parse(body) is DocumentObject response
-                && (response.Find("kind") is not DocumentScalar named || named.Is(kind.Name) || named.Is(""))
-                ? (ObjectJson.Read(kind, body), "")
+                && (response.Find("kind") is not DocumentScalar named || named.Is(kind) || named.Is(""))
+                ? (decode(body), "")
                 : (null, error);
         }
         catch (ObjectFormatException)

@@ -31,6 +31,9 @@ internal sealed class NodeClient : IDisposable
     /// <summary>Any certificate is accepted from a node that has named none.</summary>
     public bool TrustsUnknown { get; init; }
 
+    /// <summary>The types of addresses by which agents are called, the preferred one first.</summary>
+    public IReadOnlyList<string> AddressTypes { get; init; } = ["InternalIP"];
+
     /// <summary>In-process nodes that have no port but still report their usage, by name.</summary>
     public ConcurrentDictionary<string, Func<byte[]>> Summaries { get; } = new(StringComparer.Ordinal);
 
@@ -76,11 +79,11 @@ internal sealed class NodeClient : IDisposable
 
     /// <summary>Null if the node has no agent that can be reached.</summary>
     public Backend? AgentOf(Node node, string path) =>
-        AddressOf(node) is { } address
+        HostOf(node) is { } host
         && node.Status.DaemonEndpoints.KubeletEndpoint.Port is > 0 and <= IPEndPoint.MaxPort and var port
             ? new Backend(
                 _agents,
-                new Uri($"https://{new IPEndPoint(address, port)}{path}"),
+                new Uri($"https://{host}:{port}{path}"),
                 // A node whose certificate no shared CA has signed is identified by its fingerprint.
                 NodeFingerprint.Of(node)?.HostName)
             : null;
@@ -134,6 +137,17 @@ internal sealed class NodeClient : IDisposable
         }
     }
 
+    /// <summary>The host for a URL; null if the node has no usable address of the wanted types.</summary>
+    private string? HostOf(Node node)
+    {
+        NodeAddress? chosen = AddressTypes.Select(type => node.Status.Addresses?.Find(address => address.Type == type))
+            .FirstOrDefault(static address => address is not null);
+        return IPText.TryParse(chosen?.Address, out IPAddress? ip) ? new UriBuilder { Host = $"{ip}" }.Host
+            : chosen is { Type: not ("InternalIP" or "ExternalIP") }
+                && Uri.CheckHostName(chosen.Address) == UriHostNameType.Dns ? chosen.Address
+            : null;
+    }
+
     /// <exception cref="AuthenticationException">Instead of false, which would not say what to do.</exception>
     private bool Check(object stream, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
@@ -143,7 +157,7 @@ internal sealed class NodeClient : IDisposable
             return true;
         }
 
-        if (Uri.CheckHostName(name) == UriHostNameType.Dns)
+        if (NodeFingerprint.IsHostName(name))
         {
             throw new AuthenticationException(
                 "the node's certificate does not match the fingerprint in its Node object");

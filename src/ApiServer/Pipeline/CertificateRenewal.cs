@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
@@ -8,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Pipeline;
 
 /// <summary>Renews the certificates of a server that runs for years, and the administrator's kubeconfig.</summary>
-internal sealed class CertificateRenewal(CertificateFiles files, string kubeconfig, string server, ILogger logger)
+/// <param name="kubeconfig">Null for none.</param>
+internal sealed class CertificateRenewal(CertificateFiles files, string? kubeconfig, string server, ILogger logger)
     : IAsyncDisposable
 {
     /// <summary>Short enough to catch up soon after the clock was set or the machine was suspended.</summary>
@@ -48,8 +48,7 @@ internal sealed class CertificateRenewal(CertificateFiles files, string kubeconf
     /// <summary>Only for a new certificate: people change the file, for example to choose a namespace.</summary>
     private void WriteKubeconfig()
     {
-        X509Certificate2 admin = files.LoadAdmin();
-        if (admin.SerialNumber != _written)
+        if (kubeconfig is not null && files.LoadAdmin() is var admin && admin.SerialNumber != _written)
         {
             KubeconfigWriter.Write(kubeconfig, server, files.Servers.Certificate, admin);
             _written = admin.SerialNumber;

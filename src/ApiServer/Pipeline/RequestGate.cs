@@ -15,7 +15,12 @@ internal sealed class RequestGate(IStoreSpace? space)
     private static readonly StatusError Stalled =
         StatusErrors.Unavailable("this master's disk is full, so it cannot follow the other masters");
 
+    private static readonly StatusError Unready = StatusErrors.Unavailable("other components are still starting");
+
     private volatile bool _isInitialized;
+
+    /// <inheritdoc cref="ApiServerOptions.Readiness"/>
+    public Task Readiness { get; init; } = Task.CompletedTask;
 
     public bool IsOpen => Error is null;
 
@@ -29,7 +34,7 @@ internal sealed class RequestGate(IStoreSpace? space)
     {
         if (Error is not { } error || info.Path is "/livez" or "/version" or Metrics.ServerMetrics.Path)
         {
-            return null;
+            return !Readiness.IsCompleted && info.Path is "/healthz" or "/readyz" ? Unready : null;
         }
 
         // Behind a Service or a load balancer, only a new connection reaches another server.

@@ -45,6 +45,9 @@ internal static class StatusErrors
 
     public static StatusError BadRequest(string message) => new(400, "BadRequest", message);
 
+    /// <summary>What kube-apiserver makes of a plugin's error that has no status of its own.</summary>
+    public static StatusError Unclassified(string message) => new(500, "", message);
+
     public static StatusError NotFound(KindDescription kind, string name) =>
         Of(kind, name, 404, "NotFound", "not found");
 

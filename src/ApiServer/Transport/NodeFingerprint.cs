@@ -21,9 +21,15 @@ internal sealed class NodeFingerprint
     /// <summary>Null if the node names none. What is no hash matches no certificate.</summary>
     public static NodeFingerprint? Of(Node node) =>
         node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation) is not { Length: > 0 } text ? null
-        : text.Split('.', 2) is [{ Length: LabelLength } first, { Length: LabelLength } second]
-            && first.Concat(second).All(char.IsAsciiHexDigitLower)
-            // Digits alone can be an IPv4 address in octal.
-            && text.Any(char.IsAsciiLetter) ? new NodeFingerprint(text)
+        : IsHash(text) ? new NodeFingerprint(text)
         : Unmatched;
+
+    /// <summary>Whether a connection's host name stands for a fingerprint, and is not the node's own.</summary>
+    public static bool IsHostName(string name) => IsHash(name) || name == Unmatched.HostName;
+
+    private static bool IsHash(string text) =>
+        text.Split('.', 2) is [{ Length: LabelLength } first, { Length: LabelLength } second]
+        && first.Concat(second).All(char.IsAsciiHexDigitLower)
+        // Digits alone can be an IPv4 address in octal.
+        && text.Any(char.IsAsciiLetter);
 }

@@ -2,8 +2,11 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
+using Keelson.Cli.Flags;
 using Keelson.Cli.Output;
+using Keelson.Client;
 using Keelson.Etcd;
+using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Commands;
@@ -11,9 +14,11 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson apiserver</c>: the API server alone, over a remote store.</summary>
 internal static class ApiServerCommand
 {
+    public const string Name = "apiserver";
+
     public static Command Create()
     {
-        var command = new Command("apiserver", "Run the API server on an external etcd or Keelson store");
+        var command = new Command(Name, "Run the API server on an external etcd or Keelson store");
         ApiServerFlags.AddTo(command);
         command.SetAction((flags, _) => RunAsync(flags));
         return command;
@@ -25,12 +30,20 @@ internal static class ApiServerCommand
         CancellationToken stop = process.Signals.Token;
         try
         {
-            using var certificates = new CertificateFiles(ApiServerFlags.ReadDirectory(flags), TimeProvider.System);
+            using CertificateFiles? certificates = ApiServerFlags.OpenCertificates(flags);
+            ControlPlaneOptions? parts = ComponentFlags.Read(flags, ApiServerFlags.ReadDirectory(flags));
+            var ready = new TaskCompletionSource();
+            ApiServerOptions options =
+                ApiServerFlags.ReadOptions(flags, certificates, parts) with { Readiness = ready.Task };
+            LazyRoots.Use(options, ApiServerFlags.Store.ReadServers(flags));
             using var external = new ExternalStore(ApiServerFlags.Store.Read(flags), process.Context);
             IKeyValueStore store = await external.ConnectAsync(stop);
             // An unresponsive store must not delay the exit.
-            await using ApiServerNode server = await ApiServerNode
-                .StartAsync(ApiServerFlags.ReadOptions(flags, certificates), store, process.Logger).WaitAsync(stop);
+            await using ApiServerNode server =
+                await ApiServerNode.StartAsync(options, store, process.Logger).WaitAsync(stop);
+            await using ControlPlaneComponents? components = parts is null ? null : new(server, process.Context);
+            await (components?.StartAsync(parts!, runtime: null, hasRunBefore: false) ?? Task.CompletedTask);
+            ready.SetResult();
             await PrintReadyAsync(server, flags);
             process.NotifyReady();
             await process.Signals.Received;
@@ -41,7 +54,7 @@ internal static class ApiServerCommand
             return ExitCode.Success;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
-            or CryptographicException)
+            or CryptographicException or ApiException)
         {
             await Console.Error.WriteLineAsync(
                 StartFailure.Describe(exception, "--bind-address and --secure-port choose another address"));
@@ -50,7 +63,7 @@ internal static class ApiServerCommand
     }
 
     private static Task PrintReadyAsync(ApiServerNode server, ParseResult flags) => Console.Out.WriteLineAsync(
-        $"""
+        server.Issuer is null ? $"ready\n  API server  {server.Address}" : $"""
         ready
           API server  {server.Address}
           store       {ApiServerFlags.Store.ReadServers(flags)}

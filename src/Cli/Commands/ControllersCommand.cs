@@ -41,7 +41,7 @@ internal static class ControllersCommand
         signing.AddTo(command);
         command.SetAction((flags, _) => ClusterRunner.RunAsync("Controllers", options, flags, async (session, stop) =>
         {
-            using RSA? tokenKey = signing.ReadTokenKey(flags);
+            using AsymmetricAlgorithm? tokenKey = signing.ReadTokenKey(flags);
             var controllers = new ControllerHostOptions
             {
                 ClientOf = _ => session.Client,

@@ -15,7 +15,6 @@ namespace Keelson.Cli.Commands;
 internal static class UpFlags
 {
     private const int SimulatedNodes = 3;
-    private const int SimulatedNodesMax = 5000;
 
     private static readonly Option<BalancerAddresses?> Balancers = BalancerRangeFlag.Create(
         $"With a container runtime, defaults to {BalancerRangeFlag.ForOneMachine}, which only nodes and pods can "
@@ -46,7 +45,7 @@ internal static class UpFlags
     {
         Description = "Number of simulated nodes, whose pods run no containers. A runtime makes the default 0.",
         DefaultValueFactory = static result => result.GetValue(Runtime) is { Length: > 0 } ? 0 : SimulatedNodes,
-    }.Between(0, SimulatedNodesMax, $"0 to {SimulatedNodesMax}");
+    }.Between(0, ComponentFlags.SimulatedNodesMax, $"0 to {ComponentFlags.SimulatedNodesMax}");
 
     private static readonly Option<bool> WithoutControllers =
         Define.Flag<bool>("--disable-controllers", "Do not run the controllers.").Shared(FlagSharing.Masters);

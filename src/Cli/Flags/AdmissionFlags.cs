@@ -1,15 +1,66 @@
 using System.CommandLine;
+using Keelson.ApiServer;
+using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
-/// <summary>The admission that can be turned off, under kube-apiserver's names.</summary>
+/// <summary>Admission plugins and their settings, under kube-apiserver's names.</summary>
 internal static class AdmissionFlags
 {
-    public static Option<string?> Disabled { get; } = Define.Flag<string?>(
-        "--disable-admission-plugins", "Admission plugin to disable, for clusters without a node controller.")
-        .AcceptOnlyFromAmong("TaintNodesByCondition")
+    private static readonly Option<string[]> Enabled = Plugins(
+        "--enable-admission-plugins",
+        $"Admission plugins to add: {string.Join(", ", AdmissionOptions.OptionalPlugins)}.");
+
+    private static readonly Option<string[]> Disabled = Plugins(
+        "--disable-admission-plugins",
+        $"Admission plugins to turn off: {string.Join(", ", AdmissionOptions.DefaultPlugins)}.");
+
+    private static readonly Option<string?> File = Define.Flag<string?>(
+        "--admission-control-config-file", "AdmissionConfiguration file with the settings of plugins.")
+        .Shared(FlagSharing.ComparedFile);
+
+    private static readonly Option<bool> Privileged = Define.Flag<bool>(
+        "--allow-privileged", "Allow privileged containers.")
+        .WithDefault(true)
         .Shared(FlagSharing.ComparedValue);
 
-    public static bool TaintsNewNodes(ParseResult flags) => flags.GetValue(Disabled) is null;
+    private static readonly Option<long> NotReady = Toleration("--default-not-ready-toleration-seconds", "not ready");
+
+    private static readonly Option<long> Unreachable =
+        Toleration("--default-unreachable-toleration-seconds", "unreachable");
+
+    public static void AddTo(Command command)
+    {
+        command.AddFlags(HelpGroup.Admission, Enabled, Disabled, File, Privileged, NotReady, Unreachable);
+        command.Validators.Add(static flags =>
+        {
+            if (flags.GetResult(Enabled).ReadList().Intersect(flags.GetResult(Disabled).ReadList()).FirstOrDefault()
+                is { } both)
+            {
+                flags.AddError($"{both} is in both {Enabled.Name} and {Disabled.Name}: remove it from one");
+            }
+        });
+    }
+
+    public static AdmissionOptions Read(ParseResult flags) => new()
+    {
+        Enabled = flags.ReadList(Enabled),
+        Disabled = flags.ReadList(Disabled),
+        ConfigurationFile = flags.GetValue(File),
+        AllowsPrivileged = flags.GetValue(Privileged),
+        NotReadySeconds = flags.GetValue(NotReady),
+        UnreachableSeconds = flags.GetValue(Unreachable),
+        ReadUsers = WebhookKubeconfig.ReadUsers,
+    };
+
+    private static Option<string[]> Plugins(string name, string description) => Define.Flag<string[]>(name, description)
+        .Checking(static plugin => AdmissionOptions.IsPlugin(plugin) ? null : "no such plugin; --help lists them")
+        .Shared(FlagSharing.ComparedValue);
+
+    private static Option<long> Toleration(string name, string state) => Define.Flag<long>(
+        name, $"How long pods stay on a node that is {state}, unless they say otherwise.")
+        .WithDefault(AdmissionOptions.DefaultTolerationSeconds)
+        .Between(0, int.MaxValue, "a number of seconds")
+        .Shared(FlagSharing.ComparedValue);
 }

@@ -23,7 +23,8 @@ internal static class ApiFlags
         FlowFlags.AddTo(command);
         RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
-        command.AddFlags(HelpGroup.Api, AdmissionFlags.Disabled, ApiAddressFlags.InsecureNodes);
+        AdmissionFlags.AddTo(command);
+        command.AddFlags(HelpGroup.Api, ApiAddressFlags.InsecureNodes);
         EncryptionFlags.AddTo(command);
     }
 
@@ -33,6 +34,6 @@ internal static class ApiFlags
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         Encryption = EncryptionFlags.Read(flags),
-        TaintsNewNodes = options.TaintsNewNodes && AdmissionFlags.TaintsNewNodes(flags),
+        Admission = AdmissionFlags.Read(flags),
     }).WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags).WithRetention(flags);
 }

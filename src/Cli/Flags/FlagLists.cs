@@ -8,6 +8,25 @@ internal static class FlagLists
 {
     public static string[] ReadList(this ParseResult flags, Option<string[]> option) => Split(flags.GetValue(option));
 
+    public static string[] ReadList(this OptionResult? given) =>
+        Split(given?.Tokens.Select(static token => token.Value));
+
+    /// <param name="findFault">Says what is wrong with an item; null if nothing is.</param>
+    public static Option<string[]> Checking(this Option<string[]> option, Func<string, string?> findFault)
+    {
+        option.Validators.Add(result =>
+        {
+            foreach (string item in result.ReadList())
+            {
+                if (findFault(item) is { } fault)
+                {
+                    result.AddError($"{option.Name} {item}: {fault}");
+                }
+            }
+        });
+        return option;
+    }
+
     public static string[] Split(IEnumerable<string>? lists) => string.Join(',', lists ?? [])
         .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 

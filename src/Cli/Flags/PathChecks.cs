@@ -14,6 +14,8 @@ internal static class PathChecks
     private static readonly Dictionary<string, Func<string, string?>> Rules = new()
     {
         ["--data-dir"] = ValidateDirectory,
+        ["--cert-dir"] = ValidateDirectory,
+        ["--assets-dir"] = ValidateDirectory,
         ["--root-dir"] = ValidateDirectory,
         ["--pod-logs-dir"] = ValidateDirectory,
         ["--cni-conf-dir"] = ValidateDirectory,
@@ -49,6 +51,13 @@ internal static class PathChecks
         ["--cluster-signing-legacy-unknown-key-file"] = ValidateFile,
         ["--tls-cert-file"] = ValidateFile,
         ["--tls-private-key-file"] = ValidateFile,
+        ["--admission-control-config-file"] = ValidateFile,
+        ["--service-account-signing-key-file"] = ValidateFile,
+        ["--kubelet-certificate-authority"] = ValidateFile,
+        ["--kubelet-client-certificate"] = ValidateFile,
+        ["--kubelet-client-key"] = ValidateFile,
+        ["--proxy-client-cert-file"] = ValidateFile,
+        ["--proxy-client-key-file"] = ValidateFile,
         ["--etcd-cafile"] = ValidateFile,
         ["--etcd-certfile"] = ValidateFile,
         ["--etcd-keyfile"] = ValidateFile,

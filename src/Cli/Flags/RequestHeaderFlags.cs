@@ -38,7 +38,7 @@ internal static class RequestHeaderFlags
     public static string? Validate(CommandResult flags) =>
         flags.FindGiven(All) is not null && Array.Find<Option>(
             [CAFile, Names, Users],
-            option => FlagLists.Split(flags.GetResult(option)?.Tokens.Select(static token => token.Value)) is [])
+            option => flags.GetResult(option).ReadList() is [])
             is { } missing
             ? $"an authenticating proxy needs {missing.Name} too"
             : null;

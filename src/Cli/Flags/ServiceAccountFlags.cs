@@ -21,7 +21,7 @@ internal static class ServiceAccountFlags
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string[]> KeyFiles = Define.Flag<string[]>(
-        "--service-account-key-file", "Extra RSA keys for verifying tokens. Can be repeated.")
+        "--service-account-key-file", "Extra keys or certificates for verifying tokens. Can be repeated.")
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string> Keys = Define.Flag<string>(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.ApiServer;
 using Keelson.Base.Codec;
 using Keelson.Cli.Help;
 using Keelson.Controllers.Certificates;
@@ -21,7 +22,7 @@ internal sealed class SigningFlags
 
     private readonly Option<string?> _tokenKey = Define.Flag<string?>(
         "--service-account-private-key-file",
-        "The API server's RSA key, for signing the tokens in service account Secrets.");
+        "The API server's key, for signing the tokens in service account Secrets.");
 
     private readonly Option<string> _unused = Period(
         "--legacy-service-account-token-clean-up-period",
@@ -52,27 +53,22 @@ internal sealed class SigningFlags
     }
 
     /// <exception cref="FormatException">The file has no such key.</exception>
-    public RSA? ReadTokenKey(ParseResult flags)
+    public AsymmetricAlgorithm? ReadTokenKey(ParseResult flags)
     {
         if (flags.GetValue(_tokenKey) is not { } file)
         {
             return null;
         }
 
-        var key = RSA.Create();
         try
         {
-            key.ImportFromPem(File.ReadAllText(file));
-            // A public key is imported too, and would fail at the first token.
-            key.SignData([], HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-            return key;
+            return TokenKeys.ReadPrivate(file);
         }
-        catch (Exception exception) when (exception is ArgumentException or CryptographicException)
+        catch (FormatException exception)
         {
-            key.Dispose();
             throw new FormatException(
-                $"{_tokenKey.Name} takes a private RSA key in PEM form, and {file} has none: name the API server's, "
-                + "pki/service-accounts.key in its data directory",
+                $"{_tokenKey.Name} takes a private RSA or ECDSA key in PEM form, and {file} has none: name the API "
+                + "server's, pki/service-accounts.key in its data directory",
                 exception);
         }
     }

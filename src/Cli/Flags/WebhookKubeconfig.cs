@@ -1,3 +1,4 @@
+using Keelson.ApiServer;
 using Keelson.Client.Connections;
 
 namespace Keelson.Cli.Flags;
@@ -10,5 +11,41 @@ internal static class WebhookKubeconfig
     {
         ServerAccess access = ConfigurationFiles.ReadWebhook(path);
         return (access.Server, ServerConnector.PrepareHandlers(access, TimeProvider.System)(access));
+    }
+
+    /// <summary>
+    /// The users for admission webhooks, by their names. The current context's stands in for a missing "*" (apiserver,
+    /// pkg/util/webhook/authentication.go).
+    /// </summary>
+    public static IReadOnlyDictionary<string, WebhookUser> ReadUsers(string path)
+    {
+        ConfigNode root = ConfigNode.Parse(TextFile.Read(path));
+        string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        Dictionary<string, WebhookUser> users = [];
+        foreach (ConfigNode entry in root["users"].Items)
+        {
+            users[entry["name"].Text] = ReadUser(new($"user \"{entry["name"].Text}\"", entry["user"], folder));
+        }
+
+        string? current = root["contexts"].Items.Where(entry => entry["name"].Text == root["current-context"].Text)
+            .Select(static entry => entry["context"]["user"].Text).FirstOrDefault();
+        if (current is not null && users.TryGetValue(current, out WebhookUser? fallback))
+        {
+            users.TryAdd("*", fallback);
+        }
+
+        return users;
+    }
+
+    private static WebhookUser ReadUser(ConfigEntry user)
+    {
+        // Each webhook has its own address; only the scheme matters here.
+        ServerAccess access = user["exec"].IsMissing
+            ? UserEntry.AddTo(new ServerAccess { Server = new Uri("https://webhook.invalid") }, user, user)
+            : throw user.Error("exec is not supported for admission webhooks: use a certificate or a token");
+        IUserCredentials credentials = ServerConnector.CredentialsOf(access, TimeProvider.System);
+        return new WebhookUser(
+            new TlsIdentity("", access.Certificate.Text, access.Key.Text).CreateOptions().ClientCertificateContext,
+            inner => new CredentialHandler(credentials, new AccessHeaders(access, inner)));
     }
 }

@@ -8,6 +8,7 @@ internal enum HelpGroup
     Machines,
     Components,
     Api,
+    Admission,
     Node,
     KubeletApi,
     Network,

@@ -41,7 +41,7 @@ internal static class ServerConnector
     }
 
     /// <summary>A plugin runs only for a user who has nothing else (client-go, plugin/pkg/client/auth/exec).</summary>
-    private static IUserCredentials CredentialsOf(ServerAccess access, TimeProvider time) => access switch
+    public static IUserCredentials CredentialsOf(ServerAccess access, TimeProvider time) => access switch
     {
         { Plugin: { } plugin, HasOwnCredentials: false } => new PluginCredentials(plugin, time),
         { TokenFile.Length: > 0 } => new RotatingToken(access.TokenFile, time, fallback: access.Token),

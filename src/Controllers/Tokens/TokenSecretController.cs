@@ -5,7 +5,8 @@ using Keelson.Controllers.Plans;
 namespace Keelson.Controllers.Tokens;
 
 /// <summary>Reconciles secrets by <see cref="TokenSecretPlan"/>. Without a key it leaves them to others.</summary>
-internal sealed class TokenSecretController(Watches watches, RSA? signer, string rootCertificates) : IController
+internal sealed class TokenSecretController(Watches watches, AsymmetricAlgorithm? signer, string rootCertificates)
+    : IController
 {
     private readonly TokenSecretCaches _caches = new(watches);
 

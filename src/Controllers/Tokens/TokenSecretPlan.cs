@@ -16,7 +16,7 @@ namespace Keelson.Controllers.Tokens;
 /// </summary>
 /// <param name="key">Signs the tokens. The API server has the same.</param>
 /// <param name="rootCertificates">In PEM form; may be empty.</param>
-internal sealed class TokenSecretPlan(RSA key, string rootCertificates)
+internal sealed class TokenSecretPlan(AsymmetricAlgorithm key, string rootCertificates)
 {
     private const string NameAnnotation = "kubernetes.io/service-account.name";
     private const string UidAnnotation = "kubernetes.io/service-account.uid";
@@ -82,7 +82,10 @@ internal sealed class TokenSecretPlan(RSA key, string rootCertificates)
     private string Sign(Secret secret, ServiceAccount account)
     {
         string keyId = Base64Url.EncodeToString(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
-        string content = Encode(new JsonObject { ["alg"] = "RS256", ["kid"] = keyId }) + "." + Encode(new JsonObject
+        int hashBits = key is RSA ? 256 : Math.Min(key.KeySize, 512);
+        var hash = new HashAlgorithmName($"SHA{hashBits}");
+        var header = new JsonObject { ["alg"] = $"{(key is RSA ? "RS" : "ES")}{hashBits}", ["kid"] = keyId };
+        string content = Encode(header) + "." + Encode(new JsonObject
         {
             ["iss"] = TokenSecrets.Issuer,
             [TokenSecrets.NamespaceClaim] = account.Metadata.Namespace,
@@ -91,8 +94,9 @@ internal sealed class TokenSecretPlan(RSA key, string rootCertificates)
             [TokenSecrets.UidClaim] = account.Metadata.Uid,
             ["sub"] = $"system:serviceaccount:{account.Metadata.Namespace}:{account.Metadata.Name}",
         });
-        byte[] signature =
-            key.SignData(Encoding.ASCII.GetBytes(content), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        byte[] signature = key is RSA rsa
+            ? rsa.SignData(Encoding.ASCII.GetBytes(content), hash, RSASignaturePadding.Pkcs1)
+            : ((ECDsa)key).SignData(Encoding.ASCII.GetBytes(content), hash);
         return $"{content}.{Base64Url.EncodeToString(signature)}";
     }
 }

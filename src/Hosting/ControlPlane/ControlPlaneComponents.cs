@@ -29,7 +29,6 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     public const string AdminUser = "system:apiserver";
 
     private readonly ApiServerNode _server;
-    private readonly CertificateFiles _certificates;
     private readonly HostContext _context;
 
     // They log under the same names as the standalone commands.
@@ -42,9 +41,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     private readonly List<IAsyncDisposable> _nodes = [];
     private Task _starting = Task.CompletedTask;
 
-    public ControlPlaneComponents(ApiServerNode server, CertificateFiles certificates, HostContext context)
+    public ControlPlaneComponents(ApiServerNode server, HostContext context)
     {
-        (_server, _certificates, _context) = (server, certificates, context);
+        (_server, _context) = (server, context);
         _controllersLogger = context.LoggerOf("Controllers");
         _schedulerLogger = context.LoggerOf("Scheduler");
         _nodeLogger = context.LoggerOf("Node");
@@ -98,18 +97,19 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
     {
-        using RSA tokenKey = _certificates.LoadTokenKey();
-        X509Certificate2 clients = _certificates.Clients.Certificate;
+        using AsymmetricAlgorithm tokenKey = _server.LoadTokenKey();
+        X509Certificate2? clients = _server.Issuer?.Clients.Certificate;
         var controllers = new ControllerHostOptions
         {
             ClientOf = name => WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
             Informers = _informers,
+            Controllers = options.ControllerNames,
             RootCertificates = _server.RootCertificates,
             Signers = new SigningAuthorities
             {
                 ApiServerClients = clients,
                 NodeClients = clients,
-                NodeServers = _certificates.Servers.Certificate,
+                NodeServers = _server.Issuer?.Servers.Certificate,
                 Legacy = clients,
             },
             TokenKey = tokenKey,
@@ -164,7 +164,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
 
     private async Task StartMachineAsync(ControlPlaneOptions options, RuntimeCheck runtime, StartRetries retries)
     {
-        var node = new MasterNode(options, _certificates, _context)
+        var node = new MasterNode(options, _server.Issuer!, _context)
         {
             Admin = Admin,
             Client = ClientOfNode(options.Name),

@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.Base.Codec;
+using Keelson.Controllers;
 using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
@@ -53,6 +54,9 @@ internal sealed record ControlPlaneOptions
     public bool HasJoined { get; init; }
 
     public bool HasControllers { get; init; } = true;
+
+    /// <summary>Which controllers run, if any do.</summary>
+    public IReadOnlyCollection<string> ControllerNames { get; init; } = ControllerHost.Names;
 
     public bool HasScheduler { get; init; } = true;
 

@@ -10,8 +10,5 @@ internal sealed record TlsLimits(SslProtocols Versions, CipherSuitesPolicy? Suit
 {
     public static TlsLimits Of(StoreServerOptions options) => new(
         TlsVersions.Read(options.TlsMinVersion, options.TlsMaxVersion),
-        options.CipherSuites.Count == 0
-            ? null
-            : new CipherSuitesPolicy(options.CipherSuites.Select(name => CipherSuiteNames.Find(name)!.Value)
-                .Concat(CipherSuiteNames.OfTls13).Distinct()));
+        CipherSuiteNames.PolicyOf(options.CipherSuites));
 }

@@ -3,10 +3,10 @@ using System.Net.Security;
 namespace Keelson.StoreServer.Options;
 
 /// <summary>--cipher-suites: the suites that Go has, by name (crypto/tls, cipher_suites.go).</summary>
-internal static class CipherSuiteNames
+public static class CipherSuiteNames
 {
     /// <summary>Go always offers these suites with TLS 1.3; they cannot be chosen.</summary>
-    public static readonly TlsCipherSuite[] OfTls13 =
+    internal static readonly TlsCipherSuite[] OfTls13 =
     [
         TlsCipherSuite.TLS_AES_128_GCM_SHA256,
         TlsCipherSuite.TLS_AES_256_GCM_SHA384,
@@ -38,6 +38,11 @@ internal static class CipherSuiteNames
         TlsCipherSuite.TLS_RSA_WITH_3DES_EDE_CBC_SHA,
         TlsCipherSuite.TLS_RSA_WITH_RC4_128_SHA,
     ];
+
+    /// <summary>Null for no names, which leaves the choice to the platform.</summary>
+    /// <param name="names">Each must be known to <see cref="Find"/>.</param>
+    public static CipherSuitesPolicy? PolicyOf(IReadOnlyCollection<string> names) =>
+        names.Count == 0 ? null : new(names.Select(static name => Find(name)!.Value).Union(OfTls13));
 
     /// <summary>Null for a name that Go does not have.</summary>
     public static TlsCipherSuite? Find(string name)

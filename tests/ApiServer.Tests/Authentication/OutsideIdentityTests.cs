@@ -144,11 +144,12 @@ internal sealed class OutsideIdentityTests
             ExtraPrefixes = ["X-Extra-"],
         };
         HeaderDictionary headers = new() { ["x-group"] = "system:masters", ["x-extra-a"] = "b", ["Accept"] = "*/*" };
-        new RequestHeaders(options, _server.Certificates.Clients, TimeProvider.System, NullLogger.Instance)
+        X509Certificate2 users = _server.Certificates.Clients.Certificate, proxies = _proxies.Certificate;
+        new RequestHeaders(options, new(() => [users]), TimeProvider.System, NullLogger.Instance)
             .Take(headers, certificate: null);
         Assert.That(headers.Keys, Is.EqualTo(["Accept"]));
         Assert.That(
-            () => new RequestHeaders(options, _proxies, TimeProvider.System, NullLogger.Instance),
+            () => new RequestHeaders(options, new(() => [proxies]), TimeProvider.System, NullLogger.Instance),
             Throws.TypeOf<IOException>().With.Message.Contain("the users' CA"));
     }
 

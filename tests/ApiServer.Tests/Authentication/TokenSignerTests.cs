@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Tokens;
 
@@ -42,5 +43,29 @@ public sealed class TokenSignerTests
         await File.WriteAllTextAsync(file, "no key");
         Assert.That(() => Create(file), Throws.TypeOf<FormatException>());
         File.Delete(file);
+    }
+
+    [TestCase(256, "ES256")]
+    [TestCase(384, "ES384")]
+    [TestCase(521, "ES512")]
+    public async Task Token_OfAnEcdsaKey_IsVerifiedByACertificate(int bits, string algorithm)
+    {
+        using var key = ECDsa.Create(ECCurve.CreateFromFriendlyName($"nistP{bits}"));
+        using X509Certificate2 certificate = new CertificateRequest("CN=signer", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.Now, DateTimeOffset.Now.AddDays(1));
+        string file = Path.GetTempFileName();
+        await File.WriteAllLinesAsync(file, [certificate.ExportCertificatePem(), key.ExportECPrivateKeyPem()]);
+        using var signer = new TokenSigner(TokenKeys.ReadPrivate(file), TimeProvider.System);
+        await File.WriteAllTextAsync(file, certificate.ExportCertificatePem());
+        using var verifier = new TokenSigner(ECDsa.Create(), TimeProvider.System, new() { KeyFiles = [file] });
+        Assert.That(() => TokenKeys.ReadPrivate(file), Throws.TypeOf<FormatException>());
+        File.Delete(file);
+
+        string token = signer.Sign(Claims, ["api"], TimeSpan.FromMinutes(10));
+        Assert.That(await verifier.VerifyAsync(token, ["api"]), Is.Not.Null);
+        Assert.That(await signer.VerifyAsync(verifier.Sign(Claims, ["api"], TimeSpan.FromHours(1)), ["api"]), Is.Null);
+        Assert.That(
+            new TokenDocuments(signer).DescribeKeys().ToJsonString(),
+            Does.Contain($"\"alg\":\"{algorithm}\",\"crv\":\"P-{bits}\""));
     }
 }

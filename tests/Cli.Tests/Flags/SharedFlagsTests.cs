@@ -44,7 +44,7 @@ internal sealed class SharedFlagsTests
         """)]
     [TestCase(FlagSharing.ComparedFile, """
         token-auth-file authentication-config authorization-config oidc-ca-file requestheader-client-ca-file
-        service-account-key-file audit-policy-file encryption-provider-config
+        service-account-key-file audit-policy-file admission-control-config-file encryption-provider-config
         """)]
     [TestCase(FlagSharing.ComparedKubeconfig, """
         authentication-token-webhook-config-file authorization-webhook-config-file audit-webhook-config-file
@@ -56,8 +56,9 @@ internal sealed class SharedFlagsTests
         requestheader-extra-headers-prefix authentication-token-webhook-version authentication-token-webhook-cache-ttl
         authorization-mode authorization-webhook-version authorization-webhook-cache-authorized-ttl
         authorization-webhook-cache-unauthorized-ttl service-account-issuer api-audiences service-account-jwks-uri
-        service-account-max-token-expiration service-account-extend-token-expiration disable-admission-plugins
-        encryption-provider-config-automatic-reload
+        service-account-max-token-expiration service-account-extend-token-expiration enable-admission-plugins
+        disable-admission-plugins allow-privileged default-not-ready-toleration-seconds
+        default-unreachable-toleration-seconds encryption-provider-config-automatic-reload
         """)]
     public void Sets_AreThoseOfEarlierReleases(FlagSharing sharing, string names)
     {
@@ -97,7 +98,8 @@ internal sealed class SharedFlagsTests
     [Test]
     public void EveryFlagOfRequests_IsShared()
     {
-        var command = new Command("up") { AdmissionFlags.Disabled };
+        var command = new Command("up");
+        AdmissionFlags.AddTo(command);
         Array.ForEach<Action<Command>>(
             [AccessFlags.AddTo, AuditFlags.AddTo, EncryptionFlags.AddTo, FlowFlags.AddTo], add => add(command));
         Assert.That(command.Options.Select(option => UpFlags.Shared.Find(option.Name)?.IsOptional), Is.All.True);

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Admission.Permissions;
 /// Approving or signing a CSR needs that permission for its signer, and nobody may request a client certificate for
 /// system:masters (kubernetes, plugin/pkg/admission/certificates: approval, signing and subjectrestriction).
 /// </summary>
-internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPlugin
+internal sealed class CertificateAdmission(Authorizer authorizer, AdmissionOptions options) : IAdmissionPlugin
 {
     private const string ClientSigner = "kubernetes.io/kube-apiserver-client";
 
@@ -23,9 +23,12 @@ internal sealed class CertificateAdmission(Authorizer authorizer) : IAdmissionPl
 
         string? error = (request.Before, request.Write.Subresource) switch
         {
-            (null, _) when value.Spec.SignerName == ClientSigner => FindError(SigningRequest.Read(value.Spec.Request)),
-            (CertificateSigningRequest before, "approval") => await AuthorizeAsync(request.Write, "approve", before),
-            (CertificateSigningRequest before, "status") when !value.Status.DeepEquals(before.Status) =>
+            (null, _) when value.Spec.SignerName == ClientSigner && options.Runs("CertificateSubjectRestriction") =>
+                FindError(SigningRequest.Read(value.Spec.Request)),
+            (CertificateSigningRequest before, "approval") when options.Runs("CertificateApproval") =>
+                await AuthorizeAsync(request.Write, "approve", before),
+            (CertificateSigningRequest before, "status")
+                when options.Runs("CertificateSigning") && !value.Status.DeepEquals(before.Status) =>
                 await AuthorizeAsync(request.Write, "sign", before),
             _ => null,
         };

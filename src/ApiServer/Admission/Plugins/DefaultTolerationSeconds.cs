@@ -4,14 +4,13 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission.Plugins;
 
 /// <summary>
-/// A pod stays for five minutes on a node that does not respond, unless it says otherwise (kubernetes,
+/// A pod stays for some minutes on a node that does not respond, unless it says otherwise (kubernetes,
 /// plugin/pkg/admission/defaulttolerationseconds).
 /// </summary>
-internal sealed class DefaultTolerationSeconds : PodPlugin
+internal sealed class DefaultTolerationSeconds(AdmissionOptions options) : PodPlugin
 {
     public const string NotReady = "node.kubernetes.io/not-ready";
 
-    private const long Seconds = 300;
     private const string NoExecute = "NoExecute";
 
     private static readonly string[] Conditions = [NotReady, "node.kubernetes.io/unreachable"];
@@ -20,7 +19,7 @@ internal sealed class DefaultTolerationSeconds : PodPlugin
 
     protected override StatusError? Update(Pod pod, Pod before) => Complete(pod);
 
-    private static StatusError? Complete(Pod pod)
+    private StatusError? Complete(Pod pod)
     {
         string[] missing =
         [
@@ -33,7 +32,7 @@ internal sealed class DefaultTolerationSeconds : PodPlugin
                 Key = condition,
                 Operator = "Exists",
                 Effect = NoExecute,
-                TolerationSeconds = Seconds,
+                TolerationSeconds = condition == NotReady ? options.NotReadySeconds : options.UnreachableSeconds,
             });
         }
 

@@ -29,13 +29,6 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time)
 
     async ValueTask<StatusError?> IAdmissionPlugin.ValidateAsync(AdmissionRequest request)
     {
-        // Validation lets only the system's own classes have such names.
-        if (request is { IsDelete: true, Value: PriorityClass { Metadata.Name: var name } }
-            && name.StartsWith("system-", StringComparison.Ordinal))
-        {
-            return request.Forbid("this is a system priority class and cannot be deleted");
-        }
-
         if (request.IsDelete || request.Value is not PriorityClass { GlobalDefault: true } value)
         {
             return null;

@@ -66,35 +66,9 @@ internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin
         {
             IEnumerable<Toleration> added =
                 (scheduling.Tolerations ?? []).Select(static toleration => toleration.Clone());
-            pod.Spec.Tolerations = Widest([.. pod.Spec.Tolerations ?? [], .. added]);
+            pod.Spec.Tolerations = TolerationSets.Widest([.. pod.Spec.Tolerations ?? [], .. added]);
         }
 
         return null;
     }
-
-    /// <summary>
-    /// The first toleration that fits a taint decides on eviction, so a narrower one would hide a wider one. Of equal
-    /// ones the first stays (kubernetes, pkg/util/tolerations).
-    /// </summary>
-    private static List<Toleration> Widest(Toleration[] all)
-    {
-        List<Toleration> kept = [];
-        foreach ((int index, Toleration one) in all.Index())
-        {
-            if (!kept.Exists(earlier => earlier.DeepEquals(one) || Includes(earlier, one))
-                && !all.Skip(index + 1).Any(later => !later.DeepEquals(one) && Includes(later, one)))
-            {
-                kept.Add(one);
-            }
-        }
-
-        return kept;
-    }
-
-    private static bool Includes(Toleration wide, Toleration narrow) =>
-        (wide.Key == narrow.Key || wide is { Key: "", Operator: "Exists" })
-        && (wide.Effect.Length == 0 || wide.Effect == narrow.Effect)
-        && (wide is not { Effect: "NoExecute", TolerationSeconds: { } seconds } || narrow.TolerationSeconds <= seconds)
-        && (wide.Operator == "Exists"
-            || (wide.Operator is "" or "Equal" && narrow.Operator == "Equal" && wide.Value == narrow.Value));
 }

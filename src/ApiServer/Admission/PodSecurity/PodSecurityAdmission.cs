@@ -1,9 +1,8 @@
+using Keelson.ApiServer.Admission.Configuration;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
-using Keelson.Objects.AppsV1;
-using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Rules;
@@ -14,7 +13,7 @@ namespace Keelson.ApiServer.Admission.PodSecurity;
 /// Refuses pods that do not meet the level in their namespace's labels, and warns of templates and existing pods that
 /// would not (pod-security-admission, admission/admission.go).
 /// </summary>
-internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPlugin
+internal sealed class PodSecurityAdmission(ObjectStorage storage, PodSecurityConfiguration settings) : IAdmissionPlugin
 {
     /// <summary>How many pods are checked when a namespace's level rises; upstream's number.</summary>
     private const int PodsMax = 3000;
@@ -22,6 +21,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     private static readonly StorageCodec Pods = new(Pod.Definition);
 
     private readonly ObjectLookup<Namespace> _namespaces = new(storage);
+    private readonly SecurityPolicy _defaults = SecurityPolicy.OfDefaults(settings.Defaults);
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request switch
     {
@@ -29,7 +29,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         { Value: Pod pod } => IsSignificant(pod, request) ? CheckAsync(pod.Metadata, pod.Spec, request) : default,
         { Write.Path.Subresource: not "" } or { Write.Path: null } => default,
         { Value: Namespace ns } => CheckAsync(ns, (Namespace?)request.Before, request),
-        _ => TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
+        _ => PodParts.TemplateOf(request.Value) is { } one ? CheckAsync(one.Metadata, one.Spec, request) : default,
     };
 
     /// <summary>
@@ -37,24 +37,8 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     /// longer meets the level.
     /// </summary>
     private static bool IsSignificant(Pod pod, AdmissionRequest request) => request.Before is not Pod before
-        || (request.Write.Subresource is not ("status" or "binding") && !ImagesOf(pod).SequenceEqual(ImagesOf(before)));
-
-    private static IEnumerable<string> ImagesOf(Pod pod) =>
-        (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []).Select(static container => container.Image)
-            .Concat((pod.Spec.EphemeralContainers ?? []).Select(static container => container.Image));
-
-    private static PodTemplateSpec? TemplateOf(KubernetesObject value) => value switch
-    {
-        PodTemplate template => template.Template,
-        ReplicationController controller => controller.Spec.Template,
-        Deployment deployment => deployment.Spec.Template,
-        ReplicaSet set => set.Spec.Template,
-        StatefulSet set => set.Spec.Template,
-        DaemonSet set => set.Spec.Template,
-        Job job => job.Spec.Template,
-        CronJob job => job.Spec.JobTemplate.Spec.Template,
-        _ => null,
-    };
+        || (request.Write.Subresource is not ("status" or "binding")
+            && !PodParts.ImagesOf(pod).SequenceEqual(PodParts.ImagesOf(before)));
 
     private static string? Describe(ObjectMeta metadata, PodSpec spec, SecurityLevel level) =>
         level.Strictness != SecurityLevel.Privileged
@@ -62,15 +46,15 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             ? $"PodSecurity \"{level}\": {string.Join<Violation>(", ", found)}"
             : null;
 
-    private static Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
+    private Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
     {
-        (SecurityLevel enforce, SecurityLevel warn) = SecurityLevel.Of(ns?.Metadata.Labels, null);
+        (SecurityLevel enforce, SecurityLevel audit, SecurityLevel warn) = _defaults.With(ns?.Metadata.Labels, null);
         bool isPod = request.Value is Pod;
         return new Findings(
             enforce,
             isPod ? Describe(metadata, spec, enforce) : null,
             isPod && warn == enforce ? null : Describe(metadata, spec, warn),
-            request.Write.Audit is null ? null : Describe(metadata, spec, SecurityLevel.OfAudit(ns?.Metadata.Labels)));
+            request.Write.Audit is null ? null : Describe(metadata, spec, audit));
     }
 
     private static StatusError? Report(Findings found, AdmissionRequest request)
@@ -100,8 +84,23 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
         return $"{pods.Min(StringComparer.Ordinal)}{more}: {pods.Key}";
     }
 
+    private bool HasExemptRuntime(PodSpec spec) =>
+        spec.RuntimeClassName is { Length: > 0 } name && settings.Exemptions.RuntimeClasses.Contains(name);
+
+    private string? FindExemption(PodSpec spec, AdmissionRequest request) =>
+        settings.Exemptions.Namespaces.Contains(request.Write.Namespace) ? "namespace"
+        : settings.Exemptions.Usernames.Contains(request.Write.User.Name) ? "user"
+        : HasExemptRuntime(spec) ? "runtimeClass"
+        : null;
+
     private async ValueTask<StatusError?> CheckAsync(ObjectMeta metadata, PodSpec spec, AdmissionRequest request)
     {
+        if (FindExemption(spec, request) is { } reason)
+        {
+            request.Write.Audit?.Annotate("pod-security.kubernetes.io/exempt", reason);
+            return null;
+        }
+
         ApiResult<Found<Namespace>> ns = request.FoundNamespace is { } known
             ? known
             : await _namespaces.FindAsync(request, "", request.Write.Namespace);
@@ -119,8 +118,9 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
     private async ValueTask<StatusError?> CheckAsync(Namespace ns, Namespace? before, AdmissionRequest request)
     {
         (FieldFaults errors, FieldFaults earlier) = (new(), new());
-        SecurityLevel level = SecurityLevel.Of(ns.Metadata.Labels, errors).Enforce;
-        SecurityLevel old = SecurityLevel.Of(before?.Metadata.Labels, earlier).Enforce;
+        SecurityPolicy policy = _defaults.With(ns.Metadata.Labels, errors);
+        SecurityLevel level = policy.Enforce;
+        SecurityLevel old = _defaults.With(before?.Metadata.Labels, earlier).Enforce;
         if (errors.Count > 0 && !errors.All.SequenceEqual(earlier.All))
         {
             return StatusErrors.Invalid(
@@ -132,8 +132,17 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
                 ]);
         }
 
-        if (before is not null && level.Strictness != SecurityLevel.Privileged
-            && (level.Strictness > old.Strictness || level.Minor != old.Minor))
+        bool isRaised = before is not null && level.Strictness != SecurityLevel.Privileged
+            && (level.Strictness > old.Strictness || level.Minor != old.Minor);
+        bool isExempt = settings.Exemptions.Namespaces.Contains(ns.Metadata.Name);
+        if (isExempt && (before is null || isRaised) && policy != _defaults
+            && policy.Describe(ns.Metadata.Labels) is { Length: > 0 } ignored)
+        {
+            request.Warn($"namespace \"{ns.Metadata.Name}\" is exempt from Pod Security, and the policy ({ignored}) "
+                + "will be ignored");
+        }
+
+        if (isRaised && !isExempt)
         {
             await WarnOfPodsAsync(ns.Metadata.Name, level, request);
         }
@@ -153,6 +162,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage) : IAdmissionPl
             using RangeReply page = read.Value;
             all.AddRange(
                 from pod in Pods.DecodeReadable<Pod>(page.Values)
+                where !HasExemptRuntime(pod.Spec)
                 let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
                 select (string.Join(", ", found.Select(static violation => violation.Control)), pod.Metadata.Name));
         }

@@ -10,38 +10,14 @@ internal readonly record struct SecurityLevel(int Strictness, int Minor)
     public const int Privileged = 0;
     public const int Restricted = 2;
 
-    private const int Latest = int.MaxValue;
-    private const string Prefix = "pod-security.kubernetes.io/";
+    public const int Latest = int.MaxValue;
 
     private static readonly string[] Names = ["privileged", "baseline", "restricted"];
-
-    /// <summary>
-    /// The levels that the labels ask for. An unknown level means restricted for enforcement, and no warnings.
-    /// </summary>
-    /// <param name="labels">Of the namespace.</param>
-    /// <param name="errors">Receives what is wrong with them.</param>
-    public static (SecurityLevel Enforce, SecurityLevel Warn) Of(
-        Dictionary<string, string>? labels, FieldFaults? errors)
-    {
-        (int? enforce, int? enforceMinor) = Read(labels, Prefix + "enforce", Prefix + "enforce-version", errors);
-        Read(labels, Prefix + "audit", Prefix + "audit-version", errors);
-        (int? warn, int? warnMinor) = Read(labels, Prefix + "warn", Prefix + "warn-version", errors);
-        return (
-            new(enforce < 0 ? Restricted : enforce ?? Privileged, enforceMinor ?? Latest),
-            new(Math.Max(warn ?? enforce ?? 0, 0), warnMinor ?? (warn is null ? enforceMinor : null) ?? Latest));
-    }
-
-    /// <summary>The level whose violations the audit log shows.</summary>
-    public static SecurityLevel OfAudit(Dictionary<string, string>? labels)
-    {
-        (int? level, int? minor) = Read(labels, Prefix + "audit", Prefix + "audit-version", errors: null);
-        return new SecurityLevel(Math.Max(level ?? Privileged, Privileged), minor ?? Latest);
-    }
 
     public override string ToString() => $"{Names[Strictness]}:{(Minor == Latest ? "latest" : $"v1.{Minor}")}";
 
     /// <summary>Null for a missing label; a negative level is unknown.</summary>
-    private static (int? Level, int? Minor) Read(
+    public static (int? Level, int? Minor) Read(
         Dictionary<string, string>? labels, string levelLabel, string versionLabel, FieldFaults? errors)
     {
         static FieldPath Field(string label) => FieldPath.Of("metadata", "labels").Key(label);

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission.Configuration;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -19,6 +20,8 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
 
     /// <summary>It comes early in the chain, so that later plugins see the containers' defaults.</summary>
     public IAdmissionPlugin Plugin => new LimitRanger(_ranges);
+
+    public IAdmissionPlugin Require(ResourceQuotaConfiguration settings) => new RequiredQuotas(_quotas, settings);
 
     /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>
     public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, next);

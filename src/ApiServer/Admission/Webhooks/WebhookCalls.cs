@@ -19,6 +19,11 @@ internal sealed class WebhookCalls(
 
     private readonly RepairExemption _exemption = new(new ObjectReader(services.Storage));
 
+    /// <summary>The credentials for mutating webhooks; null for none.</summary>
+    public IReadOnlyDictionary<string, WebhookUser>? MutatingUsers { get; init; }
+
+    public IReadOnlyDictionary<string, WebhookUser>? ValidatingUsers { get; init; }
+
     /// <summary>
     /// The verdict never has a failure: the failure policy has turned it into a denial, or ignored it. If a write is
     /// retried and the webhook would get the same request, its earlier response is reused.
@@ -92,7 +97,7 @@ internal sealed class WebhookCalls(
 
         (long start, CancellationToken cancellation) = (services.Time.GetTimestamp(), attributes.Write.Cancellation);
         WebhookReply reply = await caller.PostAsync(
-            hook.Address,
+            hook.Address.WithUser(hook.IsMutating ? MutatingUsers : ValidatingUsers),
             review,
             failsFast ? ExemptTimeout : hook.Timeout,
             WebhookCaller.ResponseBytesMax,

@@ -13,12 +13,17 @@ namespace Keelson.ApiServer.Authentication.Configuration;
 /// </summary>
 internal static class ConfigurationText
 {
-    private const string Group = "apiserver.config.k8s.io";
+    public const string Group = "apiserver.config.k8s.io";
 
     /// <param name="text">YAML or JSON.</param>
     /// <param name="type">Its name is the expected kind.</param>
     /// <exception cref="FormatException">It is no such document.</exception>
-    public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
+    public static T Parse<T>(byte[] text, JsonTypeInfo<T> type) =>
+        Parse(text, type, [.. VersionsOf(Group, type.Type.Name)]);
+
+    /// <param name="forms">What the document may call itself, the usual form first.</param>
+    /// <exception cref="FormatException">It is no such document.</exception>
+    public static T Parse<T>(byte[] text, JsonTypeInfo<T> type, (string Version, string Kind)[] forms)
     {
         string kind = type.Type.Name;
         try
@@ -27,10 +32,12 @@ internal static class ConfigurationText
             string Take(string name) =>
                 document.Members.Remove(name, out DocumentNode? node) && node is DocumentScalar one ? one.Text : "";
             (string version, string found) = (Take("apiVersion"), Take("kind"));
-            return found == kind && version is $"{Group}/v1" or $"{Group}/v1beta1" or $"{Group}/v1alpha1"
+            string expected = forms[0].Kind.Length == 0
+                ? "no apiVersion and no kind"
+                : $"apiVersion {forms[0].Version} and kind {forms[0].Kind}";
+            return forms.Contains((version, found))
                 ? JsonSerializer.Deserialize(JsonBytes.Of(Prune(document, kind).WriteTo), type)!
-                : throw Invalid(
-                    kind, $"expected apiVersion {Group}/v1 and kind {kind}, found \"{version}\" and \"{found}\"");
+                : throw Invalid(kind, $"expected {expected}, found \"{version}\" and \"{found}\"");
         }
         catch (JsonException exception)
         {
@@ -42,6 +49,9 @@ internal static class ConfigurationText
             throw Invalid(kind, exception.Message);
         }
     }
+
+    public static IEnumerable<(string Version, string Kind)> VersionsOf(string group, string kind) =>
+        [($"{group}/v1", kind), ($"{group}/v1beta1", kind), ($"{group}/v1alpha1", kind)];
 
     /// <exception cref="FormatException">There are errors.</exception>
     public static void ThrowIfAny(FieldFaults errors, string kind)

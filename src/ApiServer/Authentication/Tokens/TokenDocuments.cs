@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 
@@ -13,8 +11,6 @@ internal sealed class TokenDocuments(TokenSigner signer)
     public const string ConfigurationPath = ".well-known/openid-configuration";
     public const string KeysPath = "openid/v1/jwks";
 
-    private const string Algorithm = "RS256";
-
     /// <param name="host">By which the client has reached this server.</param>
     public JsonObject DescribeIssuer(HostString host) => new()
     {
@@ -22,18 +18,9 @@ internal sealed class TokenDocuments(TokenSigner signer)
         ["jwks_uri"] = signer.Options.KeysUrl?.OriginalString ?? $"https://{host}/{KeysPath}",
         ["response_types_supported"] = new JsonArray("id_token"),
         ["subject_types_supported"] = new JsonArray("public"),
-        ["id_token_signing_alg_values_supported"] = new JsonArray(Algorithm),
+        ["id_token_signing_alg_values_supported"] = new JsonArray([.. signer.Algorithms]),
     };
 
-    public JsonObject DescribeKeys() => new() { ["keys"] = new JsonArray([.. signer.PublicKeys.Select(Describe)]) };
-
-    private static JsonObject Describe((string Id, RSAParameters Key) one) => new()
-    {
-        ["use"] = "sig",
-        ["kty"] = "RSA",
-        ["kid"] = one.Id,
-        ["alg"] = Algorithm,
-        ["n"] = Base64Url.EncodeToString(one.Key.Modulus),
-        ["e"] = Base64Url.EncodeToString(one.Key.Exponent),
-    };
+    public JsonObject DescribeKeys() =>
+        new() { ["keys"] = new JsonArray([.. signer.PublicKeys.Select(static key => key.Describe())]) };
 }

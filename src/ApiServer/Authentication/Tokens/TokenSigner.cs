@@ -13,40 +13,34 @@ namespace Keelson.ApiServer.Authentication.Tokens;
 /// <summary>Signs and verifies the tokens of service accounts (RFC 7519).</summary>
 internal sealed class TokenSigner : IDisposable
 {
-    private const string Algorithm = SecurityAlgorithms.RsaSha256;
-
     /// <summary>How far the clocks of servers may differ (kubernetes, pkg/serviceaccount/claims.go).</summary>
     public static readonly TimeSpan Leeway = TimeSpan.FromMinutes(1);
 
     private static readonly byte[] LegacyIssuer = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
 
-    private readonly RSA _key;
     private readonly TimeProvider _time;
-    private readonly RsaSecurityKey _verifying;
-    private readonly RsaSecurityKey[] _accepted;
+    private readonly ServiceAccountKey[] _accepted;
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
 
     /// <param name="key">Owned by the signer.</param>
     /// <param name="time">Dates new tokens.</param>
     /// <param name="options">Null for the defaults.</param>
     /// <exception cref="FormatException">A file of further keys is invalid.</exception>
-    public TokenSigner(RSA key, TimeProvider time, ServiceAccountOptions? options = null)
+    public TokenSigner(AsymmetricAlgorithm key, TimeProvider time, ServiceAccountOptions? options = null)
     {
-        _key = key;
         _time = time;
         Options = options ?? new();
-        // The library's default factory caches signature providers by key id for the whole process. It would give this
-        // signer the key of a stopped server if both have the same data.
-        _verifying = new(key) { KeyId = VerifyingKeys.IdOf(key), CryptoProviderFactory = new CryptoProviderFactory() };
-        _accepted = Options.KeyFiles.SelectMany(VerifyingKeys.Read).Prepend(_verifying)
-            .DistinctBy(static key => key.KeyId).ToArray();
+        _accepted = Options.KeyFiles.SelectMany(TokenKeys.ReadAll).Select(static other => new ServiceAccountKey(other))
+            .Prepend(new ServiceAccountKey(key)).DistinctBy(static accepted => accepted.Id).ToArray();
     }
 
     public ServiceAccountOptions Options { get; }
 
-    /// <summary>For those who verify tokens without this server.</summary>
-    public IEnumerable<(string Id, RSAParameters Key)> PublicKeys => _accepted.Select(
-        static key => (key.KeyId, key.Rsa?.ExportParameters(includePrivateParameters: false) ?? key.Parameters));
+    /// <summary>For those who verify tokens without this server. The first one signs.</summary>
+    public IReadOnlyList<ServiceAccountKey> PublicKeys => _accepted;
+
+    public IEnumerable<string> Algorithms =>
+        _accepted.Select(static key => key.Algorithm).Distinct().Order(StringComparer.Ordinal);
 
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>
@@ -60,7 +54,7 @@ internal sealed class TokenSigner : IDisposable
             IssuedAt = now,
             NotBefore = now,
             Expires = now + lifetime,
-            SigningCredentials = new SigningCredentials(_verifying, Algorithm),
+            SigningCredentials = new SigningCredentials(_accepted[0].Key, _accepted[0].Algorithm),
             Claims = new Dictionary<string, object>
             {
                 ["aud"] = audiences,
@@ -79,9 +73,9 @@ internal sealed class TokenSigner : IDisposable
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, new TokenValidationParameters
         {
             ValidIssuers = Options.Issuers,
-            ValidAlgorithms = [Algorithm],
+            ValidAlgorithms = Algorithms,
             ValidAudiences = audiences,
-            IssuerSigningKeys = _accepted,
+            IssuerSigningKeys = _accepted.Select(static key => key.Key),
             LifetimeValidator = static (notBefore, expires, _, _) => notBefore is not null && expires is not null,
         });
         // The signature is checked first, so this token is ours, and the error may reveal its audiences.
@@ -112,10 +106,10 @@ internal sealed class TokenSigner : IDisposable
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, new TokenValidationParameters
         {
             ValidIssuer = TokenSecrets.Issuer,
-            ValidAlgorithms = [Algorithm],
+            ValidAlgorithms = Algorithms,
             AudienceValidator = static (audiences, _, _) => !audiences.Any(),
             RequireAudience = false,
-            IssuerSigningKeys = _accepted,
+            IssuerSigningKeys = _accepted.Select(static key => key.Key),
             LifetimeValidator = static (notBefore, expires, _, _) => notBefore is null && expires is null,
         });
         return result is { IsValid: true, SecurityToken: JsonWebToken read }
@@ -128,5 +122,5 @@ internal sealed class TokenSigner : IDisposable
             : null;
     }
 
-    public void Dispose() => _key.Dispose();
+    public void Dispose() => Array.ForEach(_accepted, static key => key.Dispose());
 }

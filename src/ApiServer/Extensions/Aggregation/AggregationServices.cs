@@ -14,8 +14,8 @@ namespace Keelson.ApiServer.Extensions.Aggregation;
 internal sealed record AggregationServices(
     ObjectStorage Storage, ObjectWriter Writer, ServedKinds Kinds, TimeProvider Time, ILogger Logger)
 {
-    /// <summary>The client certificate by which aggregated servers recognise this one.</summary>
-    public required RotatingCertificate Identity { get; init; }
+    /// <summary>Makes TLS settings with the certificate by which aggregated servers recognise this one.</summary>
+    public required Func<SslClientAuthenticationOptions> Identity { get; init; }
 
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
@@ -23,7 +23,7 @@ internal sealed record AggregationServices(
     /// <summary>A client that trusts a server as its APIService says.</summary>
     public HttpMessageInvoker CreateClient(APIServiceSpec spec)
     {
-        var tls = new SslClientAuthenticationOptions { LocalCertificateSelectionCallback = Identity.ClientSelector() };
+        SslClientAuthenticationOptions tls = Identity();
         if (spec.InsecureSkipTLSVerify)
         {
             tls.CertificateChainPolicy = ChainPolicies.Unverified();

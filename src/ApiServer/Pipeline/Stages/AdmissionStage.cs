@@ -1,9 +1,11 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Admission.Matching;
+using Keelson.ApiServer.Admission.Optional;
 using Keelson.ApiServer.Admission.Permissions;
 using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Admission.PodSecurity;
 using Keelson.ApiServer.Admission.Quotas;
+using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Extensions.CustomResources;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Services;
@@ -19,6 +21,7 @@ internal sealed class AdmissionStage : IDisposable
 {
     private readonly WebhookCaller _caller;
     private readonly PodPriority _priority;
+    private readonly AdmissionFile _file;
 
     public AdmissionStage(ServerContext context, StorageStage storage, AuthorizationStage authorization)
     {
@@ -27,6 +30,7 @@ internal sealed class AdmissionStage : IDisposable
         string[] ranges = [.. options.ServiceRanges.Select(static range => range.ToString())];
         Addresses = new ServiceAddresses(
             new(ranges, options.NodePorts, names, storage.Encryption), storage.Store, storage.BuiltIn, time, logger);
+        _file = new AdmissionFile(options.Admission);
         _caller = new WebhookCaller(objects, names, time) { Connect = options.ProxyConnect };
         _priority = new PodPriority(objects, time);
         var matching = new MatchServices(objects, storage.Kinds, time, logger)
@@ -34,15 +38,20 @@ internal sealed class AdmissionStage : IDisposable
             Authorizer = authorization.Authorizer,
             Series = new AdmissionSeries(context.Meter),
         };
-        Dynamic = new DynamicAdmission(matching, _caller, names) { ChecksTypes = options.ChecksPolicyTypes };
+        Dynamic = new DynamicAdmission(matching, _caller, names, _file) { ChecksTypes = options.ChecksPolicyTypes };
         Definitions = new CustomResourceServer(
             new DefinitionServices(objects, storage.Kinds, time, logger) { Webhooks = _caller, Random = names });
         Quotas = new NamespaceLimits(objects, time, logger);
         var chain = new AdmissionChain(
-            [.. Dynamic.After(CreateBuiltIn(context, objects, authorization)), .. Addresses.Plugins]);
+        [
+            .. Dynamic.After(CreateBuiltIn(context, storage, authorization)),
+            .. Named("ResourceQuota", () => Quotas.Require(_file.ReadQuotas())),
+            .. Named("AlwaysDeny", static () => new AlwaysDeny()),
+            .. Addresses.Plugins,
+        ]);
         Writer = new ObjectWriter(objects, new ObjectLifecycle(time, names), chain)
         {
-            Claims = Quotas.Before(Addresses.Writer),
+            Claims = options.Admission.Runs("ResourceQuota") ? Quotas.Before(Addresses.Writer) : Addresses.Writer,
         };
         Writer.AddObservers(
             [Definitions.Plugin, .. Quotas.Observers, _priority, authorization.Rbac, .. Dynamic.Observers]);
@@ -60,28 +69,54 @@ internal sealed class AdmissionStage : IDisposable
 
     public void Dispose() => _caller.Dispose();
 
-    /// <summary>The plugins in their order. A missing namespace is reported before any other error.</summary>
+    /// <summary>
+    /// The plugins in their order. A missing namespace is reported before any other error. Those without a name are
+    /// rules of the API, and cannot be disabled.
+    /// </summary>
     private IAdmissionPlugin[] CreateBuiltIn(
-        ServerContext context, ObjectStorage objects, AuthorizationStage authorization) =>
-    [
-        new LeaseFencing(objects),
-        new NamespaceLifecycle(objects),
-        Definitions.Plugin,
-        Quotas.Plugin,
-        new PodServiceAccount(objects, context.Names),
-        new NodeRestriction(objects),
-        _priority,
-        .. context.Options.TaintsNewNodes ? new[] { new TaintNodesByCondition() } : [],
-        new PodSecurityAdmission(objects),
-        new DefaultTolerationSeconds(),
-        new PodRuntimeClass(objects),
-        new DefaultStorageClass(objects),
-        new StorageObjectInUseProtection(),
-        new PersistentVolumeClaimResize(objects),
-        new CreateOnUpdate(authorization.Authorizer),
-        new RoleAdmission(authorization.Rbac, authorization.Authorizer),
-        new DeviceAdminAccess(objects),
-        new CertificateAdmission(authorization.Authorizer),
-        new DefaultIngressClass(objects),
-    ];
+        ServerContext context, StorageStage storage, AuthorizationStage authorization)
+    {
+        (ObjectStorage objects, Authorizer authorizer) = (storage.Objects, authorization.Authorizer);
+        (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
+        return
+        [
+            new LeaseFencing(objects),
+            .. Named("NamespaceAutoProvision", () =>
+                new NamespaceAutoProvision(objects, storage.BuiltIn, () => Writer)),
+            .. Named("NamespaceLifecycle", () => new NamespaceLifecycle(objects)),
+            .. options.Admission.AllowsPrivileged ? [] : new[] { new DenyPrivileged() },
+            .. Named("NamespaceExists", () => new NamespaceExists(objects)),
+            Definitions.Plugin,
+            .. Named("LimitPodHardAntiAffinityTopology", static () => new AntiAffinityTopology()),
+            .. Named("LimitRanger", () => Quotas.Plugin),
+            .. Named("ServiceAccount", () => new PodServiceAccount(objects, context.Names)),
+            .. Named("NodeRestriction", () => new NodeRestriction(objects)),
+            .. options.TaintsNewNodes ? Named("TaintNodesByCondition", static () => new TaintNodesByCondition()) : [],
+            .. Named("AlwaysPullImages", static () => new AlwaysPullImages()),
+            .. Named("ImagePolicyWebhook", () => new ImagePolicyWebhook(
+                _file.ReadUnversioned("ImagePolicyWebhook").ImagePolicy, options.Access, time, logger)),
+            .. Named("PodSecurity", () => new PodSecurityAdmission(objects, _file.ReadPodSecurity())),
+            .. Named("PodNodeSelector", () => new PodNodeSelector(objects, _file.ReadUnversioned("PodNodeSelector"))),
+            new SystemPriorityClasses(),
+            .. Named("Priority", () => _priority),
+            .. Named("DefaultTolerationSeconds", () => new DefaultTolerationSeconds(options.Admission)),
+            .. Named("PodTolerationRestriction", () => new PodTolerationRestriction(objects, _file.ReadTolerations())),
+            .. Named("EventRateLimit", () => new EventRateLimit(_file.ReadEventRates(), time)),
+            .. Named("ExtendedResourceToleration", static () => new ExtendedResourceToleration()),
+            .. Named("RuntimeClass", () => new PodRuntimeClass(objects)),
+            .. Named("DefaultStorageClass", () => new DefaultStorageClass(objects)),
+            .. Named("StorageObjectInUseProtection", static () => new StorageObjectInUseProtection()),
+            .. Named("OwnerReferencesPermissionEnforcement", () => new OwnerPermissions(authorizer, storage.Kinds)),
+            .. Named("PersistentVolumeClaimResize", () => new PersistentVolumeClaimResize(objects)),
+            new CreateOnUpdate(authorizer),
+            new RoleAdmission(authorization.Rbac, authorizer),
+            new DeviceAdminAccess(objects),
+            new CertificateAdmission(authorizer, options.Admission),
+            .. Named("DefaultIngressClass", () => new DefaultIngressClass(objects)),
+            .. Named("DenyServiceExternalIPs", static () => new DenyServiceExternalIPs()),
+        ];
+    }
+
+    private IAdmissionPlugin[] Named(string name, Func<IAdmissionPlugin> create) =>
+        _file.Options.Runs(name) ? [create()] : [];
 }

@@ -19,7 +19,7 @@ internal sealed class AuthorizationStage
     public AuthorizationStage(ServerContext context, StorageStage storage)
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
-        Sources = new AuthenticationSources(options.Access, options.Certificates.Clients, time, logger);
+        Sources = new AuthenticationSources(options.Access, context.Keys.Users, time, logger);
         _chain = AuthorizerChain.Create(options.Access, time, logger);
         _time = time;
         Rbac = new RbacCache(storage.Objects, storage.BuiltIn, time, logger);

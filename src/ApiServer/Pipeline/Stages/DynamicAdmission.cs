@@ -20,18 +20,29 @@ namespace Keelson.ApiServer.Pipeline.Stages;
 /// </summary>
 internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
 {
+    private const string MutatingPlugin = "MutatingAdmissionWebhook";
+    private const string PolicyPlugin = "ValidatingAdmissionPolicy";
+    private const string ValidatingPlugin = "ValidatingAdmissionWebhook";
+
     private readonly MatchServices _services;
     private readonly WebhookEvents _events;
     private readonly WebhookAdmission _webhooks;
     private readonly PolicyAdmission _policies;
     private readonly PolicyStatuses _statuses;
+    private readonly (bool Mutating, bool Policies, bool Validating) _runs;
     private AdmissionChain _builtIn = new([]);
 
-    public DynamicAdmission(MatchServices services, WebhookCaller caller, RandomNames names)
+    public DynamicAdmission(MatchServices services, WebhookCaller caller, RandomNames names, AdmissionFile file)
     {
         _services = services;
         _events = new WebhookEvents(services, names);
-        _webhooks = new WebhookAdmission(services, new WebhookCalls(services, caller, names, _events));
+        _webhooks = new WebhookAdmission(services, new WebhookCalls(services, caller, names, _events)
+        {
+            MutatingUsers = file.ReadUsers(MutatingPlugin),
+            ValidatingUsers = file.ReadUsers(ValidatingPlugin),
+        });
+        AdmissionOptions options = file.Options;
+        _runs = (options.Runs(MutatingPlugin), options.Runs(PolicyPlugin), options.Runs(ValidatingPlugin));
         _policies = new PolicyAdmission(services);
         _statuses = new PolicyStatuses(services, _policies.Policies);
     }
@@ -45,7 +56,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     public IWriteObserver[] Observers =>
         [_webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings];
 
-    private bool Mutates => _webhooks.Mutating.All.Length > 0;
+    private bool Mutates => _runs.Mutating && _webhooks.Mutating.All.Length > 0;
 
     private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
 
@@ -86,7 +97,8 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     private async ValueTask<StatusError?> ValidateAsync(AdmissionAttributes attributes)
     {
         var inspection = new Inspection(attributes, _services);
-        StatusError? refusal = await _policies.ValidateAsync(inspection) ?? await _webhooks.ValidateAsync(inspection);
+        StatusError? refusal = (_runs.Policies ? await _policies.ValidateAsync(inspection) : null)
+            ?? (_runs.Validating ? await _webhooks.ValidateAsync(inspection) : null);
         if (refusal is not null && attributes.Attempt is { ReliesOnCache: true } attempt
             && await IsCurrentAsync(attempt))
         {

@@ -22,12 +22,12 @@ internal sealed class FilterStage : IAsyncDisposable
         ServerContext context, StorageStage storage, AuthorizationStage authorization, ObjectWriter writer)
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
-        Signer = new TokenSigner(options.Certificates.LoadTokenKey(), time, options.Access.ServiceAccounts);
+        Signer = new TokenSigner(context.Keys.LoadTokenKey(), time, options.Access.ServiceAccounts);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
         var roles = new BootstrapRoles(writer, storage.BuiltIn, time, logger);
         Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, roles, time);
         Reviews = new ReviewDispatcher(authorization.Rbac, authorization.Authorizer, authentication, time);
-        Trust = new AuthenticationTrust(writer, storage.BuiltIn, options.Certificates)
+        Trust = new AuthenticationTrust(writer, storage.BuiltIn, context.Keys)
         {
             OtherProxies = authorization.Sources.Proxies,
         };
@@ -42,7 +42,7 @@ internal sealed class FilterStage : IAsyncDisposable
         };
         writer.AddObservers(Flows);
         Audit = options.Audit is { } audit ? new AuditTrail(audit, context.Meter, time, logger) : null;
-        Gate = new RequestGate(options.StoreSpace);
+        Gate = new RequestGate(options.StoreSpace) { Readiness = options.Readiness };
     }
 
     public TokenSigner Signer { get; }
@@ -85,12 +85,14 @@ internal sealed class FilterStage : IAsyncDisposable
         [
             .. options.TokenFile is { } file ? new[] { new TokenFile(File.ReadLines(file)) } : [],
             .. sources.Issuers is { } issuers ? new[] { issuers } : [],
-            new BootstrapAuthenticator(reader, Signer.Options.Audiences, time),
+            .. options.Access.AllowsBootstrapTokens
+                ? new[] { new BootstrapAuthenticator(reader, Signer.Options.Audiences, time) }
+                : [],
             new TokenSecretAuthenticator(reader, Signer, writer, storage.BuiltIn.Find(Secret.Definition), time),
             new ServiceAccountAuthenticator(storage.Objects, Signer, time),
             .. sources.Tokens is { } webhook ? new[] { webhook } : [],
         ];
-        return new(new ClientCertificates(options.Certificates.Clients, time), sources, tokens)
+        return new(new ClientCertificates(context.Keys.Users, time), sources, tokens)
         {
             Audiences = Signer.Options.Audiences,
         };

@@ -18,12 +18,16 @@ internal sealed class HandlerStage : IAsyncDisposable
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
         var aggregation = new AggregationServices(storage.Objects, admission.Writer, storage.BuiltIn, time, logger)
         {
-            Identity = options.Certificates.LoadFrontProxy(),
+            Identity = context.Keys.LoadFrontProxy(),
             Connect = options.ProxyConnect,
         };
         Aggregator = new Aggregator(aggregation, context.Names);
         admission.Writer.AddObservers(Aggregator);
-        Nodes = new NodeClient(options.Certificates.NodeClientTls()) { TrustsUnknown = options.TrustsUnknownNodes };
+        Nodes = new NodeClient(context.Keys.NodeClientTls())
+        {
+            TrustsUnknown = options.TrustsUnknownNodes,
+            AddressTypes = options.NodeAddressTypes,
+        };
         _proxy = new ProxyHandler(new ObjectReader(storage.Objects), context.Names, Nodes, options.ProxyConnect);
         _readings = new NodeScraper(Nodes.ReadSummaryAsync, time, logger);
         var services = new HandlerServices(storage.Objects, storage.Cacher, admission.Writer, time)

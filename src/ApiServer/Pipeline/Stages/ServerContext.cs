@@ -10,4 +10,6 @@ internal sealed record ServerContext(ApiServerOptions Options, TimeProvider Time
     public Meter Meter { get; } = new("Keelson.ApiServer");
 
     public RandomNames Names { get; } = new(Options.Random);
+
+    public ServerKeys Keys { get; } = new(Options.KeyFiles, Options.Certificates, Logger);
 }

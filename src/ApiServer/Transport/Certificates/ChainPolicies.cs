@@ -10,4 +10,12 @@ internal static class ChainPolicies
     /// machine and from downloads at the URLs that the peer's certificate names.
     /// </summary>
     public static X509ChainPolicy Unverified() => new CertificateTrust([]).CreatePolicy();
+
+    /// <summary>Accepts only chains that end at one of these self-signed certificates.</summary>
+    public static X509ChainPolicy Rooted(X509Certificate2Collection roots)
+    {
+        X509ChainPolicy policy = new CertificateTrust(roots).CreatePolicy();
+        policy.VerificationFlags = X509VerificationFlags.NoFlag;
+        return policy;
+    }
 }

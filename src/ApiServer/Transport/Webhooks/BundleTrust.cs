@@ -39,15 +39,16 @@ internal sealed class BundleTrust
     public static SslClientAuthenticationOptions Apply(byte[]? bundle, SslClientAuthenticationOptions tls)
     {
         var trust = new BundleTrust(bundle ?? []);
+        X509Certificate2Collection? roots = bundle is { Length: > 0 } ? trust._anchors : MachineRoots.Deferred;
         tls.RemoteCertificateValidationCallback = trust.Check;
         tls.CertificateChainPolicy = new X509ChainPolicy
         {
-            TrustMode = bundle is { Length: > 0 } ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
+            TrustMode = roots is not null ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
             ApplicationPolicy = { new Oid(Authority.ServerAuthentication) },
         };
-        tls.CertificateChainPolicy.CustomTrustStore.AddRange(trust._anchors);
+        tls.CertificateChainPolicy.CustomTrustStore.AddRange(roots ?? []);
         return tls;
     }
 

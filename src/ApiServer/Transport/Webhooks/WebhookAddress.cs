@@ -10,6 +10,9 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
 {
     private const int HttpsPort = 443;
 
+    /// <summary>Null to call it without credentials.</summary>
+    public WebhookUser? User { get; private init; }
+
     public static WebhookAddress Of(Objects.AdmissionregistrationV1.WebhookClientConfig config) =>
         config.Service is { } service
             ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
@@ -19,6 +22,21 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
         config.Service is { } service
             ? Of(service.Namespace, service.Name, service.Port, service.Path, config.CaBundle)
             : new(Clean(config.Url ?? ""), null, config.CaBundle ?? []);
+
+    /// <summary>Adds the user whose name fits the host best (apiserver, pkg/util/webhook/authentication.go).</summary>
+    public WebhookAddress WithUser(IReadOnlyDictionary<string, WebhookUser>? users)
+    {
+        if (users is null || !Uri.TryCreate(Url, UriKind.Absolute, out Uri? url))
+        {
+            return this;
+        }
+
+        string[] labels = url.Host.Split('.');
+        string[] hosts =
+            [url.Host, .. Enumerable.Range(1, labels.Length - 1).Select(at => $"*.{string.Join('.', labels[at..])}")];
+        string[] names = [.. hosts.Select(host => $"{host}:{url.Port}"), .. url.Port == HttpsPort ? hosts : [], "*"];
+        return Array.Find(names, users.ContainsKey) is { } name ? this with { User = users[name] } : this;
+    }
 
     private static WebhookAddress Of(string ns, string name, int? port, string? path, byte[]? bundle) => new(
         Clean($"https://{name}.{ns}.svc:{port ?? HttpsPort}/{path}"),

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 
 /// <summary>
 /// Posts reviews to webhooks, for admission and conversion (apiserver, pkg/util/webhook/client.go). Connections are
-/// reused, and no credentials are sent.
+/// reused.
 /// </summary>
 /// <param name="storage">Has services and their slices.</param>
 /// <param name="random">Chooses among the pods of a service.</param>
@@ -20,7 +20,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <summary>A patch may replace an object of 3 MiB, and is sent in base64.</summary>
     public const int ResponseBytesMax = 8 << 20;
 
-    /// <summary>Upstream's. One client serves all webhooks with the same bundle.</summary>
+    /// <summary>Upstream's. One client serves all webhooks with the same bundle and user.</summary>
     private const int ClientsMax = 200;
 
     /// <summary>
@@ -30,7 +30,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
 
     private const int RefusalBytesMax = 2048;
 
-    private readonly ConcurrentDictionary<string, HttpMessageInvoker> _clients = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Route, WebhookUser? User), HttpMessageInvoker> _clients = new();
     private readonly EndpointCache _endpoints = new(new ServiceLookup(storage), time);
 
     /// <summary>Null for TCP.</summary>
@@ -155,7 +155,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     private HttpMessageInvoker ClientFor(WebhookAddress address)
     {
         bool usesProxy = Connect is null && address.Service is null;
-        string key = $"{usesProxy} {Convert.ToBase64String(SHA256.HashData(address.CaBundle))}";
+        var key = ($"{usesProxy} {Convert.ToBase64String(SHA256.HashData(address.CaBundle))}", address.User);
         if (_clients.TryGetValue(key, out HttpMessageInvoker? client))
         {
             return client;
@@ -172,7 +172,10 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             SocketsHttpHandler pool =
                 Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect);
             (pool.UseProxy, pool.Proxy, pool.AutomaticDecompression) = (usesProxy, Proxy, DecompressionMethods.GZip);
-            return new(WebhookHandler.WithRetries(new DialingHandler(pool), time, mayLeaveHost: true));
+            pool.SslOptions.ClientCertificateContext = address.User?.Certificate;
+            var dialing = new DialingHandler(pool);
+            return new(WebhookHandler.WithRetries(
+                address.User?.Authenticate(dialing) ?? dialing, time, mayLeaveHost: address.User is null));
         });
     }
 

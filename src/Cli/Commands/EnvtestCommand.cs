@@ -1,0 +1,117 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using Keelson.Cli.Flags;
+using Keelson.Cli.Help;
+using Keelson.Cli.Output;
+using Keelson.Hosting.Text;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary>
+/// <c>keelson envtest</c>: makes the directory in which test frameworks look for etcd, kube-apiserver and kubectl.
+/// </summary>
+internal static class EnvtestCommand
+{
+    private const int ScriptBytesMax = 16 << 10;
+    private const string ScriptStart = "#!/bin/sh\n# Written by `keelson envtest`.\n";
+
+    public static Command Create()
+    {
+        var folder = Define.Flag<string?>("--assets-dir", "Directory to fill. Defaults to one in the user's cache.");
+        var command = new Command("envtest", "Print a directory in which Keelson is etcd and kube-apiserver, for tests")
+        {
+            folder,
+        };
+        ComponentFlags.AddTo(command, HelpGroup.Common);
+        command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
+        {
+            (string program, string? flag) = (FindProgram(), ComponentFlags.Format(flags));
+            string assets = Path.GetFullPath(flags.GetValue(folder) ?? ChooseFolder($"{program} {flag}"));
+            Fill(assets, program, flag);
+            await Console.Out.WriteLineAsync(assets);
+            return ExitCode.Success;
+        }));
+        return command.WithExamples("""
+            # Run the tests of a Go operator
+            KUBEBUILDER_ASSETS=$(keelson envtest) go test ./...
+
+            # The same, with namespaces that get deleted
+            KUBEBUILDER_ASSETS=$(keelson envtest --garbage-collection) go test ./...
+            """);
+    }
+
+    private static void Fill(string assets, string program, string? flag)
+    {
+        string server = Path.Combine(assets, KubeApiServerLine.ProgramName);
+        Link(Path.Combine(assets, "etcd"), program);
+        if (flag is null)
+        {
+            Link(server, program);
+        }
+        else
+        {
+            // The program knows its role by its name, which sh cannot choose.
+            string named = Path.Combine(assets, "plain", KubeApiServerLine.ProgramName);
+            Link(named, program);
+            Replace(server, path =>
+            {
+                File.WriteAllText(path, $"{ScriptStart}exec {ShellLine.Of(named, flag)} \"$@\"\n");
+                File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.UserExecute
+                    | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+            });
+        }
+
+        string kubectl = Path.Combine(assets, "kubectl");
+        if (!LeadsToFile(kubectl) && FindOnPath("kubectl") is { } found)
+        {
+            Link(kubectl, found);
+        }
+    }
+
+    /// <summary>Run as <c>dotnet keelson.dll</c>, the process is the runtime's, which no link can stand for.</summary>
+    private static string FindProgram()
+    {
+        string launcher = Path.Combine(AppContext.BaseDirectory, "keelson");
+        return Environment.ProcessPath is { } path && Path.GetFileName(path) != "dotnet" ? path
+            : File.Exists(launcher) ? launcher
+            : throw new IOException("there is no executable to link to: install the tool with --global or --tool-path");
+    }
+
+    /// <summary>One for each program and choice of flags, so that test runs do not change each other's.</summary>
+    private static string ChooseFolder(string identity)
+    {
+        string cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] given ? given
+            : Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is ['/', ..] home
+                ? Path.Combine(home, ".cache")
+            : throw new IOException("this user has no home directory: name a directory with --assets-dir");
+        string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 6);
+        return Path.Combine(cache, "keelson", "envtest", hash);
+    }
+
+    private static string? FindOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        .Where(static folder => folder is ['/', ..]).Select(folder => Path.Combine(folder, name))
+        .FirstOrDefault(LeadsToFile);
+
+    private static bool LeadsToFile(string path) =>
+        File.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is null or { Exists: true };
+
+    private static void Link(string path, string target) =>
+        Replace(path, temporary => File.CreateSymbolicLink(temporary, target));
+
+    /// <summary>In one step, because tests that were started earlier may be using the file.</summary>
+    private static void Replace(string path, Action<string> create)
+    {
+        if (new FileInfo(path) is { Exists: true, LinkTarget: null } file
+            && (file.Length > ScriptBytesMax
+                || !File.ReadAllText(path).StartsWith(ScriptStart, StringComparison.Ordinal)))
+        {
+            throw new IOException($"{path} is another program: remove it, or name another directory with --assets-dir");
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        string temporary = $"{path}.{Path.GetRandomFileName()}";
+        create(temporary);
+        File.Move(temporary, path, overwrite: true);
+    }
+}
