@@ -112,6 +112,9 @@ internal sealed class EnvtestCommandTests
             return (KeelsonProcess)_parts.Peek();
         }
 
+        KeelsonProcess help = Start("etcd", "--help");
+        Assert.That(await help.WaitForExitAsync(), Is.Zero);
+        Assert.That(help.Text, Does.Match(@"(?m)^\s*--unsafe-no-fsync"));
         string ready = await Start(
             "etcd", "--unsafe-no-fsync=true", $"--data-dir={_files.PathOf("store")}",
             "--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:2379")

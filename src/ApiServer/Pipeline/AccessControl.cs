@@ -52,7 +52,7 @@ internal sealed class AccessControl : IAsyncDisposable
         try
         {
             await _rbac.WaitAsync(limit.Token);
-            await _bootstrap.WriteAsync(limit.Token);
+            await _bootstrap.WriteAsync(isNewCluster: ReferenceEquals(_rbac.Current, RbacPolicy.Empty), limit.Token);
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {

@@ -5,6 +5,7 @@ using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Text;
+using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Commands;
 
@@ -13,7 +14,7 @@ namespace Keelson.Cli.Commands;
 /// </summary>
 internal static class EnvtestCommand
 {
-    private const int ScriptBytesMax = 16 << 10;
+    private const int ScriptBytesMax = 1 << 20;
     private const string ScriptStart = "#!/bin/sh\n# Written by `keelson envtest`.\n";
 
     public static Command Create()
@@ -43,30 +44,35 @@ internal static class EnvtestCommand
 
     private static void Fill(string assets, string program, string? flag)
     {
-        string server = Path.Combine(assets, KubeApiServerLine.ProgramName);
-        Link(Path.Combine(assets, "etcd"), program);
-        if (flag is null)
-        {
-            Link(server, program);
-        }
-        else
-        {
-            // The program knows its role by its name, which sh cannot choose.
-            string named = Path.Combine(assets, "plain", KubeApiServerLine.ProgramName);
-            Link(named, program);
-            Replace(server, path =>
-            {
-                File.WriteAllText(path, $"{ScriptStart}exec {ShellLine.Of(named, flag)} \"$@\"\n");
-                File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.UserExecute
-                    | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
-            });
-        }
-
+        WriteScript(assets, "etcd", program, HelpPage.Fit(HelpText.Full()), flag: null);
+        var root = new RootCommand { ApiServerCommand.Create() };
+        WriteScript(assets, KubeApiServerLine.ProgramName, program, HelpPage.Of(root.Subcommands[0]), flag);
         string kubectl = Path.Combine(assets, "kubectl");
         if (!LeadsToFile(kubectl) && FindOnPath("kubectl") is { } found)
         {
             Link(kubectl, found);
         }
+    }
+
+    /// <summary>
+    /// envtest reads each server's help before it starts it. The script has that text, which saves a start of the
+    /// program.
+    /// </summary>
+    private static void WriteScript(string assets, string name, string program, string help, string? flag)
+    {
+        // The program knows its role by its name, which sh cannot choose.
+        string named = Path.Combine(assets, "links", name);
+        Link(named, program);
+        Replace(Path.Combine(assets, name), path =>
+        {
+            File.WriteAllText(path, $"""
+                {ScriptStart}[ "$*" = --help ] || exec {ShellLine.Of(named)} {flag} "$@"
+                printf %s {ShellLine.Of(help)}
+
+                """);
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.UserExecute
+                | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+        });
     }
 
     /// <summary>Run as <c>dotnet keelson.dll</c>, the process is the runtime's, which no link can stand for.</summary>

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
-using Keelson.ApiServer.Certificates;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;

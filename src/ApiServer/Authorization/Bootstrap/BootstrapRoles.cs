@@ -19,10 +19,11 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
     private IReadOnlyList<KubernetesObject> _remaining = BootstrapText.Load();
 
     /// <summary>Writes all missing objects once; <see cref="RunAsync"/> retries those that failed.</summary>
-    public async Task WriteAsync(CancellationToken stop)
+    /// <param name="isNewCluster">Saves looking for each object before it is created.</param>
+    public async Task WriteAsync(bool isNewCluster, CancellationToken stop)
     {
         // Concurrently, so that the store can commit them together.
-        StatusError?[] errors = await Task.WhenAll(_remaining.Select(expected => WriteAsync(expected, stop)));
+        StatusError?[] errors = await Task.WhenAll(_remaining.Select(one => WriteAsync(one, isNewCluster, stop)));
         _remaining = [.. _remaining.Where((_, index) => errors[index] is not null)];
         if (errors.FirstOrDefault(error => error is not null) is { } first)
         {
@@ -36,7 +37,7 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
         while (_remaining.Count > 0)
         {
             await Task.Delay(RetryDelays.AfterFailure, time, stop);
-            await WriteAsync(stop);
+            await WriteAsync(isNewCluster: false, stop);
         }
     }
 
@@ -47,7 +48,7 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
         _ => false,
     };
 
-    private async Task<StatusError?> WriteAsync(KubernetesObject expected, CancellationToken stop)
+    private async Task<StatusError?> WriteAsync(KubernetesObject expected, bool isNewCluster, CancellationToken stop)
     {
         KindDescription kind = expected.Kind;
         ObjectMeta metadata = expected.Metadata;
@@ -57,6 +58,11 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
             User = UserInfo.Server,
             Cancellation = stop,
         };
+        if (isNewCluster && (await writer.CreateAsync(expected, request)).IsOK)
+        {
+            return null;
+        }
+
         KubernetesObject? stale = null;
         ApiResult<WriteResult> written = await writer.UpdateAsync(
             found =>
