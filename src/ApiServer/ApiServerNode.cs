@@ -144,7 +144,8 @@ public sealed class ApiServerNode : IAsyncDisposable
         return new IPAddress(bytes);
     }
 
-    private static SslServerAuthenticationOptions Tls(SslStreamCertificateContext serving, ApiServerOptions options) => new()
+    private static SslServerAuthenticationOptions Tls(
+        SslStreamCertificateContext serving, ApiServerOptions options) => new()
     {
         EnabledSslProtocols = options.TlsVersions,
         CipherSuitesPolicy = options.CipherSuites,

@@ -16,7 +16,8 @@ internal sealed class NamedPluginTests
 {
     private const string Header = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins:\n";
 
-    [TestCase("", "ServiceAccount DefaultTolerationSeconds NamespaceLifecycle Priority RuntimeClass PodSecurity", "", """
+    [TestCase("", "ServiceAccount DefaultTolerationSeconds NamespaceLifecycle Priority RuntimeClass PodSecurity", "",
+        """
         POST ~none/pods {@a,'spec':{$C,'serviceAccountName':'x','priorityClassName':'x','runtimeClassName':'x'}}
           => 201 !tolerations
         DELETE /apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical {} => 403 cannot be deleted
