@@ -20,7 +20,7 @@ public sealed partial class TestCluster : IAsyncDisposable
 
     private readonly ControlPlaneHost _host;
     private readonly ClusterFolder _folder;
-    private readonly ClusterClock _clock;
+    private readonly AdvancingClock _clock;
     private readonly ClusterWatches _watches;
     private readonly ConditionPoller _poller;
     private readonly ConditionPoller _ownPoller;
@@ -29,7 +29,7 @@ public sealed partial class TestCluster : IAsyncDisposable
     private readonly SemaphoreSlim _turn = new(1);
     private bool _isDisposed;
 
-    private TestCluster(ControlPlaneHost host, ClusterFolder folder, ClusterClock clock, TimeSpan waitTimeout)
+    private TestCluster(ControlPlaneHost host, ClusterFolder folder, AdvancingClock clock, TimeSpan waitTimeout)
     {
         (_host, _folder, _clock) = (host, folder, clock);
         Client = CreateClient(ClusterFolder.Admin, ClusterFolder.AdminGroup);
@@ -79,12 +79,12 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <exception cref="FormatException">The text is invalid; nothing was applied.</exception>
     /// <exception cref="ApiException">An object was refused; those before it stay.</exception>
     public async Task ApplyAsync(string manifests, CancellationToken cancellation = default) =>
-        await CreateApplier().ApplyAsync(Manifest.Parse(manifests, nameof(manifests)), cancellation);
+        await CreateApplier().ApplyAsync(ManifestObject.Parse(manifests, nameof(manifests)), cancellation);
 
     /// <summary>Applies a file, or the YAML and JSON files in a directory, like <see cref="ApplyAsync"/>.</summary>
     /// <inheritdoc cref="ApplyAsync" path="/exception"/>
     public async Task ApplyFilesAsync(string path, CancellationToken cancellation = default) =>
-        await CreateApplier().ApplyAsync(Manifest.Load(path), cancellation);
+        await CreateApplier().ApplyAsync(ManifestObject.Load(path), cancellation);
 
     /// <summary>
     /// Lets time pass. <see cref="Clock"/> moves from timer to timer, and at each the cluster finishes its work, as do
@@ -112,7 +112,7 @@ public sealed partial class TestCluster : IAsyncDisposable
 
     private static async Task<TestCluster> StartOnPoolAsync(TestClusterOptions options, CancellationToken cancellation)
     {
-        var clock = new ClusterClock();
+        var clock = new AdvancingClock();
         var context = new HostContext(clock)
         {
             CertificateTime = TimeProvider.System,

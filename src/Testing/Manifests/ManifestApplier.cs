@@ -11,14 +11,14 @@ internal sealed class ManifestApplier(ApiClient client, ConditionPoller poller)
 {
     private IReadOnlyList<KindDescription> _kinds = [];
 
-    public async Task ApplyAsync(List<Manifest> manifests, CancellationToken cancellation)
+    public async Task ApplyAsync(List<ManifestObject> manifests, CancellationToken cancellation)
     {
         if (manifests.Count == 0)
         {
             throw new FormatException("expected objects to apply, in .yaml, .yml or .json, and found none");
         }
 
-        foreach (Manifest manifest in manifests.OrderBy(
+        foreach (ManifestObject manifest in manifests.OrderBy(
             static each => each.Kind is not (nameof(Namespace) or nameof(CustomResourceDefinition))))
         {
             await SendAsync(manifest, await FindKindAsync(manifest, cancellation), cancellation);
@@ -34,7 +34,7 @@ internal sealed class ManifestApplier(ApiClient client, ConditionPoller poller)
         }
     }
 
-    private async Task<KindDescription> FindKindAsync(Manifest manifest, CancellationToken cancellation)
+    private async Task<KindDescription> FindKindAsync(ManifestObject manifest, CancellationToken cancellation)
     {
         int slash = manifest.ApiVersion.IndexOf('/', StringComparison.Ordinal);
         var named = new GroupVersionKind
@@ -55,7 +55,7 @@ internal sealed class ManifestApplier(ApiClient client, ConditionPoller poller)
             });
     }
 
-    private async Task SendAsync(Manifest manifest, KindDescription kind, CancellationToken cancellation)
+    private async Task SendAsync(ManifestObject manifest, KindDescription kind, CancellationToken cancellation)
     {
         var request = new ApiRequest(ApiVerb.Patch, kind)
         {

@@ -9,7 +9,7 @@ using Keelson.Testing.Clocks;
 namespace Keelson.Testing.Running;
 
 /// <summary>Controls the watches of a cluster's API server.</summary>
-internal sealed class ClusterWatches(ControlPlaneHost host, ClusterClock clock)
+internal sealed class ClusterWatches(ControlPlaneHost host, AdvancingClock clock)
 {
     private static readonly byte[] MarkerKey = "expired_watches"u8.ToArray();
 

@@ -1,7 +1,7 @@
 namespace Keelson.Testing.Clocks;
 
 /// <summary>The time of a test cluster: real time, plus all that the test has advanced it by.</summary>
-internal sealed class ClusterClock : TimeProvider, ITestClock
+internal sealed class AdvancingClock : TimeProvider, ITestClock
 {
     /// <summary>An advance stops exactly at this many timers.</summary>
     private const int ExactStops = 10_000;
@@ -19,7 +19,7 @@ internal sealed class ClusterClock : TimeProvider, ITestClock
     private readonly Timeline _main;
     private readonly Timeline _heartbeat;
 
-    public ClusterClock()
+    public AdvancingClock()
     {
         _main = new Timeline(this, Work);
         _heartbeat = new Timeline(this, Work);

@@ -9,7 +9,7 @@ namespace Keelson.Testing.Manifests;
 
 /// <summary>One object of a YAML or JSON text.</summary>
 /// <param name="Source">Where its document begins, for messages.</param>
-internal sealed partial record Manifest(string Source, JsonElement Json)
+internal sealed partial record ManifestObject(string Source, JsonElement Json)
 {
     public string ApiVersion => TextAt("apiVersion");
 
@@ -20,7 +20,7 @@ internal sealed partial record Manifest(string Source, JsonElement Json)
     public string Namespace => TextAt("metadata", "namespace");
 
     /// <summary>Reads a file, or those of a directory, as <c>kubectl apply -f</c> does.</summary>
-    public static List<Manifest> Load(string path)
+    public static List<ManifestObject> Load(string path)
     {
         IEnumerable<string> files = !Directory.Exists(path) ? [path] : Directory.EnumerateFiles(path)
             .Where(static file => Path.GetExtension(file) is ".yaml" or ".yml" or ".json")
@@ -29,14 +29,14 @@ internal sealed partial record Manifest(string Source, JsonElement Json)
     }
 
     /// <exception cref="FormatException">A document is not YAML, or no object.</exception>
-    public static List<Manifest> Parse(string text, string file)
+    public static List<ManifestObject> Parse(string text, string file)
     {
-        List<Manifest> found = [];
+        List<ManifestObject> found = [];
         int line = 1;
         foreach (string document in DocumentStart().Split(text))
         {
             string source = $"{file}:{line}";
-            found.AddRange(new Manifest(source, ToJson(document, source)).Flatten());
+            found.AddRange(new ManifestObject(source, ToJson(document, source)).Flatten());
             line += document.AsSpan().Count('\n');
         }
 
@@ -68,7 +68,7 @@ internal sealed partial record Manifest(string Source, JsonElement Json)
     [GeneratedRegex(@"^(?=---(?:\s|$))", RegexOptions.Multiline)]
     private static partial Regex DocumentStart();
 
-    private IEnumerable<Manifest> Flatten()
+    private IEnumerable<ManifestObject> Flatten()
     {
         if (Json.ValueKind == JsonValueKind.Null)
         {
@@ -77,7 +77,7 @@ internal sealed partial record Manifest(string Source, JsonElement Json)
 
         if (Kind.EndsWith("List", StringComparison.Ordinal) && At("items") is { ValueKind: JsonValueKind.Array } items)
         {
-            return items.EnumerateArray().SelectMany(item => new Manifest(Source, item).Flatten());
+            return items.EnumerateArray().SelectMany(item => new ManifestObject(Source, item).Flatten());
         }
 
         string? missing = ApiVersion.Length == 0 ? "apiVersion"
