@@ -146,13 +146,13 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     private static SslServerAuthenticationOptions Tls(
         SslStreamCertificateContext serving, ApiServerOptions options) => new()
-    {
-        EnabledSslProtocols = options.TlsVersions,
-        CipherSuitesPolicy = options.CipherSuites,
-        ServerCertificateContext = serving,
-        // Certificates are optional: clients without one are anonymous. They are verified for each request.
-        ClientCertificateRequired = true,
-        CertificateChainPolicy = ChainPolicies.Unverified(),
-        RemoteCertificateValidationCallback = static (_, presented, chain, _) => ClientTrust.Receive(presented, chain),
-    };
+        {
+            EnabledSslProtocols = options.TlsVersions,
+            CipherSuitesPolicy = options.CipherSuites,
+            ServerCertificateContext = serving,
+            // Certificates are optional: clients without one are anonymous. They are verified for each request.
+            ClientCertificateRequired = true,
+            CertificateChainPolicy = ChainPolicies.Unverified(),
+            RemoteCertificateValidationCallback = static (_, sent, chain, _) => ClientTrust.Receive(sent, chain),
+        };
 }
