@@ -1,3 +1,4 @@
+using Keelson.Validation;
 using Keelson.Validation.Admissionregistration;
 using Keelson.Validation.Apiextensions;
 using Keelson.Validation.Apps;
@@ -87,35 +88,37 @@ public static class KindRules
         KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName)
     {
         var errors = new FieldFaults();
-        if (before is null)
+        bool isLast = before is null && MetadataProfiles.IsCheckedLast(value);
+        if (before is not null)
+        {
+            CheckMetadata(value, before, errors);
+            if (MetadataProfiles.ChecksNamesAgain(value))
+            {
+                ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, faultsOfName, errors);
+            }
+        }
+        else if (!isLast)
         {
             ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
-        }
-        else
-        {
-            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+            CheckFinalizers(value, errors);
         }
 
-        if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
-        {
-            // The server's own finalizer of definitions has no slash, so it would fail this check.
-            if (rules is not DefinitionRules)
-            {
-                ObjectMetaRules.CheckStandardFinalizers(value.Metadata, errors);
-            }
-
-            if (before is null)
-            {
-                rules.CheckNew(value, errors);
-            }
-            else
-            {
-                rules.CheckChange(value, before, errors);
-            }
-        }
-        else
+        if (!ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
             value.CheckFields(path: null, errors);
+        }
+        else if (before is null)
+        {
+            rules.CheckNew(value, errors);
+        }
+        else
+        {
+            rules.CheckChange(value, before, errors);
+        }
+
+        if (isLast && errors.Count == 0)
+        {
+            ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
         }
 
         return errors.All;
@@ -131,7 +134,7 @@ public static class KindRules
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before)
     {
         var errors = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        CheckMetadata(value, before, errors);
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
             rules.CheckStatusChange(value, before, errors);
@@ -145,7 +148,7 @@ public static class KindRules
     public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before)
     {
         var errors = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        CheckMetadata(value, before, errors);
         PodRules.CheckEphemeralContainers(value, before, errors);
         return errors.All;
     }
@@ -155,8 +158,35 @@ public static class KindRules
     public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before)
     {
         var errors = new FieldFaults();
-        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        CheckMetadata(value, before, errors);
         PodRules.CheckAgain(value, errors);
         return errors.All;
+    }
+
+    /// <summary>Validates an update of a namespace's finalize subresource.</summary>
+    internal static IReadOnlyList<FieldFault> CheckFinalize(CoreV1.Namespace value, KubernetesObject before)
+    {
+        var errors = new FieldFaults();
+        CheckMetadata(value, before, errors);
+        foreach ((int index, string finalizer) in (value.Spec.Finalizers ?? []).Index())
+        {
+            NamespaceRules.CheckFinalizer(finalizer, FieldPath.Of("spec", "finalizers").At(index), errors);
+        }
+
+        return errors.All;
+    }
+
+    private static void CheckMetadata(KubernetesObject value, KubernetesObject before, FieldFaults errors)
+    {
+        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        CheckFinalizers(value, errors);
+    }
+
+    private static void CheckFinalizers(KubernetesObject value, FieldFaults errors)
+    {
+        if (value.Metadata.Finalizers is not null && MetadataProfiles.NeedsQualifiedFinalizers(value))
+        {
+            ObjectMetaRules.CheckStandardFinalizers(value.Metadata, errors);
+        }
     }
 }

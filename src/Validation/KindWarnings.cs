@@ -14,6 +14,8 @@ namespace Keelson.Objects.Warnings;
 /// </summary>
 public static class KindWarnings
 {
+    private const string Balancers = "status.loadBalancer.ingress";
+
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Template = Spec.Child("template");
 
@@ -36,9 +38,43 @@ public static class KindWarnings
             selector.Keys.Select(NodeLabelWarnings.Find).OfType<string>()
                 .Select(text => $"scheduling.nodeSelector: {text}"),
         StorageClass type => Of(type),
+        Node node => Of(node.Spec),
+        Endpoints endpoints => EndpointWarnings.Of(endpoints),
+        DiscoveryV1.EndpointSlice slice => EndpointWarnings.Of(slice),
         ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition),
         _ => [],
     };
+
+    /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
+    internal static IEnumerable<string> OfUpdate(KubernetesObject value, KubernetesObject before) => value switch
+    {
+        PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
+            when value.Metadata.Generation == before.Metadata.Generation => [],
+        ApiextensionsV1.CustomResourceDefinition => Of(value).Except(Of(before)),
+        _ => Of(value),
+    };
+
+    internal static IEnumerable<string> OfStatus(KubernetesObject value) => value switch
+    {
+        Pod { Status: var status } => OfAddresses(status.PodIPs, static each => each.Ip, "status.podIPs", "ip")
+            .Concat(OfAddresses(status.HostIPs, static each => each.Ip, "status.hostIPs", "ip")),
+        Service { Status.LoadBalancer.Ingress: var all } => OfAddresses(all, static each => each.Ip, Balancers, null),
+        Ingress { Status.LoadBalancer.Ingress: var all } => OfAddresses(all, static each => each.Ip, Balancers, null),
+        _ => [],
+    };
+
+    private static IEnumerable<string> OfAddresses<T>(List<T>? all, Func<T, string> read, string list, string? child) =>
+        all?.SelectMany((each, index) => AddressWarnings.Of(
+            read(each),
+            child is null ? FieldPath.Of(list).At(index) : FieldPath.Of(list).At(index).Child(child))) ?? [];
+
+    private static IEnumerable<string> Of(NodeSpec spec) =>
+    [
+        .. spec.ExternalID.Length > 0
+            ? ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
+            : Array.Empty<string>(),
+        .. AddressWarnings.OfRanges(spec.PodCIDRs, Spec.Child("podCIDRs")),
+    ];
 
     private static IEnumerable<string> Of(StatefulSetSpec spec)
     {

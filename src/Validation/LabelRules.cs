@@ -50,10 +50,9 @@ internal static class LabelRules
     public static bool IsEmpty(LabelSelector selector) =>
         selector is { MatchLabels: not { Count: > 0 }, MatchExpressions: not { Count: > 0 } };
 
-    private static void CheckExpression(LabelSelectorRequirement expression, FieldPath field, FieldFaults errors)
+    public static void CheckOperator(string name, bool hasValues, FieldPath field, FieldFaults errors)
     {
-        bool hasValues = expression.Values is { Count: > 0 };
-        switch (OperatorOf(expression.Operator))
+        switch (OperatorOf(name))
         {
             case LabelOperator.In or LabelOperator.NotIn when !hasValues:
                 errors.Required(field.Child("values"), "must be specified when `operator` is 'In' or 'NotIn'");
@@ -63,10 +62,14 @@ internal static class LabelRules
                     field.Child("values"), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
                 break;
             case null:
-                errors.Invalid(field.Child("operator"), expression.Operator, "not a valid selector operator");
+                errors.Invalid(field.Child("operator"), name, "not a valid selector operator");
                 break;
         }
+    }
 
+    public static void CheckExpression(LabelSelectorRequirement expression, FieldPath field, FieldFaults errors)
+    {
+        CheckOperator(expression.Operator, expression.Values is { Count: > 0 }, field, errors);
         errors.InvalidIf(field.Child("key"), expression.Key, Names.FaultsOfQualifiedName(expression.Key));
         for (int index = 0; index < (expression.Values?.Count ?? 0); index++)
         {

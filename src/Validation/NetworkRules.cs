@@ -93,4 +93,12 @@ internal static class NetworkRules
     /// <summary>For an address or a network.</summary>
     public static bool IsVersion6(string text) =>
         NetworkAddress.TryParse(text.Split('/')[0], out NetworkAddress address) && address.IsVersion6;
+
+    /// <summary>An address with the length of its network (apimachinery: IsValidInterfaceAddress).</summary>
+    public static string? ValidateInterfaceAddress(string text) =>
+        !NetworkRange.TryParse(text, out NetworkRange range)
+            || !NetworkAddress.TryParse(text.Split('/')[0], out var own)
+            || (!own.IsVersion6 && $"{own}/{range.Length}" != text)
+            ? "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"
+            : $"{own}/{range.Length}" == text ? null : $"must be in canonical form (\"{own}/{range.Length}\")";
 }

@@ -4,32 +4,25 @@ using Keelson.Validation;
 
 namespace Keelson.Objects.Rules;
 
-/// <summary>
-/// Metadata of objects of every kind (apimachinery, api/validation/objectmeta.go). managedFields are written by the
-/// server and not checked.
-/// </summary>
+/// <summary>Metadata of objects of every kind (apimachinery, api/validation/objectmeta.go).</summary>
 public static class ObjectMetaRules
 {
     private const int AnnotationBytesMax = 256 * 1024;
+    private const int ManagerBytesMax = 128;
+    private const int SubresourceBytesMax = 256;
     private const string Orphan = "orphan";
     private const string Foreground = "foregroundDeletion";
 
     private static readonly FieldPath Metadata = FieldPath.Of("metadata");
     private static readonly FieldPath Finalizers = Metadata.Child("finalizers");
+    private static readonly FieldPath ManagedFields = Metadata.Child("managedFields");
 
     /// <summary>Validates the metadata of a new object.</summary>
     /// <param name="metadata">With its name.</param>
     /// <param name="faultsOfName">The rule for names of this kind.</param>
     public static void Check(ObjectMeta metadata, Func<string, IReadOnlyList<string>> faultsOfName, FieldFaults faults)
     {
-        if (metadata.GenerateName.Length > 0)
-        {
-            faults.InvalidIf(
-                Metadata.Child("generateName"),
-                metadata.GenerateName,
-                Names.FaultsOfBeginning(metadata.GenerateName, faultsOfName));
-        }
-
+        CheckPrefix(metadata, before: null, faultsOfName, faults);
         if (metadata.Name.Length == 0)
         {
             faults.Required(Metadata.Child("name"), "name or generateName is required");
@@ -59,6 +52,7 @@ public static class ObjectMetaRules
             CheckNoNewFinalizers(metadata.Finalizers ?? [], before.Finalizers ?? [], faults);
         }
 
+        CheckPrefix(metadata, before, Names.FaultsOfPathSegment, faults);
         CheckSame("name", metadata.Name, before.Name, faults);
         CheckSame("namespace", metadata.Namespace, before.Namespace, faults);
         CheckSame("uid", metadata.Uid, before.Uid, faults);
@@ -97,13 +91,17 @@ public static class ObjectMetaRules
             ("name", metadata.Name.Length > 0),
             ("generateName", metadata.GenerateName.Length > 0),
             ("namespace", metadata.Namespace.Length > 0),
+            ("selfLink", metadata.SelfLink.Length > 0),
             // Upstream derives this name from the Go field UID.
             ("uID", metadata.Uid.Length > 0),
             ("resourceVersion", metadata.ResourceVersion.Length > 0),
             ("generation", metadata.Generation != 0),
             ("creationTimestamp", metadata.CreationTimestamp is not null),
+            ("deletionTimestamp", metadata.DeletionTimestamp is not null),
+            ("deletionGracePeriodSeconds", metadata.DeletionGracePeriodSeconds is not null),
             ("ownerReferences", metadata.OwnerReferences is { Count: > 0 }),
             ("finalizers", metadata.Finalizers is { Count: > 0 }),
+            ("managedFields", metadata.ManagedFields is { Count: > 0 }),
         ];
         foreach ((string name, bool isSet) in others)
         {
@@ -111,6 +109,16 @@ public static class ObjectMetaRules
             {
                 errors.Forbidden(field.Child(name), "cannot be set");
             }
+        }
+    }
+
+    /// <summary>Checks a new or changed generateName.</summary>
+    internal static void CheckPrefix(
+        ObjectMeta metadata, ObjectMeta? before, Func<string, IReadOnlyList<string>> errorsOfName, FieldFaults errors)
+    {
+        if (metadata.GenerateName is { Length: > 0 } prefix && prefix != before?.GenerateName)
+        {
+            errors.InvalidIf(Metadata.Child("generateName"), prefix, Names.FaultsOfBeginning(prefix, errorsOfName));
         }
     }
 
@@ -144,6 +152,7 @@ public static class ObjectMetaRules
         LabelRules.Check(metadata.Labels, Metadata.Child("labels"), errors);
         CheckAnnotations(metadata.Annotations, Metadata.Child("annotations"), errors);
         CheckOwners(metadata.OwnerReferences ?? [], errors);
+        CheckManagers(metadata.ManagedFields, errors);
         foreach (string finalizer in metadata.Finalizers ?? [])
         {
             errors.InvalidIf(Finalizers, finalizer, Names.FaultsOfQualifiedName(finalizer));
@@ -153,6 +162,26 @@ public static class ObjectMetaRules
         {
             errors.Invalid(
                 Finalizers, metadata.Finalizers, $"finalizer {Orphan} and {Foreground} cannot be both set");
+        }
+    }
+
+    /// <summary>Entries that cannot be decoded never get here: the stored ones are kept instead.</summary>
+    private static void CheckManagers(List<ManagedFieldsEntry>? entries, FieldFaults errors)
+    {
+        for (int index = 0; index < entries?.Count; index++)
+        {
+            (string manager, FieldPath field) = (entries[index].Manager, ManagedFields.At(index));
+            errors.LimitLength(field.Child("manager"), manager, ManagerBytesMax);
+            for (int position = 0; position < manager.Length && !errors.IsFull; position++)
+            {
+                if (char.IsControl(manager[position]))
+                {
+                    string detail = $"invalid character U+{(int)manager[position]:X4} (at position {position})";
+                    errors.Invalid(field.Child("manager"), manager, detail);
+                }
+            }
+
+            errors.LimitLength(field.Child("subresource"), entries[index].Subresource, SubresourceBytesMax);
         }
     }
 
@@ -186,15 +215,9 @@ public static class ObjectMetaRules
     private static void CheckOwner(OwnerReference owner, FieldPath field, FieldFaults errors)
     {
         string[] parts = owner.ApiVersion.Split('/');
-        if (owner.ApiVersion.Length > 0 && (parts.Length > 2 || parts[^1].Length == 0))
+        if (parts.Length > 2 || parts[^1].Length == 0)
         {
-            errors.Invalid(
-                field.Child("apiVersion"), owner.ApiVersion, "must be <group>/<version> or <version>");
-        }
-
-        else if (owner.ApiVersion.Length == 0)
-        {
-            errors.Invalid(field.Child("apiVersion"), "", "version must not be empty");
+            errors.Invalid(field.Child("apiVersion"), owner.ApiVersion, "version must not be empty");
         }
 
         ReadOnlySpan<(string Name, string Value)> needed =

@@ -20,6 +20,7 @@ internal sealed class OneOf(FieldPath parent, string detail, FieldFaults errors)
         if (IsTaken)
         {
             errors.Forbidden(parent.Child(name), detail);
+            errors.Skip(parent.Child(name));
             return false;
         }
 

@@ -100,16 +100,25 @@ internal static class ResourceRules
     }
 
     /// <summary>Limits and requests.</summary>
-    public static void Check(ResourceRequirements resources, FieldPath field, FieldFaults errors)
+    public static void Check(
+        ResourceRequirements resources,
+        FieldPath field,
+        FieldFaults errors,
+        Action<string, FieldPath, FieldFaults>? checkName = null)
     {
+        checkName ??= CheckContainerName;
         foreach ((string name, Quantity amount) in resources.Limits ?? [])
         {
-            CheckOne(name, amount, field.Child("limits").Key(name), errors);
+            FieldPath path = field.Child("limits").Key(name);
+            checkName(name, path, errors);
+            CheckOne(name, amount, path, errors);
         }
 
         foreach ((string name, Quantity amount) in resources.Requests ?? [])
         {
-            CheckOne(name, amount, field.Child("requests").Key(name), errors);
+            FieldPath path = field.Child("requests").Key(name);
+            checkName(name, path, errors);
+            CheckOne(name, amount, path, errors);
             CheckRequest(name, amount, resources, field, errors);
         }
 
@@ -122,7 +131,6 @@ internal static class ResourceRules
 
     private static void CheckOne(string name, Quantity amount, FieldPath field, FieldFaults errors)
     {
-        CheckContainerName(name, field, errors);
         CheckAmount(name, amount, field, errors);
         if (IsHugePages(name) && !IsMultiple(amount, name[HugePages.Length..]))
         {

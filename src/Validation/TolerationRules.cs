@@ -37,7 +37,8 @@ internal static class TolerationRules
 
         if (toleration.Operator is "Equal" or "")
         {
-            errors.InvalidIf(field.Child("operator"), toleration.Value, Names.FaultsOfLabelValue(toleration.Value));
+            IReadOnlyList<string> found = Names.FaultsOfLabelValue(toleration.Value);
+            errors.InvalidIf(field.Child("operator"), toleration.Value, found is [] ? null : string.Join(';', found));
         }
         else if (toleration is { Operator: "Exists", Value.Length: > 0 })
         {

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.FlowControl;
 /// <summary>What the server changes in flow schemas and priority levels. Each result is a copy.</summary>
 internal static class FlowMaintenance
 {
-    private const string Dangling = "Dangling";
+    public const string Dangling = "Dangling";
 
     /// <summary>
     /// A default object gets its spec back, unless its annotation says "false", or somebody changed it and left no

@@ -5,6 +5,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Objects.FlowcontrolV1;
+using Keelson.Objects.ManagedFields;
 using Keelson.Rpc.Server;
 using Keelson.Validation.Cluster;
 using Microsoft.Extensions.Logging;
@@ -121,7 +122,13 @@ internal sealed class FlowObjects : IWriteObserver
     private async Task WriteStatusAsync(FlowSchema schema, CancellationToken stop)
     {
         WriteRequest request = RequestFor(schema, stop) with { Subresource = "status", Manager = StatusManager };
-        Report(request, await Writer.UpdateAsync(stored => Describe((FlowSchema)stored), request));
+        var status = new FlowSchemaStatus
+        {
+            Conditions =
+                [Describe(schema).Status.Conditions!.First(static each => each.Type == FlowMaintenance.Dangling)],
+        };
+        var applied = new FlowSchema { Metadata = new() { Name = schema.Metadata.Name }, Status = status };
+        Report(request, await Writer.ApplyAsync(new(JsonValues.Of(applied), Forces: true), request));
     }
 
     private FlowSchema Describe(FlowSchema schema)

@@ -26,17 +26,18 @@ internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter wri
         }
 
         ApiResult<DeleteOptions> options = await DeleteBody.ReadAsync(call);
+        Response response = await list.HandleAsync(call, kind);
+        if (response is not ListResponse listed)
+        {
+            return response;
+        }
+
         if (!options.IsOK)
         {
             return options.Error;
         }
 
         Warnings.Add(call.Http, kind.Strategy.WarnOnDelete(options.Value));
-        Response response = await list.HandleAsync(call, kind);
-        if (response is not ListResponse listed)
-        {
-            return response;
-        }
 
         WriteRequest write = request.Value.With(options.Value);
         var metadata = new MetadataSerializer("meta.k8s.io/v1") { IsMetadataOnly = true };

@@ -155,7 +155,8 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     }
 
     private static string? Mismatch(KindDescription kind, TypeMeta type) =>
-        type.Kind == kind.Name && type.ApiVersion == kind.ApiVersion
+        (type.Kind == kind.Name || (type.Kind.Length == 0 && kind.Custom is null))
+        && (type.ApiVersion == kind.ApiVersion || (type.ApiVersion.Length == 0 && kind.Custom is null))
             ? null
             : $"the patch makes a {type.ApiVersion} {type.Kind} of a {kind}";
 }

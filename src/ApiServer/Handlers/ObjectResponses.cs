@@ -2,7 +2,6 @@ using System.Buffers;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
-using Keelson.Objects.Warnings;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Handlers;
@@ -24,14 +23,6 @@ internal static class ObjectResponses
         if (!written.IsOK)
         {
             return written.Error;
-        }
-
-        if (!written.Value.Deleted)
-        {
-            ObjectStrategy strategy = written.Value.Stored.Kind.Strategy;
-            Warnings.Add(call.Http, written.Value.Created ? strategy.WarnOnCreate(written.Value.Value) : []);
-            Warnings.Add(call.Http, written.Value.SpecChanged ? KindWarnings.Of(written.Value.Value) : []);
-            Warnings.Add(call.Http, strategy.Warn(written.Value.Value));
         }
 
         return Of(

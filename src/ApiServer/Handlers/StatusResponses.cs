@@ -25,5 +25,8 @@ internal static class StatusResponses
             Kind = value.Kind.Plural,
             Uid = value.Metadata.Uid,
         },
-    });
+    })
+    {
+        HasProtobuf = value.Kind.Custom is null,
+    };
 }

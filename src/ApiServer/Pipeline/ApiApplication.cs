@@ -215,7 +215,7 @@ internal sealed class ApiApplication(
             _ => null,
         },
         HasNoTable = ReviewDispatcher.Find(info) is not null,
-        HasNoProtobuf = info.Subresource != "scale" && dispatcher.IsCustom(info),
+        HasNoProtobuf = dispatcher.IsCustom(info),
     };
 
     private async ValueTask<Response> FindResponseAsync(Arrival arrival, CancellationToken cancellation)

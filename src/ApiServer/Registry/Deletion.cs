@@ -14,6 +14,13 @@ internal static class Deletion
     public static StatusError? Check(KubernetesObject value, Preconditions? expected)
     {
         ObjectMeta metadata = value.Metadata;
+        if (value is Objects.CoreV1.Namespace or Objects.ApiextensionsV1.CustomResourceDefinition)
+        {
+            // These kinds have deletion code of their own upstream, with other words.
+            return Compare(value, "UID", expected?.Uid, metadata.Uid)
+                ?? Compare(value, "ResourceVersion", expected?.ResourceVersion, metadata.ResourceVersion);
+        }
+
         string? error = expected?.Uid is { } uid && uid != metadata.Uid
             ? $"the UID in the precondition ({uid}) does not match the UID in record ({metadata.Uid}). "
                 + "The object might have been deleted and then recreated"
@@ -37,6 +44,11 @@ internal static class Deletion
         effective.GracePeriodSeconds = period;
         return effective;
     }
+
+    /// <summary>The object is terminating already, and the options do not shorten that.</summary>
+    public static bool IsPending(ObjectMeta metadata, DeleteOptions options) =>
+        metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: > 0 }
+        && !(options.GracePeriodSeconds < metadata.DeletionGracePeriodSeconds);
 
     /// <summary>Marks an object for a deletion. Returns true if it can be removed at once.</summary>
     public static bool Apply(
@@ -62,13 +74,23 @@ internal static class Deletion
             return asked == 0 && !strategy.HasFinalizers(value);
         }
 
+        if (strategy.BeginDeletion(value, options, now))
+        {
+            return false;
+        }
+
+        List<string>? finalizers = metadata.Finalizers;
         long? period = metadata.DeletionTimestamp is null ? strategy.GracePeriodOf(value, asked) : null;
         DependentFinalizers.Apply(metadata, options, strategy.Dependents);
         bool mustWait = strategy.HasFinalizers(value);
         if (mustWait || period is not null)
         {
             Mark(metadata, now, period ?? 0);
-            strategy.MarkDeleted(value);
+        }
+        else
+        {
+            // The response shows the object as it was stored.
+            metadata.Finalizers = finalizers;
         }
 
         return !mustWait && period is (null or 0);
@@ -91,4 +113,11 @@ internal static class Deletion
         metadata.DeletionTimestamp = metadata.DeletionTimestamp < end ? metadata.DeletionTimestamp : end;
         metadata.DeletionGracePeriodSeconds = period;
     }
+
+    /// <summary>Checks one precondition, in the words of upstream's storage.</summary>
+    public static StatusError? Compare(KubernetesObject value, string what, string? expected, string stored) =>
+        expected is null || expected == stored ? null : StatusErrors.Conflict(
+            value.Kind,
+            value.Metadata.Name,
+            $"Precondition failed: {what} in precondition: {expected}, {what} in object meta: {stored}");
 }

@@ -161,11 +161,7 @@ internal static class KindTable
 
     private static IEnumerable<ServedKind> Storage() =>
     [
-        new(CSIDriver.Definition, new()
-        {
-            AllowsUnconditionalUpdate = false,
-            ReturnsDeleted = true,
-        }),
+        new(CSIDriver.Definition, new CSIDriverStrategy()),
         new(CSINode.Definition, new() { AllowsUnconditionalUpdate = false, ReturnsDeleted = true }),
         new(CSIStorageCapacity.Definition, Versioned),
         new(StorageClass.Definition, ReturnDeleted),

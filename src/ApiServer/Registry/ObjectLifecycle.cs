@@ -1,7 +1,6 @@
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry;
 
@@ -66,20 +65,32 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerSecond));
     }
 
-    private static StatusError? ReceiveNew(ObjectMeta metadata, WriteRequest request)
+    /// <summary>Removes what only the server may set in a new object.</summary>
+    public static void Wipe(ObjectMeta metadata)
     {
-        // Dry runs accept a resourceVersion.
-        if (IsVersion(metadata.ResourceVersion) && !request.IsDryRun)
-        {
-            return new StatusError(500, "", "resourceVersion should not be set on objects to be created");
-        }
-
-        metadata.ResourceVersion = "";
         metadata.Uid = "";
         metadata.CreationTimestamp = null;
         metadata.DeletionTimestamp = null;
         metadata.DeletionGracePeriodSeconds = null;
         metadata.SelfLink = "";
+    }
+
+    /// <summary>
+    /// Upstream's storage refuses a version in a new object, so this comes last, and not in a dry run.
+    /// </summary>
+    public static StatusError? ClearVersion(ObjectMeta metadata, WriteRequest request)
+    {
+        bool isSet =
+            ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong number) && number > 0;
+        metadata.ResourceVersion = "";
+        return isSet && !request.IsDryRun
+            ? new StatusError(500, "", "resourceVersion should not be set on objects to be created")
+            : null;
+    }
+
+    private static StatusError? ReceiveNew(ObjectMeta metadata, WriteRequest request)
+    {
+        Wipe(metadata);
         return ObjectIdentity.Apply(metadata, request.Namespace);
     }
 
@@ -87,10 +98,6 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         KubernetesObject value, ObjectMeta old, WriteRequest request, bool isUidPrecondition)
     {
         ObjectMeta metadata = value.Metadata;
-        if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
-        {
-            return StatusErrors.Conflict(request.PathKind, request.Name, Modified);
-        }
 
         if (ObjectIdentity.Apply(metadata, request.Namespace, request.Name) is { } error)
         {
@@ -102,45 +109,24 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             return RefuseUid(request, metadata.Uid, old.Uid);
         }
 
-        if (StatusErrors.InvalidIfAny(value, FindForbiddenChanges(metadata, old, request)) is { } invalid)
+        if (IsVersion(metadata.ResourceVersion) && metadata.ResourceVersion != old.ResourceVersion)
         {
-            return invalid;
+            return StatusErrors.Conflict(request.PathKind, request.Name, Modified);
         }
 
-        metadata.GenerateName = old.GenerateName;
-        metadata.Uid = old.Uid;
+        if (!IsVersion(metadata.ResourceVersion) && request is
+            { Options: PatchOptions, Kind.Strategy.AllowsUnconditionalUpdate: false, View: not ScaleView })
+        {
+            return StatusErrors.NoVersion(request.PathKind, request.Name);
+        }
+
+        // Validation refuses what still differs.
+        metadata.Uid = metadata.Uid.Length > 0 ? metadata.Uid : old.Uid;
+        metadata.DeletionTimestamp = old.DeletionTimestamp ?? metadata.DeletionTimestamp;
+        metadata.DeletionGracePeriodSeconds ??= old.DeletionGracePeriodSeconds;
         metadata.SelfLink = "";
         metadata.CreationTimestamp = old.CreationTimestamp;
-        metadata.DeletionTimestamp = old.DeletionTimestamp;
-        metadata.DeletionGracePeriodSeconds = old.DeletionGracePeriodSeconds;
         metadata.Generation = old.Generation;
         return null;
-    }
-
-    /// <summary>apimachinery, pkg/api/validation/objectmeta.go: ValidateObjectMetaAccessorUpdate.</summary>
-    private static IReadOnlyList<FieldFault> FindForbiddenChanges(ObjectMeta sent, ObjectMeta old, WriteRequest request)
-    {
-        var errors = new FieldFaults();
-        if (sent.Uid.Length > 0 && sent.Uid != old.Uid)
-        {
-            errors.Immutable(FieldPath.Of("metadata.uid"), sent.Uid);
-        }
-
-        if (request.Subresource.Length > 0)
-        {
-            return errors.All;
-        }
-
-        if (sent.DeletionTimestamp is { } end && old.DeletionTimestamp is null)
-        {
-            errors.Immutable(FieldPath.Of("metadata.deletionTimestamp"), $"{end.UtcDateTime:s}Z");
-        }
-
-        if (sent.DeletionGracePeriodSeconds is { } period && period != old.DeletionGracePeriodSeconds)
-        {
-            errors.Immutable(FieldPath.Of("metadata.deletionGracePeriodSeconds"), period);
-        }
-
-        return errors.All;
     }
 }

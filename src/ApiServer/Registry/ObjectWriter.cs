@@ -108,7 +108,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
             return isLast ? StatusErrors.NotUnique(request.PathKind, name) : null;
         }
 
-        StatusError taken = StatusErrors.AlreadyExists(request.PathKind, name);
+        StatusError taken = attempt.Admitted.Value.Metadata.GenerateName.Length > 0
+            ? StatusErrors.NotUnique(request.PathKind, name)
+            : StatusErrors.AlreadyExists(request.PathKind, name);
         return await IsBeingDeletedAsync(attempt.Current!, request)
             ? taken with { Message = $"object is being deleted: {taken.Message}" }
             : taken;

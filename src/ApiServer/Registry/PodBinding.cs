@@ -17,15 +17,21 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
     public async ValueTask<ApiResult<WriteResult>> BindAsync(Binding binding, WriteRequest request) =>
         Validate(binding.Target) is { } error
             ? new StatusError(FailureCode, "", error)
+            : request.Name.Length == 0 ? StatusErrors.BadRequest("Name parameter required.")
             : await writer.UpdateAsync(
                 before => Bind(binding, (Pod)before), request with { Subresource = Subresource, Manager = null });
 
     /// <summary>kubernetes, pkg/apis/core/validation: ValidatePodBinding.</summary>
-    private static string? Validate(ObjectReference target) =>
-        target.Kind is not ("" or "Node")
-            ? $"target.kind: Unsupported value: \"{target.Kind}\": supported values: \"Node\", \"<empty>\""
-        : target.Name.Length == 0 ? "target.name: Required value"
-        : null;
+    private static string? Validate(ObjectReference target)
+    {
+        const string NoName = "target.name: Required value";
+        return target.Kind is "" or "Node" ? (target.Name.Length == 0 ? NoName : null)
+            : target.Name.Length == 0 ? $"[{WrongKind()}, {NoName}]"
+            : WrongKind();
+
+        string WrongKind() =>
+            $"target.kind: Unsupported value: \"{target.Kind}\": supported values: \"Node\", \"<empty>\"";
+    }
 
     private static string? Validate(Pod pod) =>
         pod.Metadata.DeletionTimestamp is not null
@@ -39,6 +45,16 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
     private ApiResult<KubernetesObject> Bind(Binding binding, Pod before)
     {
         string name = before.Metadata.Name;
+        if (binding.Metadata.Uid is { Length: > 0 } uid && uid != before.Metadata.Uid)
+        {
+            return Deletion.Compare(before, "UID", uid, before.Metadata.Uid)!;
+        }
+
+        if (binding.Metadata.ResourceVersion is { Length: > 0 } version && version != before.Metadata.ResourceVersion)
+        {
+            return Deletion.Compare(before, "ResourceVersion", version, before.Metadata.ResourceVersion)!;
+        }
+
         if (Validate(before) is { } error)
         {
             const string Resource = "pods/binding";
@@ -50,8 +66,6 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
         }
 
         Pod pod = before.Clone();
-        pod.Metadata.Uid = binding.Metadata.Uid;
-        pod.Metadata.ResourceVersion = binding.Metadata.ResourceVersion;
         foreach ((string key, string value) in binding.Metadata.Annotations ?? [])
         {
             (pod.Metadata.Annotations ??= [])[key] = value;

@@ -26,6 +26,9 @@ internal sealed class WriteAttempt(WriteIntent intent, AdmissionRequest admitted
     /// <summary>The object is to be removed from the store.</summary>
     public bool Removes { get; set; }
 
+    /// <summary>The removal ends a grace period, which watchers see as a change of its own.</summary>
+    public bool MarksFirst { get; set; }
+
     /// <summary>The store has taken the write.</summary>
     public bool IsStored { get; set; }
 }

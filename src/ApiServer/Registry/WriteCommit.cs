@@ -34,11 +34,9 @@ internal sealed class WriteCommit(ObjectStorage storage)
             return new WriteResult(new StoredObject(request.Kind, shown.Value, current.ModRevision), admitted.Value);
         }
 
-        ObjectWrite write = WriteOf(attempt, stored);
-        ApiResult<WriteOutcome> outcome =
-            await storage.HasRoomAsync(FullStoreRules.LimitOf(attempt, stored.Length), request.Cancellation)
-                ? await (Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, request.Cancellation))
-                : await storage.RefuseAsync(write, FullStoreRules.Refusal, request.Cancellation);
+        ApiResult<WriteOutcome> outcome = attempt.MarksFirst && !request.IsDryRun
+            ? await MarkAndRemoveAsync(attempt, stored)
+            : await StoreAsync(attempt, WriteOf(attempt, stored), stored.Length);
         if (!outcome.IsOK)
         {
             return outcome.Error;
@@ -59,19 +57,43 @@ internal sealed class WriteCommit(ObjectStorage storage)
             }
         }
 
-        return new WriteResult(new StoredObject(request.Kind, shown.Value, outcome.Value.Revision), admitted.Value)
+        // An update that removes the last finalizer is never stored, so it has no version of its own.
+        Revision revision =
+            attempt.Removes && !admitted.IsDelete ? attempt.Current!.ModRevision : outcome.Value.Revision;
+        return new WriteResult(new StoredObject(request.Kind, shown.Value, revision), admitted.Value)
         {
             Created = admitted.IsCreate,
             Deleted = attempt.Removes,
-            SpecChanged = HasSpecChanged(admitted),
         };
     }
 
-    private static bool HasSpecChanged(AdmissionRequest admitted) =>
-        admitted.Before is not { } before
-        || (admitted is { IsDelete: false, Write.Subresource: "" }
-            && (!admitted.Write.Kind.Strategy.HasGeneration
-                || admitted.Value.Metadata.Generation != before.Metadata.Generation));
+    private async ValueTask<ApiResult<WriteOutcome>> StoreAsync(WriteAttempt attempt, ObjectWrite write, int bytes)
+    {
+        CancellationToken cancellation = attempt.Admitted.Write.Cancellation;
+        return await storage.HasRoomAsync(FullStoreRules.LimitOf(attempt, bytes), cancellation)
+            ? await (Claims?.WriteAsync(write, attempt.Admitted) ?? storage.WriteAsync(write, cancellation))
+            : await storage.RefuseAsync(write, FullStoreRules.Refusal, cancellation);
+    }
+
+    /// <summary>apiserver, pkg/registry/generic/registry/store.go: updateForGracefulDeletionAndFinalizers.</summary>
+    private async ValueTask<ApiResult<WriteOutcome>> MarkAndRemoveAsync(
+        WriteAttempt attempt, ReadOnlyMemory<byte> stored)
+    {
+        ObjectWrite removal = WriteOf(attempt, stored);
+        ApiResult<WriteOutcome> marked = await storage.WriteAsync(
+            removal with { Value = stored, ExtraWrites = [] }, attempt.Admitted.Write.Cancellation);
+        if (!marked.IsOK)
+        {
+            // A full store takes no mark, but must still let go of the object.
+            return await StoreAsync(attempt, removal, stored.Length);
+        }
+
+        ApiResult<WriteOutcome> removed = marked.Value.Succeeded
+            ? await StoreAsync(attempt, removal with { Expected = marked.Value.Revision }, stored.Length)
+            : marked;
+        // Whoever saw the mark may have removed the object first.
+        return removed is { IsOK: true, Value: { Succeeded: false, Current: null } } ? marked : removed;
+    }
 
     private static ObjectWrite WriteOf(WriteAttempt attempt, ReadOnlyMemory<byte> stored)
     {

@@ -1,5 +1,7 @@
+using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
@@ -25,6 +27,18 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
 
         KubernetesObject value = asked.Value;
         ObjectDefaults.Apply(value);
+        if (shown is null)
+        {
+            ObjectLifecycle.Wipe(value.Metadata);
+        }
+
+        if (request.Options is not PatchOptions)
+        {
+            DuplicateOwnerReferences.Remove(value.Metadata, request, when: "");
+        }
+
+        value = intent.Apply is null ? WithConversionDefaults(value, before) : value;
+
         if (request.Manager is null)
         {
             value.Metadata.ManagedFields ??= shown?.Metadata.ManagedFields;
@@ -42,6 +56,17 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
 
         converted.Value.Metadata.ManagedFields = intent.DropsOwners ? null : converted.Value.Metadata.ManagedFields;
         return ObjectLifecycle.Receive(converted.Value, before, request) is { } error ? error : converted;
+    }
+
+    /// <summary>Upstream converts an object to its internal form and back before it records the manager.</summary>
+    private KubernetesObject WithConversionDefaults(KubernetesObject value, KubernetesObject? before)
+    {
+        if (value is Objects.AppsV1.DaemonSet)
+        {
+            (value.Metadata.Annotations ??= []).TryAdd(DaemonSetStrategy.TemplateGeneration, "0");
+        }
+
+        return request.View is AutoscalerView view ? view.FromStored(view.ToStored(value, before).Value!) : value;
     }
 
     private KubernetesObject FromStored(KubernetesObject before)

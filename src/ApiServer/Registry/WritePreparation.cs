@@ -6,7 +6,6 @@ using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
-using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry;
 
@@ -88,15 +87,6 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         return value;
     }
 
-    private static StatusError? Check(KubernetesObject value, KubernetesObject? before, WriteRequest request)
-    {
-        IReadOnlyList<FieldFault> errors = request.Rules is { } view
-            ? KindRules.Check(
-                view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
-            : request.Kind.Strategy.Check(value, before, request);
-        return StatusErrors.InvalidIfAny(value, errors);
-    }
-
     private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
     {
         AdmissionRequest admitted = attempt.Admitted;
@@ -128,9 +118,11 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             FieldManager.KeepTimes(admitted.Value, before);
         }
 
-        if ((Check(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)) is { } error)
+        refusal = WriteValidation.Run(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)
+            ?? (before is null ? ObjectLifecycle.ClearVersion(admitted.Value.Metadata, request) : null);
+        if (refusal is not null)
         {
-            return error;
+            return refusal;
         }
 
         if (before is null)
@@ -150,9 +142,16 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         StatusError? error =
             await admission.MutateAsync(admitted) ?? Deletion.Check(admitted.Value, options.Preconditions);
         admitted.Deletion = Deletion.WithGracePeriod(options, admitted.Value, strategy);
-        error ??= await admission.ValidateAsync(admitted);
+        if (error is not null || (!attempt.IsUnreadable && Deletion.IsPending(admitted.Value.Metadata, options)))
+        {
+            return error;
+        }
+
+        error = await admission.ValidateAsync(admitted);
+        long? period = admitted.Value.Metadata.DeletionGracePeriodSeconds;
         attempt.Removes =
             error is null && (attempt.IsUnreadable || lifecycle.PrepareDelete(admitted.Value, options, strategy));
+        attempt.MarksFirst = attempt.Removes && admitted.Value.Metadata.DeletionGracePeriodSeconds != period;
         return error;
     }
 }

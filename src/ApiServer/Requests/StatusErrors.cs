@@ -137,7 +137,10 @@ internal static class StatusErrors
 
     /// <summary>The request does not fit the object's present state. Kubernetes gives no reason.</summary>
     public static StatusError Rejected(string why) =>
-        new(422, "Invalid", $"the server rejected our request due to an error in our request: {why}");
+        new(422, "Invalid", $"the server rejected our request due to an error in our request: {why}")
+        {
+            HasDetails = true,
+        };
 
     public static StatusError TooLarge(long bytesMax) => TooLarge($"limit is {bytesMax}");
 

@@ -12,10 +12,14 @@ internal sealed class NegotiatedResponse(ApiDocument document) : Response
 
     public int RetryAfterSeconds { get; init; }
 
+    /// <summary>Custom resources have protobuf for errors only.</summary>
+    public bool HasProtobuf { get; init; } = true;
+
     public override Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
         AuditNotes.Of(http)?.RecordResponse(document);
         string type = Negotiation.ChooseType(http.Request.Headers.Accept.ToString());
+        type = type == MediaRange.Protobuf && !HasProtobuf ? MediaRange.Json : type;
         var response = new DocumentResponse(Write(type, http.Request.IsTrue("pretty")))
         {
             Code = Code,

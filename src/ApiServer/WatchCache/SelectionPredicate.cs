@@ -103,7 +103,9 @@ internal sealed class SelectionPredicate
         "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
         _ => Array.FindIndex(kind.SelectableFields, known => known.Name == field) is >= 0 and var index
             ? index
-            : throw new FormatException(kind.SelectableFields.Length > 0 || kind.Custom is not null
+            : throw new FormatException(kind == Objects.BatchV1.Job.Definition
+                ? $"field label \"{field}\" not supported for Job"
+                : kind.SelectableFields.Length > 0 || kind.Custom is not null
                 ? $"field label not supported: {field}"
                 : $"\"{field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""),
     };

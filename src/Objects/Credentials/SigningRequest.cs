@@ -14,6 +14,7 @@ internal sealed class SigningRequest
     /// <summary>The kinds of alternative names, by their tags (RFC 5280, section 4.2.1.6).</summary>
     public const int Email = 1, Dns = 2, Uri = 6, Address = 7;
 
+    private const string WrongSignature = "the request was not signed by its key";
     private const string CommonNameId = "2.5.4.3";
     private const string CountryId = "2.5.4.6";
     private const string OrganizationId = "2.5.4.10";
@@ -84,7 +85,7 @@ internal sealed class SigningRequest
         }
         catch (CryptographicException)
         {
-            return "the request was not signed by its key";
+            return WrongSignature;
         }
     }
 
@@ -158,4 +159,7 @@ internal sealed class SigningRequest
             }
         }
     }
+
+    /// <summary>False also for a key whose signatures .NET cannot verify, which another signer may support.</summary>
+    public bool HasWrongSignature() => FindSignatureError() == WrongSignature;
 }

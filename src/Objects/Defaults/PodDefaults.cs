@@ -22,6 +22,11 @@ internal static class PodDefaults
 
         Complete(spec.InitContainers, spec.HostNetwork);
         Complete(spec.Containers, spec.HostNetwork);
+        if (spec.Resources is { Limits.Count: > 0 } or { Requests.Count: > 0 })
+        {
+            CompleteHugePages(spec.Resources, PodRequests.Sum(spec, static own => own.Limits));
+        }
+
         if (spec.Resources is { Limits.Count: > 0 } resources)
         {
             CompleteRequests(resources, PodRequests.Sum(spec));
@@ -59,7 +64,8 @@ internal static class PodDefaults
     private static void CompleteRequests(ResourceRequirements pod, Dictionary<string, Quantity> containers)
     {
         Dictionary<string, Quantity> requests = pod.Requests ?? [];
-        foreach ((string name, Quantity amount) in containers.Concat(pod.Limits ?? []))
+        foreach ((string name, Quantity amount) in
+            containers.Where(static sum => sum.Key is "cpu" or "memory").Concat(pod.Limits ?? []))
         {
             if (name is "cpu" or "memory" || name.StartsWith(HugePages, StringComparison.Ordinal))
             {
@@ -68,5 +74,16 @@ internal static class PodDefaults
         }
 
         pod.Requests = requests.Count > 0 ? requests : pod.Requests;
+    }
+
+    private static void CompleteHugePages(ResourceRequirements pod, Dictionary<string, Quantity> limits)
+    {
+        foreach ((string name, Quantity amount) in limits)
+        {
+            if (name.StartsWith(HugePages, StringComparison.Ordinal) && pod.Requests?.ContainsKey(name) != true)
+            {
+                (pod.Limits ??= []).TryAdd(name, amount);
+            }
+        }
     }
 }

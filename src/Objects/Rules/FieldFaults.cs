@@ -10,6 +10,7 @@ public sealed class FieldFaults
 
     private readonly List<FieldFault> _errors = [];
     private HashSet<(string Reason, string Field)>? _reported;
+    private HashSet<string>? _skipped;
     private long _length;
     private int _omitted;
 
@@ -141,7 +142,7 @@ public sealed class FieldFaults
         }
 
         string path = field.ToString();
-        if (_reported?.Add((reason, path)) == false)
+        if (_reported is not null && (_reported.Contains((reason, path)) || IsSkipped(path)))
         {
             return;
         }
@@ -149,6 +150,14 @@ public sealed class FieldFaults
         string message = value.Text is { } text ? $"{what}: {text}" : what;
         Add(new FieldFault(reason, path, detail.Length == 0 ? message : $"{message}: {detail}"));
     }
+
+    /// <summary>The field is refused as a whole, so <see cref="Overlap"/> adds no errors below it.</summary>
+    internal void Skip(FieldPath field) =>
+        (_skipped ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase)).Add(field.ToString());
+
+    private bool IsSkipped(string path) => _skipped is not null
+        && path.AsSpan().LastIndexOfAny('.', '[') is > 0 and var end
+        && (_skipped.Contains(path[..end]) || IsSkipped(path[..end]));
 
     /// <summary>Adds an error that was found elsewhere.</summary>
     internal void Add(FieldFault error)

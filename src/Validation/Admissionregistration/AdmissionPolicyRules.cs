@@ -46,7 +46,11 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         foreach ((int index, ExpressionWarning found) in (value.Status.TypeChecking?.ExpressionWarnings ?? []).Index())
         {
             IsGiven(found.Warning, field.At(index).Child("warning"), "", errors);
-            IsGiven(found.FieldRef, field.At(index).Child("fieldRef"), "", errors);
+            FieldPath reference = field.At(index).Child("fieldRef");
+            if (errors.Require(reference, found.FieldRef.Trim()) && JsonPathError(found.FieldRef.Trim()) is { } error)
+            {
+                errors.Invalid(reference, found.FieldRef.Trim(), $"invalid JSONPath: {error}");
+            }
         }
 
         ConditionRules.Check(value.Status.Conditions ?? [], FieldPath.Of("status", "conditions"), errors);
@@ -212,4 +216,8 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
 
     [GeneratedRegex(@"\A[_a-zA-Z][_a-zA-Z0-9]*\z")]
     private static partial Regex Identifier();
+
+    /// <summary>Upstream reads it as a template, in which only text between braces is a path.</summary>
+    private static string? JsonPathError(string template) =>
+        template.LastIndexOf('{') > template.LastIndexOf('}') ? "unclosed action" : null;
 }

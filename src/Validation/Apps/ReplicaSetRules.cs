@@ -18,6 +18,7 @@ internal sealed class ReplicaSetRules : RulesOf<ReplicaSet>
                 WorkloadRules.Spec.Child("selector"),
                 FieldValue.Of(selector, LabelSelector.WriteJson),
                 "invalid label selector");
+            errors.Skip(WorkloadRules.Template);
             return;
         }
 

@@ -1,5 +1,4 @@
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.Validation.Apps;
 
@@ -19,7 +18,12 @@ internal sealed class ReplicationControllerRules : RulesOf<ReplicationController
             return;
         }
 
-        _ = WorkloadRules.CheckLabels(new LabelSelector { MatchLabels = value.Spec.Selector }, template, errors);
+        if (value.Spec.Selector?.Any(
+            label => template.Metadata.Labels?.GetValueOrDefault(label.Key) != label.Value) == true)
+        {
+            WorkloadRules.RefuseLabels(template, errors);
+        }
+
         Pods.PodSpecRules.CheckTemplate(template, WorkloadRules.Template, errors);
         WorkloadRules.CheckAlwaysRestarts(template, "ReplicationController", errors);
     }

@@ -11,6 +11,11 @@ internal static class StatefulSetTemplateRules
 {
     public static void Check(StatefulSetSpec spec, FieldFaults errors)
     {
+        if (spec.Selector is not null && LabelRules.Read(spec.Selector) is null)
+        {
+            return;
+        }
+
         PodTemplateSpec template = spec.Template.Clone();
         template.Spec.Hostname = "";
         template.Spec.Subdomain = "";

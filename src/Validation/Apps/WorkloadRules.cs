@@ -42,10 +42,7 @@ internal static class WorkloadRules
 
         if (selector is null || !requirements.TrueForAll(requirement => requirement.Matches(template.Metadata.Labels)))
         {
-            errors.Invalid(
-                Template.Child("metadata").Child("labels"),
-                template.Metadata.Labels,
-                "`selector` does not match template `labels`");
+            RefuseLabels(template, errors);
         }
 
         return true;
@@ -75,4 +72,9 @@ internal static class WorkloadRules
             errors.Immutable(Spec.Child("selector"), FieldValue.Of(selector, LabelSelector.WriteJson));
         }
     }
+
+    public static void RefuseLabels(PodTemplateSpec template, FieldFaults errors) => errors.Invalid(
+        Template.Child("metadata").Child("labels"),
+        template.Metadata.Labels,
+        "`selector` does not match template `labels`");
 }

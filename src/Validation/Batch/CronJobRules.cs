@@ -100,7 +100,8 @@ internal sealed class CronJobRules : RulesOf<CronJob>
                 zone,
                 "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
         }
-        else if (zone is not null && !TimeZoneNames.Contains(zone))
+
+        if (zone is not (null or "" or "Local") && !TimeZoneNames.Contains(zone))
         {
             errors.Invalid(field, zone, $"unknown time zone {zone}");
         }

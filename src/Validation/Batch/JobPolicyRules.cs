@@ -77,7 +77,7 @@ internal static class JobPolicyRules
     {
         if (rule.Action.Length == 0)
         {
-            errors.Required(field.Child("action"));
+            errors.Required(field.Child("action"), """valid values: ["Count" "FailIndex" "FailJob" "Ignore"]""");
         }
 
         if (rule.Action == "FailIndex" && spec.BackoffLimitPerIndex is null)
@@ -118,7 +118,7 @@ internal static class JobPolicyRules
     {
         if (codes.Operator.Length == 0)
         {
-            errors.Required(field.Child("operator"));
+            errors.Required(field.Child("operator"), """valid values: ["In" "NotIn"]""");
         }
 
         if (codes.ContainerName is { } name && !containers.Contains(name))

@@ -26,7 +26,7 @@ internal static class JobSpecRules
 
         if (spec.ManagedBy is { } manager)
         {
-            errors.InvalidIf(field.Child("managedBy"), manager, Names.FaultsOfDomainPath(manager));
+            errors.RequireDomainPath(field.Child("managedBy"), manager);
             if (manager.Length > ManagerLengthMax)
             {
                 errors.TooLong(field.Child("managedBy"), ManagerLengthMax);

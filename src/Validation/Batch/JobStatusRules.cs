@@ -148,10 +148,7 @@ internal static class JobStatusRules
             JobConditionRules.Is(before, "Suspended") && JobConditionRules.Is(status, "Suspended", "False");
         if (before.StartTime is { } start && start != status.StartTime && value.Spec.Suspend != true && !isResumed)
         {
-            errors.Invalid(
-                Status.Child("startTime"),
-                FieldValue.FromTime(status.StartTime),
-                "field is immutable for unsuspended job once set");
+            errors.Required(Status.Child("startTime"), "startTime cannot be removed for unsuspended job");
         }
     }
 }

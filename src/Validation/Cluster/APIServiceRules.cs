@@ -44,6 +44,19 @@ internal sealed class APIServiceRules : RulesOf<APIService>
         }
 
         CheckTrust(spec, errors);
+        if (spec.Service?.Port is { } port && NetworkRules.ValidatePort(port) is { } error)
+        {
+            errors.Invalid(Spec.Child("service").Child("port"), port, $"port is not valid: {error}");
+        }
+    }
+
+    protected override void CheckStatusChange(APIService value, APIService before, FieldFaults errors)
+    {
+        foreach ((int index, APIServiceCondition condition) in (value.Status.Conditions ?? []).Index())
+        {
+            FieldPath field = FieldPath.Of("status", "conditions").At(index).Child("status");
+            errors.AllowOnly(field, condition.Status, "True", "False", "Unknown");
+        }
     }
 
     /// <summary>

@@ -1,5 +1,8 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Credentials;
 
 namespace Keelson.Validation.Cluster;
 
@@ -27,13 +30,12 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
     protected override void Check(CertificateSigningRequest value, FieldFaults errors)
     {
         CertificateSigningRequestSpec spec = value.Spec;
-        string text = Encoding.ASCII.GetString(spec.Request ?? []);
-        if (!text.Contains("-----BEGIN CERTIFICATE REQUEST-----", StringComparison.Ordinal))
+        if (ValidateRequest(spec.Request ?? []) is { } error)
         {
             errors.Invalid(
                 Spec.Child("request"),
                 spec.Request is null ? FieldValue.Null : Convert.ToBase64String(spec.Request),
-                "PEM block type must be CERTIFICATE REQUEST");
+                error);
         }
 
         CheckUsages(spec.Usages ?? [], errors);
@@ -71,6 +73,14 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         }
 
         byte[] certificate = before.Status.Certificate ?? [];
+        if (value.Status.Certificate is { Length: > 0 } issued && !certificate.AsSpan().SequenceEqual(issued))
+        {
+            errors.InvalidIf(
+                FieldPath.Of("status", "certificate"),
+                "<certificate data>",
+                ValidateChain(Encoding.UTF8.GetString(issued)));
+        }
+
         if (certificate.Length > 0 && !certificate.AsSpan().SequenceEqual(value.Status.Certificate))
         {
             errors.Forbidden(
@@ -114,7 +124,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
             string? other = type == Approved ? Denied : type == Denied ? Approved : null;
             if (other is not null && types.Contains(other))
             {
-                errors.Invalid(field, type, "Approved and Denied conditions are mutually exclusive");
+                errors.Invalid(Conditions, type, "Approved and Denied conditions are mutually exclusive");
             }
 
             if (!types.Add(type))
@@ -122,10 +132,46 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
                 errors.Duplicate(field, type);
             }
 
-            if (type is Approved or Denied or "Failed" && conditions[index].Status is not ("" or "True"))
+            errors.Require(field, type);
+            errors.RequireOneOf(
+                Conditions.At(index).Child("status"),
+                conditions[index].Status,
+                type is Approved or Denied or "Failed" ? ["True"] : ["False", "True", "Unknown"]);
+        }
+    }
+
+    private static string? ValidateRequest(byte[] pem)
+    {
+        string text = Encoding.UTF8.GetString(pem);
+        return !PemEncoding.TryFind(text, out PemFields block) || text[block.Label] != "CERTIFICATE REQUEST"
+                ? "PEM block type must be CERTIFICATE REQUEST"
+            : SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
+            : !request.HasWrongSignature() ? null
+            : request.Key.Oid.FriendlyName == "RSA" ? "crypto/rsa: verification error"
+            : "x509: ECDSA verification failure";
+    }
+
+    private static string? ValidateChain(ReadOnlySpan<char> text)
+    {
+        string? error = "must contain at least one CERTIFICATE PEM block";
+        for (; PemEncoding.TryFind(text, out PemFields block); text = text[block.Location.End..])
+        {
+            if (text[block.Label] is not "CERTIFICATE")
             {
-                errors.NotSupported(Conditions.At(index).Child("status"), conditions[index].Status, "True");
+                return $"only CERTIFICATE PEM blocks are allowed, found \"{text[block.Label]}\"";
+            }
+
+            try
+            {
+                X509Certificate2.CreateFromPem(text[block.Location]).Dispose();
+                error = null;
+            }
+            catch (CryptographicException)
+            {
+                return "x509: malformed certificate";
             }
         }
+
+        return error;
     }
 }

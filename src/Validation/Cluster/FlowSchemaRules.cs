@@ -12,6 +12,25 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
     private static readonly string[] Verbs =
         ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
+    /// <summary>Priority levels have the same rule.</summary>
+    public static void CheckConditions(IEnumerable<string>? types, FieldFaults errors)
+    {
+        HashSet<string> seen = new(StringComparer.Ordinal);
+        foreach ((int index, string type) in (types ?? []).Index())
+        {
+            FieldPath field = FieldPath.Of("status", "conditions").At(index).Child("type");
+            if (!seen.Add(type))
+            {
+                errors.Duplicate(field, type);
+            }
+
+            errors.Require(field, type);
+        }
+    }
+
+    protected override void CheckStatusChange(FlowSchema value, FlowSchema before, FieldFaults errors) =>
+        CheckConditions(value.Status.Conditions?.Select(static condition => condition.Type), errors);
+
     protected override void Check(FlowSchema value, FieldFaults errors)
     {
         int precedence = value.Spec.MatchingPrecedence;
@@ -183,7 +202,13 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
         if (subject.Kind is not ("ServiceAccount" or "User" or "Group"))
         {
             errors.NotSupported(field.Child("kind"), subject.Kind, "Group", "ServiceAccount", "User");
+            errors.Skip(field);
             return;
+        }
+
+        if (subject is { Kind: "ServiceAccount", ServiceAccount: { } account })
+        {
+            CheckAccount(account, field.Child("serviceAccount"), errors);
         }
 
         ReadOnlySpan<(string Kind, string Name, bool IsSet)> parts =
@@ -201,7 +226,21 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
             else if (subject.Kind != kind && isSet)
             {
                 errors.Forbidden(field.Child(name), $"{name} is forbidden when subject kind is not '{kind}'");
+                errors.Skip(field.Child(name));
             }
+        }
+    }
+
+    private static void CheckAccount(ServiceAccountSubject account, FieldPath field, FieldFaults errors)
+    {
+        if (account.Name is not ("" or "*"))
+        {
+            errors.InvalidIf(field.Child("name"), account.Name, Names.FaultsOfSubdomain(account.Name));
+        }
+
+        if (errors.Require(field.Child("namespace"), account.Namespace, "must specify namespace for service account"))
+        {
+            errors.InvalidIf(field.Child("namespace"), account.Namespace, Names.FaultsOfDnsLabel(account.Namespace));
         }
     }
 }

@@ -21,13 +21,5 @@ internal sealed class LeaseRules : RulesOf<Lease>
             errors.Invalid(
                 Spec.Child("leaseTransitions"), spec.LeaseTransitions, "must be greater than or equal to 0");
         }
-
-        if (!string.IsNullOrEmpty(spec.PreferredHolder) && string.IsNullOrEmpty(spec.Strategy))
-        {
-            errors.Invalid(
-                Spec.Child("preferredHolder"),
-                spec.PreferredHolder,
-                "may only be specified if `strategy` is defined");
-        }
     }
 }

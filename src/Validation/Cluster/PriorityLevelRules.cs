@@ -5,6 +5,7 @@ namespace Keelson.Validation.Cluster;
 /// <summary>kubernetes, pkg/apis/flowcontrol/validation: ValidatePriorityLevelConfiguration.</summary>
 internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
 {
+    private const int HashBitsMax = 60;
     private const int QueuesMax = 10_000_000;
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
@@ -25,10 +26,17 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
         {
             errors.Required(Spec.Child("limited"), "must not be empty when type is Limited");
         }
-        else if (spec.Limited is { } limited)
+        else if (spec is { Type: "Limited", Limited: { } limited })
         {
             CheckLimits(limited, Spec.Child("limited"), errors);
         }
+
+        if (spec.Type != "Limited")
+        {
+            errors.Skip(Spec.Child("limited"));
+        }
+
+        CheckExempt(value, Spec.Child("exempt"), errors);
 
         if (value.Metadata.Name == DefaultFlows.CatchAll
             && !spec.DeepEquals(
@@ -38,6 +46,33 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
                 Spec,
                 FieldValue.Of(spec, PriorityLevelConfigurationSpec.WriteJson),
                 "spec of 'catch-all' must equal the fixed value");
+        }
+    }
+
+    protected override void CheckStatusChange(
+        PriorityLevelConfiguration value, PriorityLevelConfiguration before, FieldFaults errors) =>
+        FlowSchemaRules.CheckConditions(value.Status.Conditions?.Select(static condition => condition.Type), errors);
+
+    private static void CheckExempt(PriorityLevelConfiguration value, FieldPath field, FieldFaults errors)
+    {
+        if (value.Spec is { Type: "Limited", Exempt: not null })
+        {
+            errors.Forbidden(field, "must be nil if the type is Limited");
+        }
+        else if (value.Spec is { Type: "Exempt", Exempt: { } exempt })
+        {
+            int shares = exempt.NominalConcurrencyShares ?? 0;
+            errors.InvalidIf(
+                field.Child("nominalConcurrencyShares"), shares, shares < 0 ? "must be a non-negative integer" : null);
+            errors.InvalidOutside(field.Child("lendablePercent"), exempt.LendablePercent ?? 0, 0, 100);
+        }
+
+        if (value is { Metadata.Name: "exempt", Spec: not { Type: "Exempt", Limited: null } })
+        {
+            errors.Invalid(
+                Spec,
+                FieldValue.Of(value.Spec, PriorityLevelConfigurationSpec.WriteJson),
+                "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value");
         }
     }
 
@@ -76,7 +111,7 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
         {
             errors.Required(field, "must not be empty if limited.limitResponse.type is Limited");
         }
-        else if (response.Queuing is { } queuing)
+        else if (response is { Type: "Queue", Queuing: { } queuing })
         {
             errors.InvalidIf(
                 field.Child("queueLengthLimit"),
@@ -93,7 +128,10 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
                 queuing.HandSize,
                 queuing.HandSize <= 0 ? "must be positive"
                     : queuing.HandSize > queuing.Queues ? $"should not be greater than queues ({queuing.Queues})"
-                    : null);
+                : Math.Ceiling(Math.Log2(queuing.Queues) * queuing.HandSize) > HashBitsMax
+                    ? $"required entropy bits of deckSize {queuing.Queues} and handSize {queuing.HandSize} should not "
+                        + $"be greater than {HashBitsMax}"
+                : null);
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
         if (value.Overhead?.PodFixed is { } overhead)
         {
             ResourceRules.Check(
-                new ResourceRequirements { Limits = overhead }, FieldPath.Of("overhead", "podFixed"), errors);
+                new ResourceRequirements { Limits = overhead }, FieldPath.Of("overhead"), errors);
         }
 
         if (value.Scheduling is not { } scheduling)

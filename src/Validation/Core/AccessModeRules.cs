@@ -7,7 +7,8 @@ internal static class AccessModeRules
 
     public static void Check(List<string>? modes, FieldPath spec, FieldFaults errors)
     {
-        if (modes is not null && modes.Contains(OnePod) && modes.Exists(mode => mode != OnePod))
+        if (modes is not null && modes.Contains(OnePod)
+            && modes.Exists(static mode => mode is "ReadWriteOnce" or "ReadOnlyMany" or "ReadWriteMany"))
         {
             errors.Forbidden(spec.Child("accessModes"), "may not use ReadWriteOncePod with other access modes");
         }

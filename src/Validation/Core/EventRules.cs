@@ -11,7 +11,8 @@ internal sealed class EventRules : RulesOf<Event>
         EventTextRules.CheckNamespace(value.Metadata.Namespace, value.InvolvedObject.Namespace, isNew, errors);
         if (isNew)
         {
-            EventTextRules.CheckReporter(value.ReportingComponent, value.ReportingInstance, errors);
+            EventTextRules.CheckReporter(
+                "reportingComponent", value.ReportingComponent, value.ReportingInstance, errors);
             EventTextRules.CheckText(value.Action, value.Reason, value.Message, errors);
         }
     }

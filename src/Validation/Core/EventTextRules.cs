@@ -9,9 +9,9 @@ internal static class EventTextRules
     private const int ShortTextMax = 128;
     private const int MessageMax = 1024;
 
-    public static void CheckReporter(string controller, string instance, FieldFaults errors)
+    public static void CheckReporter(string name, string controller, string instance, FieldFaults errors)
     {
-        FieldPath field = FieldPath.Of("reportingController");
+        FieldPath field = FieldPath.Of(name);
         if (controller.Length == 0)
         {
             errors.Required(field);

@@ -15,7 +15,8 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         EventTextRules.CheckNamespace(value.Metadata.Namespace, value.Regarding.Namespace, isNew, errors);
         if (isNew)
         {
-            EventTextRules.CheckReporter(value.ReportingController, value.ReportingInstance, errors);
+            EventTextRules.CheckReporter(
+                "reportingController", value.ReportingController, value.ReportingInstance, errors);
             EventTextRules.CheckText(value.Action, value.Reason, value.Note, errors);
         }
     }
@@ -75,9 +76,12 @@ internal sealed class EventsV1Rules : RulesOf<Event>
             ("reportingController", value.ReportingController, before.ReportingController),
             ("reportingInstance", value.ReportingInstance, before.ReportingInstance),
         ];
-        if (value.EventTime != before.EventTime)
+        foreach (((string name, FieldValue now), (_, FieldValue old)) in OthersOf(value).Zip(OthersOf(before)))
         {
-            errors.Immutable(FieldPath.Of("eventTime"), FieldValue.FromTime(value.EventTime));
+            if (now != old)
+            {
+                errors.Immutable(FieldPath.Of(name), now);
+            }
         }
 
         if (!ObjectReference.AreEqual(value.Related, before.Related))
@@ -106,4 +110,14 @@ internal sealed class EventsV1Rules : RulesOf<Event>
             errors.Required(FieldPath.Of("series.lastObservedTime"));
         }
     }
+
+    private static (string Name, FieldValue Value)[] OthersOf(Event value) =>
+    [
+        ("source", FieldValue.Of(value.DeprecatedSource, Objects.CoreV1.EventSource.WriteJson)),
+        ("firstTimestamp", FieldValue.FromTime(value.DeprecatedFirstTimestamp)),
+        ("lastTimestamp", FieldValue.FromTime(value.DeprecatedLastTimestamp)),
+        ("count", FieldValue.FromNullable(value.DeprecatedCount)),
+        ("eventTime", value.EventTime?.UtcDateTime.ToString(
+            "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture)),
+    ];
 }

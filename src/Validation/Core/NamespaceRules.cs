@@ -6,13 +6,18 @@ namespace Keelson.Validation.Core;
 internal sealed class NamespaceRules : RulesOf<Namespace>
 {
     /// <summary>Applies to the finalize subresource too.</summary>
+    public static void CheckFinalizer(string finalizer, FieldPath field, FieldFaults errors)
+    {
+        errors.InvalidIf(field, finalizer, Names.FaultsOfQualifiedName(finalizer));
+        ObjectMetaRules.CheckStandardFinalizer(finalizer, field, errors);
+    }
+
     protected override void Check(Namespace value, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("spec", "finalizers");
         foreach (string finalizer in value.Spec.Finalizers ?? [])
         {
-            errors.InvalidIf(field, finalizer, Names.FaultsOfQualifiedName(finalizer));
-            ObjectMetaRules.CheckStandardFinalizer(finalizer, field, errors);
+            CheckFinalizer(finalizer, field, errors);
         }
     }
 

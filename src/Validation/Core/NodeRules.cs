@@ -5,12 +5,14 @@ namespace Keelson.Validation.Core;
 /// <summary>kubernetes, pkg/apis/core/validation: ValidateNode, ValidateNodeUpdate.</summary>
 internal sealed class NodeRules : RulesOf<Node>
 {
+    private const string OldTaints = "scheduler.alpha.kubernetes.io/taints";
+
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Status = FieldPath.Of("status");
 
     protected override void Check(Node value, FieldFaults errors)
     {
-        CheckTaints(value.Spec.Taints ?? [], errors);
+        CheckTaints(value, errors);
         CheckAmounts(value.Status.Capacity, Status.Child("capacity"), errors);
         CheckAmounts(value.Status.Allocatable, Status.Child("allocatable"), errors);
     }
@@ -18,13 +20,18 @@ internal sealed class NodeRules : RulesOf<Node>
     protected override void CheckNew(Node value, FieldFaults errors)
     {
         CheckWhole(value, errors);
+        if (value.Status.NodeInfo.Swap?.Capacity is <= 0 and var swap)
+        {
+            errors.Invalid(FieldPath.Of("metadata.nodeSwapStatus.capacity"), swap, "must be greater than zero");
+        }
+
         CheckRanges(value, errors);
     }
 
     protected override void CheckChange(Node value, Node before, FieldFaults errors)
     {
         int start = errors.Count;
-        CheckTaints(value.Spec.Taints ?? [], errors);
+        CheckTaints(value, errors);
         CheckRanges(value, errors);
         CheckRest(value, start, errors);
         CheckDifference(value, before, errors);
@@ -42,7 +49,16 @@ internal sealed class NodeRules : RulesOf<Node>
             errors.InvalidIf(field.At(index), ranges[index], NetworkRules.ValidateRange(ranges[index]));
         }
 
-        if (!NetworkRules.AreOfDifferentVersions(ranges))
+        int wrong = ranges.Count > 1 ? ranges.FindIndex(static range => !NetworkRange.TryParse(range, out _)) : -1;
+        if (wrong >= 0)
+        {
+            errors.Internal(
+                field,
+                "invalid PodCIDRs. failed to check with dual stack with error:"
+                    + $"invalid CIDR[{wrong}]: <nil> (invalid CIDR address: {ranges[wrong]})");
+        }
+
+        if (wrong >= 0 || !NetworkRules.AreOfDifferentVersions(ranges))
         {
             errors.Invalid(field, ranges, "may specify no more than one CIDR for each IP family");
         }
@@ -50,7 +66,7 @@ internal sealed class NodeRules : RulesOf<Node>
 
     private static void CheckDifference(Node value, Node before, FieldFaults errors)
     {
-        CheckTaints(value.Spec.Taints ?? [], errors);
+        CheckTaints(value, errors);
         CheckAmounts(value.Status.Capacity, Status.Child("capacity"), errors);
         CheckAmounts(value.Status.Allocatable, Status.Child("allocatable"), errors);
         CheckAddresses(value.Status.Addresses ?? [], errors);
@@ -74,13 +90,21 @@ internal sealed class NodeRules : RulesOf<Node>
     }
 
     /// <summary>Upstream's path has the taints below the metadata.</summary>
-    private static void CheckTaints(List<Taint> taints, FieldFaults errors)
+    private static void CheckTaints(Node node, FieldFaults errors)
+    {
+        FieldPath field = FieldPath.Of("metadata", "annotations");
+        List<Taint> old = errors.ReadAnnotation(field, node.Metadata.Annotations, OldTaints, Taint.ReadJson);
+        CheckTaints(old, field.Child(OldTaints), errors);
+        CheckTaints(node.Spec.Taints ?? [], FieldPath.Of("metadata", "taints"), errors);
+    }
+
+    private static void CheckTaints(List<Taint> taints, FieldPath list, FieldFaults errors)
     {
         HashSet<(string Key, string Effect)> seen = [];
         for (int index = 0; index < taints.Count; index++)
         {
             Taint taint = taints[index];
-            FieldPath field = FieldPath.Of("metadata", "taints").At(index);
+            FieldPath field = list.At(index);
             errors.InvalidIf(field.Child("key"), taint.Key, Names.FaultsOfQualifiedName(taint.Key));
             errors.InvalidIf(field.Child("value"), taint.Value, Names.FaultsOfLabelValue(taint.Value));
             if (taint.Effect.Length == 0)

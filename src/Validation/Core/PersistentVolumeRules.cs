@@ -10,6 +10,41 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
+    /// <summary>The volume in a VolumeAttachment.</summary>
+    public static void CheckInline(PersistentVolumeSpec spec, FieldPath field, FieldFaults errors)
+    {
+        const string Context = "in the context of inline volumes";
+        const string Unset = "may not be specified";
+        int start = errors.Count;
+        (string Name, bool IsWrong, string Detail)[] limits =
+        [
+            ("claimRef", spec.ClaimRef is not null, Unset),
+            ("capacity", spec.Capacity is { Count: > 0 }, Unset),
+            ("persistentVolumeReclaimPolicy", spec.PersistentVolumeReclaimPolicy is not ("" or "Retain"),
+                "may only be Retain"),
+            ("nodeAffinity", spec.NodeAffinity is not null, Unset),
+            ("storageClassName", spec.StorageClassName.Length > 0, Unset),
+            ("volumeMode", spec.VolumeMode is not (null or "Filesystem"),
+                "may not specify volumeMode other than Filesystem"),
+        ];
+        foreach ((string name, _, string detail) in limits.Where(static limit => limit.IsWrong))
+        {
+            errors.Forbidden(field.Child(name), $"{detail} {Context}");
+        }
+
+        if (spec.Csi is null)
+        {
+            errors.Required(field.Child("csi"), $"has to be specified {Context}");
+        }
+
+        AccessModeRules.Check(spec.AccessModes, field, errors);
+        PersistentSourceRules.Check(spec, "", field, errors);
+        PersistentVolumeSpec rest = PersistentSourceRules.OnlySource(spec);
+        (rest.AccessModes, rest.VolumeAttributesClassName) = (spec.AccessModes, spec.VolumeAttributesClassName);
+        CheckClasses(rest, field, errors);
+        errors.Overlap(start, () => rest.CheckFields(field, errors));
+    }
+
     protected override void Check(PersistentVolume value, FieldFaults errors)
     {
         PersistentVolumeSpec spec = value.Spec;
@@ -37,7 +72,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
                 Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
         }
 
-        CheckClasses(spec, errors);
+        CheckClasses(spec, Spec, errors);
         if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !SupportsMountOptions(spec))
         {
             errors.Forbidden(
@@ -109,12 +144,12 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         }
     }
 
-    private static void CheckClasses(PersistentVolumeSpec spec, FieldFaults errors)
+    private static void CheckClasses(PersistentVolumeSpec spec, FieldPath path, FieldFaults errors)
     {
         if (spec.StorageClassName.Length > 0)
         {
             errors.InvalidIf(
-                Spec.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
+                path.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
         }
 
         if (spec.VolumeAttributesClassName is not { } name)
@@ -122,7 +157,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
             return;
         }
 
-        FieldPath field = Spec.Child("volumeAttributesClassName");
+        FieldPath field = path.Child("volumeAttributesClassName");
         if (name.Length == 0)
         {
             errors.Required(field, "an empty string is disallowed");
@@ -134,7 +169,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
         if (spec.Csi is null)
         {
-            errors.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
+            errors.Required(path.Child("csi"), "has to be specified when using volumeAttributesClassName");
         }
     }
 

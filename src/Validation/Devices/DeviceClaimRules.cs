@@ -13,7 +13,7 @@ internal static class DeviceClaimRules
 
     public static void Check(DeviceClaim claim, FieldPath field, FieldFaults errors)
     {
-        HashSet<string> names = [.. (claim.Requests ?? []).SelectMany(NamesOf)];
+        HashSet<string> names = NamesOf(claim);
         FieldPath requests = field.Child("requests");
         DeviceRules.CheckList(claim.Requests, DeviceRules.ItemsMax, requests, errors, (request, path) =>
             CheckRequest(request, path, errors));
@@ -61,13 +61,15 @@ internal static class DeviceClaimRules
         {
             errors.Invalid(field, FieldValue.Null, $"{Detail}, but multiple fields are set");
         }
-        else if (request.Exactly is { } wanted)
+
+        if (request.Exactly is { } wanted)
         {
             FieldPath path = field.Child("exactly");
             CheckDevices(wanted.DeviceClassName, wanted.Selectors, path, errors);
             CheckCount(wanted.AllocationMode, wanted.Count, path, errors);
         }
-        else if (hasAlternatives)
+
+        if (hasAlternatives)
         {
             FieldPath alternatives = field.Child("firstAvailable");
             DeviceRules.CheckList(request.FirstAvailable, AlternativesMax, alternatives, errors, (other, path) =>
@@ -79,7 +81,7 @@ internal static class DeviceClaimRules
             DeviceRules.CheckUnique(
                 request.FirstAvailable!.Select(static other => other.Name), "name", alternatives, errors);
         }
-        else
+        else if (request.Exactly is null)
         {
             errors.Required(field, Detail);
         }
@@ -117,22 +119,28 @@ internal static class DeviceClaimRules
         }
     }
 
-    private static void CheckReferences(
+    public static void CheckReferences(
         List<string>? references, HashSet<string> names, FieldPath field, FieldFaults errors)
     {
         DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, errors, (reference, path) =>
-        {
-            string[] parts = reference.Split('/');
-            foreach (string part in parts.Length > 2 ? [] : parts)
-            {
-                errors.InvalidIf(path, part, Names.FaultsOfDnsLabel(part));
-            }
-
-            if (!names.Contains(reference))
-            {
-                errors.Invalid(path, reference, NoRequest);
-            }
-        });
+            CheckReference(reference, names, path, errors));
         DeviceRules.CheckUnique(references, null, field, errors);
     }
+
+    public static void CheckReference(string reference, HashSet<string> names, FieldPath field, FieldFaults errors)
+    {
+        string[] parts = reference.Split('/');
+        foreach (string part in parts.Length > 2 ? [] : parts)
+        {
+            errors.InvalidIf(field, part, Names.FaultsOfDnsLabel(part));
+        }
+
+        if (parts.Length > 2 || !names.Contains(reference))
+        {
+            errors.Invalid(field, reference, NoRequest);
+        }
+    }
+
+    /// <summary>The names by which a claim's requests and their alternatives are referred to.</summary>
+    public static HashSet<string> NamesOf(DeviceClaim claim) => [.. (claim.Requests ?? []).SelectMany(NamesOf)];
 }

@@ -126,8 +126,12 @@ internal static class DeviceRules
         }
 
         VolumeSourceRules.CheckDriver(settings.Driver, field.Child("driver"), errors);
-        FieldPath parameters = field.Child("parameters");
-        if (settings.Parameters is not { } json || json.Utf8.Span.SequenceEqual("null"u8))
+        CheckJson(settings.Parameters, field.Child("parameters"), errors);
+    }
+
+    public static void CheckJson(RawJson? json, FieldPath parameters, FieldFaults errors)
+    {
+        if (json is null || json.Utf8.Span.SequenceEqual("null"u8))
         {
             errors.Required(parameters);
         }
@@ -137,7 +141,7 @@ internal static class DeviceRules
         }
         else if (json.Utf8.Span is not [(byte)'{', ..])
         {
-            errors.Invalid(parameters, "<value omitted>", "parameters must be a valid JSON object");
+            errors.Invalid(parameters, "<value omitted>", "must be a valid JSON object");
         }
     }
 
@@ -151,7 +155,7 @@ internal static class DeviceRules
         if (char.IsAsciiDigit(name[0]) || !name.All(static character =>
             char.IsAsciiLetterOrDigit(character) || character == '_'))
         {
-            errors.WrongType(
+            errors.Invalid(
                 field,
                 name,
                 "a valid C identifier must start with alphabetic character or '_', followed by a string of "

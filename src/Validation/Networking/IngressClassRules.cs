@@ -18,14 +18,7 @@ internal sealed class IngressClassRules : RulesOf<IngressClass>
             errors.TooLong(Controller, ControllerLengthMax);
         }
 
-        if (controller.Length == 0)
-        {
-            errors.Required(Controller);
-        }
-        else
-        {
-            errors.InvalidIf(Controller, controller, Names.FaultsOfDomainPath(controller));
-        }
+        errors.RequireDomainPath(Controller, controller);
 
         if (value.Spec.Parameters is { } parameters)
         {
@@ -56,7 +49,7 @@ internal sealed class IngressClassRules : RulesOf<IngressClass>
         {
             errors.Required(field, "`parameters.scope` is set to 'Namespace'");
         }
-        else if (parameters.Namespace is { } name)
+        else if (parameters is { Scope: "Namespace", Namespace: { } name })
         {
             errors.InvalidIf(field, name, Names.FaultsOfDnsLabel(name));
         }

@@ -41,7 +41,8 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
     {
         List<string> ranges = value.Spec.Cidrs ?? [];
         List<string> rangesBefore = before.Spec.Cidrs ?? [];
-        for (int index = 0; index < rangesBefore.Count && ranges.Count >= rangesBefore.Count; index++)
+        bool mayFollow = ranges.Count >= rangesBefore.Count && ranges.Count <= 2;
+        for (int index = 0; mayFollow && index < rangesBefore.Count; index++)
         {
             if (ranges[index] != rangesBefore[index])
             {
@@ -50,7 +51,7 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         }
 
         // A second range of the other IP version can be added later.
-        if (ranges.Count < rangesBefore.Count)
+        if (!mayFollow)
         {
             errors.Immutable(Ranges, ranges);
         }

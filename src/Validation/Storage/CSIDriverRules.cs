@@ -20,8 +20,7 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
             {
                 errors.Duplicate(field.Child("audience"), tokens[index].Audience);
             }
-
-            if (tokens[index].ExpirationSeconds < TokenSecondsMin)
+            else if (tokens[index].ExpirationSeconds < TokenSecondsMin)
             {
                 errors.Invalid(
                     field.Child("expirationSeconds"),

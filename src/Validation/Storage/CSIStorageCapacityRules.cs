@@ -13,7 +13,6 @@ internal sealed class CSIStorageCapacityRules : RulesOf<CSIStorageCapacity>
             FieldPath.Of("storageClassName"), value.StorageClassName, Names.FaultsOfSubdomain(value.StorageClassName));
 
         ResourceRules.CheckNotNegative(value.Capacity ?? default, FieldPath.Of("capacity"), errors);
-        ResourceRules.CheckNotNegative(value.MaximumVolumeSize ?? default, FieldPath.Of("maximumVolumeSize"), errors);
     }
 
     protected override void CheckChange(CSIStorageCapacity value, CSIStorageCapacity before, FieldFaults errors)

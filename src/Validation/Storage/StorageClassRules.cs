@@ -21,6 +21,8 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
         }
 
         ParameterRules.Check(value.Parameters, true, errors);
+        errors.AllowOnly(
+            FieldPath.Of("reclaimPolicy"), value.ReclaimPolicy is "" ? null : value.ReclaimPolicy, "Delete", "Retain");
         CheckTopologies(value.AllowedTopologies ?? [], errors);
     }
 
@@ -67,8 +69,8 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
     private static string Describe(TopologySelectorTerm term) => string.Join(
         '\n',
         (term.MatchLabelExpressions ?? [])
-            .Select(static requirement =>
-                $"{requirement.Key}\t{string.Join('\t', (requirement.Values ?? []).Order(StringComparer.Ordinal))}")
+            .GroupBy(static requirement => requirement.Key, static (key, all) =>
+                    $"{key}\t{string.Join('\t', (all.Last().Values ?? []).Distinct().Order(StringComparer.Ordinal))}")
             .Order(StringComparer.Ordinal));
 
     private static void CheckTerm(List<TopologySelectorLabelRequirement> terms, FieldPath field, FieldFaults errors)

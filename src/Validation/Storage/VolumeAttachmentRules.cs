@@ -31,6 +31,10 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
         {
             errors.Required(field.Child("persistentVolumeName"), "must specify non empty persistentVolumeName");
         }
+        else if (source.InlineVolumeSpec is { } inline)
+        {
+            Core.PersistentVolumeRules.CheckInline(inline, field.Child("inlineVolumeSpec"), errors);
+        }
 
         errors.InvalidIf(Spec.Child("nodeName"), value.Spec.NodeName, Names.FaultsOfSubdomain(value.Spec.NodeName));
     }

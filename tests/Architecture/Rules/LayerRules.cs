@@ -113,7 +113,7 @@ internal static class LayerRules
             ["Maintenance"], ["Snapshots"], ["Engine"], ["Diagnostics"]),
         new("Keelson.Validation",
             [Layers.Top], ["Admissionregistration", "Autoscaling", "Cluster", "Rbac"],
-            ["Apiextensions", "Devices", "Networking", "Storage"], ["Core"], ["Pods"], ["Apps"], ["Batch", "Warnings"],
+            ["Apiextensions", "Devices", "Networking"], ["Core"], ["Pods", "Storage"], ["Apps"], ["Batch", "Warnings"],
             ["KindRules.cs", "KindWarnings.cs", "PodWarnings.cs"]),
     ];
 

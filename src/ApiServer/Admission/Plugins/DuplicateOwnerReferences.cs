@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
@@ -11,21 +12,24 @@ internal sealed class DuplicateOwnerReferences : IAdmissionPlugin
 {
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
-        if (request is not { IsDelete: false, Value.Metadata.OwnerReferences: { Count: > 1 } owners })
+        if (!request.IsDelete)
         {
-            return default;
-        }
-
-        ILookup<bool, OwnerReference> byRepetition = ByRepetition(owners);
-        if (byRepetition.Contains(true))
-        {
-            request.Value.Metadata.OwnerReferences = [.. byRepetition[false]];
-            request.Warn(
-                ".metadata.ownerReferences contains duplicate entries, which were dropped: "
-                + string.Join(", ", byRepetition[true].Select(static reference => reference.Uid)));
+            Remove(request.Value.Metadata, request.Write, " after mutating admission happens");
         }
 
         return default;
+    }
+
+    public static void Remove(ObjectMeta metadata, WriteRequest request, string when)
+    {
+        if (metadata.OwnerReferences is { Count: > 1 } owners && ByRepetition(owners) is { Count: 2 } byRepetition)
+        {
+            metadata.OwnerReferences = [.. byRepetition[false]];
+            request.Warnings?.Add(
+                $".metadata.ownerReferences contains duplicate entries{when}; API server dedups owner references in "
+                + "1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) "
+                + $"observed: {string.Join(", ", byRepetition[true].Select(static reference => reference.Uid))}");
+        }
     }
 
     private static ILookup<bool, OwnerReference> ByRepetition(List<OwnerReference> owners)

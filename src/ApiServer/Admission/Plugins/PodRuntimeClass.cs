@@ -9,16 +9,21 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// A pod with a runtime class needs the nodes that have it, and what the runtime itself uses (kubernetes,
 /// plugin/pkg/admission/runtimeclass).
 /// </summary>
-internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin
+internal sealed class PodRuntimeClass(ObjectStorage storage) : PodPlugin, IAdmissionPlugin
 {
     private readonly ObjectLookup<RuntimeClass> _classes = new(storage);
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
+        request is { IsCreate: true, Value: Pod { Spec.RuntimeClassName: null or "" } pod }
+            ? new(AddOverhead(pod, overhead: null))
+            : default;
 
     protected override async ValueTask<StatusError?> CreateAsync(Pod pod, AdmissionRequest request)
     {
         string name = pod.Spec.RuntimeClassName ?? "";
         if (name.Length == 0)
         {
-            return AddOverhead(pod, overhead: null);
+            return null;
         }
 
         ApiResult<Found<RuntimeClass>> found = await _classes.FindAsync(request, "", name);

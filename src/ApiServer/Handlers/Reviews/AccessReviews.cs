@@ -118,6 +118,10 @@ internal static class AccessReviews
     ];
 
     private static IEnumerable<StatusCause> ErrorsOf(ResourceAttributes? resource, NonResourceAttributes? path) =>
+        ErrorsOfChoice(resource, path).Concat(Validation.Cluster.ReviewSelectorRules.Check(resource).Select(
+            static error => new StatusCause { Reason = error.Reason, Message = error.Message, Field = error.Field }));
+
+    private static IEnumerable<StatusCause> ErrorsOfChoice(ResourceAttributes? resource, NonResourceAttributes? path) =>
         resource is not null && path is not null
             ? [Error(PathField, "cannot be specified in combination with resourceAttributes", TextOf(path))]
         : resource is null && path is null

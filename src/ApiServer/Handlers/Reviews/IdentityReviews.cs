@@ -11,7 +11,7 @@ internal static class IdentityReviews
     public static ApiResult<KubernetesObject> Handle(
         SelfSubjectReview review, Requests.UserInfo user, DateTimeOffset now)
     {
-        review.Metadata.CreationTimestamp = now;
+        review.Metadata = new() { CreationTimestamp = now };
         review.Status = new SelfSubjectReviewStatus { UserInfo = user.ToDocument() };
         return review;
     }
@@ -39,8 +39,9 @@ internal static class IdentityReviews
         review.Status = new TokenReviewStatus
         {
             Authenticated = result.User is not null,
-            User = result.User?.ToDocument() ?? new(),
-            Audiences = result.User is not null && result.Audiences.Count > 0 ? [.. result.Audiences] : null,
+            User = result.User?.ToDocument() ?? review.Status.User,
+            Audiences = result.User is not null && result.Audiences.Count > 0 ? [.. result.Audiences]
+                : result.User is null ? review.Status.Audiences : null,
             Error = result.User is not null ? ""
                 : result.Error.Length > 0 ? $"[invalid bearer token, {result.Error}]"
                 : "invalid bearer token",

@@ -2,11 +2,11 @@ using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.AuthenticationV1;
 using Keelson.Objects.AuthorizationV1;
-using Keelson.Objects.Json;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Handlers.Reviews;
@@ -62,8 +62,18 @@ internal sealed class ReviewDispatcher(
         }
 
         ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
+        if (body.IsOK)
+        {
+            ObjectLifecycle.Wipe(body.Value.Metadata);
+            string manager =
+                ManagerNames.Of(call.Query("fieldManager"), call.Http.Request.Headers.UserAgent.ToString());
+            FieldManager.RecordUnstored(body.Value, manager, ObjectLifecycle.Now(time));
+        }
+
         ApiResult<KubernetesObject> response = body.IsOK ? await HandleAsync(body.Value, call) : body;
-        return response.IsOK ? Write(response.Value, call.Serializer.ContentType) : response.Error;
+        return response.IsOK
+            ? new NegotiatedResponse(response.Value) { Code = StatusCodes.Status201Created }
+            : response.Error;
     }
 
     private ValueTask<ApiResult<KubernetesObject>> HandleAsync(KubernetesObject request, ApiCall call) =>
@@ -77,18 +87,4 @@ internal sealed class ReviewDispatcher(
             SubjectAccessReview review => AccessReviews.HandleAsync(review, authorizer, call),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
-
-    private static DocumentResponse Write(KubernetesObject response, string contentType)
-    {
-        if (contentType == MediaRange.Protobuf)
-        {
-            var message = new ProtoBuffer();
-            ObjectProtobuf.Write(message, response);
-            return new DocumentResponse(message) { Code = StatusCodes.Status201Created, ContentType = contentType };
-        }
-
-        var content = new PooledBuffer();
-        ObjectJson.Write(new JsonWriter(content), response);
-        return new DocumentResponse(content) { Code = StatusCodes.Status201Created };
-    }
 }

@@ -31,7 +31,7 @@ internal static class RulesReviews
         }
 
         // The response has an empty spec, as upstream's.
-        review.Spec = new SelfSubjectRulesReviewSpec();
+        (review.Metadata, review.Spec) = (new(), new());
         review.Status = new SubjectRulesReviewStatus
         {
             ResourceRules =

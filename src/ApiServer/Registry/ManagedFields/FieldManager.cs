@@ -74,6 +74,19 @@ internal static class FieldManager
         }
     }
 
+    /// <summary>For an object that is only sent back, such as a review.</summary>
+    public static void RecordUnstored(KubernetesObject value, string manager, DateTimeOffset now)
+    {
+        var managers = new ManagerList();
+        managers.Update(
+            new ManagerId(manager, "", value.Kind.ApiVersion),
+            FieldChanges.Between((KubernetesObject)ObjectJson.Read(value.Kind, "{}"u8), value)
+                .Through(ResetFields.Of(value.Kind, "")),
+            MergeType.Of(value.Kind.Schema),
+            now);
+        value.Metadata.ManagedFields = managers.ToEntries();
+    }
+
     private static bool HaveSameTimes(List<ManagedFieldsEntry> left, List<ManagedFieldsEntry> right) =>
         left.Zip(right).All(static pair => pair.First.Time == pair.Second.Time);
 

@@ -2,6 +2,8 @@ using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
 using Keelson.Objects.ManagedFields;
+using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
@@ -59,6 +61,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
+        RestoreNulls((value as CustomObject)?.Content, next.Value, write.Kind.Schema);
         FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
         List<(ManagerId Manager, FieldSet Fields)> conflicts =
             managers.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
@@ -155,5 +158,29 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         return kept.IsOK
             ? await write.ConvertAsync(pruning.RestoreDangling(whole.Value, kept.Value, had, type), used, write.Kind)
             : kept;
+    }
+
+    /// <summary>Decoding drops a null that the schema does not allow. In an apply, it is invalid instead.</summary>
+    private static void RestoreNulls(DocumentNode? value, JsonElement merged, Schema? schema)
+    {
+        if (value is DocumentList list && merged.ValueKind == JsonValueKind.Array)
+        {
+            foreach ((DocumentNode item, JsonElement sent) in list.Elements.Zip(merged.EnumerateArray()))
+            {
+                RestoreNulls(item, sent, schema?.Items);
+            }
+        }
+        else if (value is DocumentObject members && merged.ValueKind == JsonValueKind.Object && schema is not null)
+        {
+            foreach (JsonProperty field in merged.EnumerateObject().Where(static each => !each.NameEquals("metadata")))
+            {
+                Schema? own = schema.Member(field.Name);
+                RestoreNulls(members.Find(field.Name), field.Value, own);
+                if (field.Value.ValueKind == JsonValueKind.Null && own is { Type: not SchemaType.Any })
+                {
+                    members.Members.TryAdd(field.Name, DocumentNode.Parse("null"u8));
+                }
+            }
+        }
     }
 }

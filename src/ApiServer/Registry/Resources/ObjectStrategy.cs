@@ -80,7 +80,7 @@ internal class ObjectStrategy
         }
 
         return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } errors
-            ? errors
+            ? [.. errors, .. CheckSubresource(subresource, value, before)]
             : CheckSubresource(subresource, value, before);
     }
 
@@ -102,10 +102,10 @@ internal class ObjectStrategy
     /// <param name="asked">From the deletion's options.</param>
     public virtual long? GracePeriodOf(KubernetesObject value, long? asked) => null;
 
-    /// <summary>Marks a deleted object that stays until its finalizers are gone.</summary>
-    public virtual void MarkDeleted(KubernetesObject value)
-    {
-    }
+    /// <summary>For kinds whose contents are deleted first. True if that is all that a deletion does for now.</summary>
+    public virtual bool BeginDeletion(
+        KubernetesObject value, Objects.MetaV1.DeleteOptions options, DateTimeOffset now) =>
+        false;
 
     /// <summary>Whether an update changes more than metadata and status, so that controllers have to act.</summary>
     /// <param name="value">Its metadata is replaced for the comparison, and restored.</param>

@@ -5,6 +5,7 @@ using Keelson.Objects.CoreV1;
 using Keelson.Objects.Custom;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Rules;
 using Keelson.Objects.Selection;
 
 namespace Keelson.ApiServer.Registry.Resources;
@@ -21,8 +22,7 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     public static StatusError? Validate(KubernetesObject value) =>
         value is CustomObject { Kind.Custom.Scale.SpecReplicasPath: var path } custom
         && DottedPaths.ReadNumber(custom.Content, path) is (null, var error)
-            ? new StatusError(500, "InternalError", "Internal error occurred: "
-                + (error ?? $"the spec replicas field \"{path}\" does not exist"))
+            ? InternalErrors.Of(error ?? $"the spec replicas field \"{path}\" does not exist")
             : null;
 
     public override KubernetesObject FromStored(KubernetesObject value)
@@ -64,19 +64,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)served).Spec.Replicas;
-        if (replicas < 0 && before is not CustomObject)
+        if (before is not CustomObject && served.Metadata.Name == before.Metadata.Name
+            && StatusErrors.InvalidIfAny(served, KindRules.Check(served, null, Names.FaultsOfSubdomain)) is { } invalid)
         {
-            return StatusErrors.Invalid(
-                served.Kind,
-                before.Metadata.Name,
-                [
-                    new StatusCause
-                    {
-                        Reason = "FieldValueInvalid",
-                        Message = $"Invalid value: {replicas}: must be greater than or equal to 0",
-                        Field = "spec.replicas",
-                    },
-                ]);
+            return invalid;
         }
 
         KubernetesObject value = before.Clone();

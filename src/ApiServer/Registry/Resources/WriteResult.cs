@@ -8,9 +8,6 @@ internal sealed record WriteResult(StoredObject Stored, KubernetesObject Value)
     /// <summary>The object did not exist before.</summary>
     public bool Created { get; init; }
 
-    /// <summary>The write changed more than metadata and status; true for a new object.</summary>
-    public bool SpecChanged { get; init; }
-
     /// <summary>The object is gone. A deleted object with finalizers still exists.</summary>
     public bool Deleted { get; init; }
 }

@@ -25,4 +25,11 @@ internal sealed class APIServiceStrategy : StatusStrategy<APIService>
             Availability.Local.SetIn(local, _time.GetUtcNow());
         }
     }
+
+    public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
+    {
+        KubernetesObject after = base.PrepareStatus(value, before);
+        after.Metadata.DeletionTimestamp = value.Metadata.DeletionTimestamp;
+        return after;
+    }
 }

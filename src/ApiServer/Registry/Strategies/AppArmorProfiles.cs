@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Registry.Strategies;
 /// </summary>
 internal static class AppArmorProfiles
 {
-    public static void CopyToFields(Pod pod)
+    public static void CopyToFields(Pod pod, Requests.ResponseWarnings? warnings)
     {
         if (pod.Metadata.Annotations is not { } annotations || pod.Spec.Os?.Name == "windows")
         {
@@ -18,6 +18,15 @@ internal static class AppArmorProfiles
 
         AppArmorProfile? whole = pod.Spec.SecurityContext?.AppArmorProfile;
         List<Container> containers = [.. pod.Spec.InitContainers ?? [], .. pod.Spec.Containers ?? []];
+        foreach ((string key, string text) in ProfileAnnotationRules.FindOld(pod.Spec, annotations, isPod: true))
+        {
+            // Unlike other warnings, these also come with a refusal.
+            if (key.StartsWith(ProfileAnnotationRules.AppArmor, StringComparison.Ordinal))
+            {
+                warnings?.Add($"metadata.annotations[{key}]: {text}");
+            }
+        }
+
         foreach (Container container in containers.Where(
             static container => container.SecurityContext?.AppArmorProfile is null))
         {

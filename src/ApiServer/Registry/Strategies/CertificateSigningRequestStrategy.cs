@@ -47,10 +47,12 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         var after = (CertificateSigningRequest)base.PrepareStatus(value, before);
         List<CertificateSigningRequestCondition> conditions = after.Status.Conditions ?? [];
         List<CertificateSigningRequestCondition> old = ConditionsOf(before);
+        Dictionary<string, int> counts = new(conditions.CountBy(static condition => condition.Type));
         for (int index = 0; index < conditions.Count; index++)
         {
             CertificateSigningRequestCondition sent = conditions[index];
-            conditions[index] = IsDecision(sent) ? old.Find(condition => condition.Type == sent.Type) ?? sent : sent;
+            bool isKept = IsDecision(sent) && counts[sent.Type] == 1;
+            conditions[index] = isKept ? old.Find(condition => condition.Type == sent.Type) ?? sent : sent;
         }
 
         FillTimes(conditions, old);
@@ -80,13 +82,14 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         }
 
         var errors = new FieldFaults();
-        foreach (CertificateSigningRequestCondition sent in ConditionsOf(value).Where(IsDecision))
+        foreach (string type in (ReadOnlySpan<string>)[Approved, Denied])
         {
-            if (!ConditionsOf(before).Exists(old => old.Type == sent.Type))
+            int count = ConditionsOf(value).Count(each => each.Type == type);
+            int known = ConditionsOf(before).Count(each => each.Type == type);
+            if (count > known)
             {
                 errors.Forbidden(
-                    FieldPath.Of("status").Child("conditions"),
-                    $"updates may not add a condition of type \"{sent.Type}\"");
+                    FieldPath.Of("status").Child("conditions"), $"updates may not add a condition of type \"{type}\"");
             }
         }
 

@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Registry.Strategies;
 /// </summary>
 internal sealed class DaemonSetStrategy : StatusStrategy<DaemonSet>
 {
-    private const string TemplateGeneration = "deprecated.daemonset.template.generation";
+    public const string TemplateGeneration = "deprecated.daemonset.template.generation";
 
     public DaemonSetStrategy()
         : base(static (to, from) => to.Status = from.Status)

@@ -31,28 +31,24 @@ internal sealed class DefinitionStrategy : StatusStrategy<CustomResourceDefiniti
     }
 
     /// <summary>The first deletion adds the finalizer.</summary>
-    public override bool HasFinalizers(KubernetesObject value) =>
-        base.HasFinalizers(value) || value.Metadata.DeletionTimestamp is null;
-
-    public override void MarkDeleted(KubernetesObject value)
+    public override bool BeginDeletion(KubernetesObject value, DeleteOptions options, DateTimeOffset now)
     {
         var definition = (CustomResourceDefinition)value;
         ObjectMeta metadata = value.Metadata;
-        metadata.DeletionGracePeriodSeconds = null;
-        if (DefinitionConditions.Find(definition, DefinitionConditions.Terminating) is not null)
+        if (metadata.DeletionTimestamp is not null)
         {
-            return;
+            return false;
         }
 
-        // Unlike for other kinds, this deletion does not increment the generation.
-        metadata.Generation--;
+        metadata.DeletionTimestamp = now;
         metadata.Finalizers = [.. (metadata.Finalizers ?? []).Union([Finalizer])];
         CustomResourceDefinitionCondition pending = DefinitionConditions.Of(
             DefinitionConditions.Terminating,
             isTrue: true,
             "InstanceDeletionPending",
             "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon");
-        DefinitionConditions.Set(definition.Status, pending, metadata.DeletionTimestamp);
+        DefinitionConditions.Set(definition.Status, pending, now);
+        return true;
     }
 
     private static void RecordStorageVersion(CustomResourceDefinition definition)

@@ -65,8 +65,8 @@ internal sealed class MetricForm(string value)
         Copy(nested["metric"]?["name"], flat, "metricName");
         Copy(nested["metric"]?["selector"], flat, NameOfSelector(source));
         Copy(amounts?["value"], flat, $"{value}Value");
-        Copy(amounts?["averageValue"], flat, NameOfAverage(source));
         Copy(amounts?["averageUtilization"], flat, $"{value}AverageUtilization");
+        Copy(amounts?["averageValue"], flat, NameOfAverage(source));
         if (RequiredAmount(source) is { } required)
         {
             flat[required] ??= "0";

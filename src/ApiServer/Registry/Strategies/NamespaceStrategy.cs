@@ -1,6 +1,8 @@
 using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry.Strategies;
 
@@ -12,7 +14,6 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
 
     /// <summary>A label with the name, so that namespace selectors can match a single namespace.</summary>
     private const string NameLabel = "kubernetes.io/metadata.name";
-
 
     public NamespaceStrategy()
         : base(static (to, from) => to.Status = from.Status)
@@ -56,11 +57,23 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
         base.HasFinalizers(value) || ((Namespace)value).Spec.Finalizers is { Count: > 0 };
 
     /// <summary>From now on no objects can be created in it.</summary>
-    public override void MarkDeleted(KubernetesObject value)
+    public override bool BeginDeletion(KubernetesObject value, DeleteOptions options, DateTimeOffset now)
     {
-        value.Metadata.DeletionGracePeriodSeconds = null;
-        ((Namespace)value).Status.Phase = NamespaceLifecycle.Terminating;
+        var ns = (Namespace)value;
+        if (ns.Metadata.DeletionTimestamp is not null)
+        {
+            return ns.Spec.Finalizers is { Count: > 0 };
+        }
+
+        ns.Metadata.DeletionTimestamp = now;
+        ns.Status.Phase = NamespaceLifecycle.Terminating;
+        DependentFinalizers.Apply(ns.Metadata, options, Dependents);
+        return true;
     }
+
+    public override IReadOnlyList<FieldFault> CheckSubresource(
+        string part, KubernetesObject value, KubernetesObject before) =>
+        part == "status" ? [] : KindRules.CheckFinalize((Namespace)value, before);
 
     private static void WriteName(KubernetesObject value) =>
         (value.Metadata.Labels ??= [])[NameLabel] = value.Metadata.Name;

@@ -15,4 +15,16 @@ internal sealed class NodeStrategy() : StatusStrategy<Node>(static (to, from) =>
         node.Spec.ConfigSource = null;
         node.Status.Config = null;
     }
+
+    public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
+    {
+        base.PrepareUpdate(value, before);
+        ((Node)value).Spec.ConfigSource = null;
+    }
+
+    public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
+    {
+        ((Node)value).Status.Config = null;
+        return base.PrepareStatus(value, before);
+    }
 }

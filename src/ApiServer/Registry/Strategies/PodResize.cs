@@ -143,6 +143,7 @@ internal static class PodResize
     private static Container WithoutChangeable(Container container, Container before)
     {
         Container rest = container.Clone();
+        rest.Resources.Claims = null;
         rest.Resources.Requests = WithoutChangeable(rest.Resources.Requests, before.Resources.Requests);
         rest.Resources.Limits = WithoutChangeable(rest.Resources.Limits, before.Resources.Limits);
         return rest;

@@ -26,7 +26,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     {
         var pod = (Pod)value;
         MatchLabelKeysRule.Apply(pod);
-        AppArmorProfiles.CopyToFields(pod);
+        AppArmorProfiles.CopyToFields(pod, request.Warnings);
         pod.Status = new PodStatus
         {
             Phase = "Pending",
@@ -53,6 +53,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     {
         var after = (Pod)base.PrepareStatus(value, before);
         after.Metadata.OwnerReferences = before.Metadata.OwnerReferences;
+        after.Metadata.DeletionTimestamp = before.Metadata.DeletionTimestamp;
         PodStatus old = ((Pod)before).Status;
         if (after.Status.QosClass.Length == 0)
         {
@@ -74,7 +75,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
 
         var pod = (Pod)value;
         var after = (Pod)before.Clone();
-        after.Metadata.ManagedFields = pod.Metadata.ManagedFields;
+        (after.Metadata.ManagedFields, after.Metadata.Uid) = (pod.Metadata.ManagedFields, pod.Metadata.Uid);
         if (part == EphemeralPart)
         {
             after.Spec.EphemeralContainers = pod.Spec.EphemeralContainers;

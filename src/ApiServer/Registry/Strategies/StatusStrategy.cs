@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.Objects.FlowcontrolV1;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Registry.Strategies;
@@ -34,6 +35,13 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
     private static ObjectMeta Keep(ObjectMeta metadata, ObjectMeta sent)
     {
         metadata.ManagedFields = sent.ManagedFields;
+        if (typeof(T) != typeof(FlowSchema) && typeof(T) != typeof(PriorityLevelConfiguration))
+        {
+            // apimachinery, pkg/apis/meta/v1/helpers.go: ResetObjectMetaForStatus leaves these.
+            (metadata.GenerateName, metadata.Uid) = (sent.GenerateName, sent.Uid);
+            metadata.DeletionGracePeriodSeconds = sent.DeletionGracePeriodSeconds;
+        }
+
         return metadata;
     }
 }

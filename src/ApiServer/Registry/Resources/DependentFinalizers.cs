@@ -1,7 +1,6 @@
-using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects.MetaV1;
 
-namespace Keelson.ApiServer.Registry;
+namespace Keelson.ApiServer.Registry.Resources;
 
 /// <summary>
 /// Finalizers that tell the garbage collector what to do with the dependents of a deleted object. Without them the

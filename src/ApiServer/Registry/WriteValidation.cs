@@ -1,0 +1,55 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.Rules;
+using Keelson.Objects.Warnings;
+using Keelson.Validation.Warnings;
+
+namespace Keelson.ApiServer.Registry;
+
+/// <summary>Validates the object of a write, and warns about a valid one (apiserver, pkg/registry/rest).</summary>
+internal static class WriteValidation
+{
+    public static StatusError? Run(KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    {
+        IReadOnlyList<FieldFault> errors = Check(value, before, request);
+        if (errors.Count > 0 && before is { Kind.Custom: null } && IsLenient(request, errors))
+        {
+            // An object that was stored under older rules may keep its errors, or it could never lose a finalizer.
+            HashSet<FieldFault> known = [.. Check(before, before, request)];
+            errors = [.. errors.Where(error => !known.Contains(error))];
+        }
+
+        if (errors.Count == 0 && request.Warnings is { } warnings)
+        {
+            foreach (string text in WarningsOf(value, before, request))
+            {
+                warnings.Add(text);
+            }
+        }
+
+        return StatusErrors.InvalidIfAny(value, errors);
+    }
+
+    /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
+    private static bool IsLenient(WriteRequest request, IReadOnlyList<FieldFault> errors) =>
+        request.Subresource != Strategies.PodResize.Subresource && errors[^1].Field != "[]";
+
+    private static IReadOnlyList<FieldFault> Check(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request) => request.Rules is { } view
+        ? KindRules.Check(
+            view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
+        : request.Kind.Strategy.Check(value, before, request);
+
+    private static IEnumerable<string> WarningsOf(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    {
+        ObjectStrategy strategy = request.Kind.Strategy;
+        return before is null ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value), .. strategy.Warn(value)]
+            : request.Subresource == "status" ? KindWarnings.OfStatus(value)
+            : request.Subresource.Length > 0 ? []
+            : value is CustomObject
+                ? DefinitionWarnings.OfFinalizers(
+                    (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
+            : KindWarnings.OfUpdate(value, before).Concat(strategy.Warn(value));
+    }
+}

@@ -1,0 +1,23 @@
+namespace Keelson.Validation;
+
+/// <summary>
+/// Kubernetes validates metadata in each kind's own code, and not alike (kubernetes, pkg/apis/*/validation and the
+/// strategies in pkg/registry).
+/// </summary>
+internal static class MetadataProfiles
+{
+    /// <summary>The metadata of a new object is validated only if all else is valid.</summary>
+    public static bool IsCheckedLast(KubernetesObject value) =>
+        value is Objects.CoreV1.Event or Objects.PolicyV1.PodDisruptionBudget;
+
+    public static bool NeedsQualifiedFinalizers(KubernetesObject value) => !IsCheckedLast(value)
+        && value.Kind.Group is not ("admissionregistration.k8s.io" or "apiextensions.k8s.io" or "apiregistration.k8s.io"
+            or "coordination.k8s.io" or "node.k8s.io");
+
+    /// <summary>An update checks generateName by the kind's rule for names, not only as a part of a path.</summary>
+    public static bool ChecksNamesAgain(KubernetesObject value) =>
+        (value is Objects.AppsV1.ControllerRevision || value.Kind.Group is not ("apps" or "autoscaling"))
+        && value.Kind.Name is not ("CronJob" or "CSIDriver" or "CustomResourceDefinition" or "Event" or "Ingress"
+            or "IngressClass" or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice"
+            or "ServiceCIDR");
+}
