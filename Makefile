@@ -1,6 +1,6 @@
 # `make` alone lists the targets. The scripts are in eng/.
 .DEFAULT_GOAL := help
-.PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz simulate chaos
+.PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
 .PHONY: bench-sets bench-masters bench-definitions bench-scale profile
@@ -56,6 +56,10 @@ help: ## Show this list
 fuzz: ## Fuzz the parsers, continuing from the last run
 ## SECONDS=60 TARGET=name SEED=n
 	@eng/fuzz.sh "$(or $(SECONDS),60)" "$(TARGET)" "$(SEED)"
+
+compare: ## Compare with kube-apiserver under random requests
+## SECONDS=60 SEED=n ONLY=pods,custom CASES=file KUBE_APISERVER=path
+	@eng/compare.sh --seconds "$(or $(SECONDS),60)" --only "$(ONLY)" --cases "$(CASES)" $(if $(SEED),--seed "$(SEED)")
 
 simulate: ## Simulate clusters in virtual time, continuing from the last run
 ## SECONDS=60 KIND=name SEED=n WORKERS=n

@@ -14,15 +14,16 @@ internal sealed class KubeApiServerPlan(IPEndPoint store) : IServerPlan
 
     public string? ReadyLine => null;
 
-    public static ServerProcess Start(string program, string root, IPEndPoint store) => TakenPort.Start(
-        () => new ServerProcess(new ServerKind("kube-apiserver", program, []), root, new KubeApiServerPlan(store)),
-        static server =>
-        {
-            ApiServerPlan.WriteTokens(server.Folder);
-            WriteCertificate(server.Folder);
-            server.Launch();
-            server.WaitUntil(() => IsReady(server));
-        });
+    public static ServerProcess Start(string program, string root, IPEndPoint store, params string[] flags) =>
+        TakenPort.Start(
+            () => new ServerProcess(new("kube-apiserver", program, flags), root, new KubeApiServerPlan(store)),
+            static server =>
+            {
+                ApiServerPlan.WriteTokens(server.Folder);
+                WriteCertificate(server.Folder);
+                server.Launch();
+                server.WaitUntil(() => IsReady(server));
+            });
 
     public IEnumerable<string> Arguments(string folder) =>
     [
@@ -63,6 +64,8 @@ internal sealed class KubeApiServerPlan(IPEndPoint store) : IServerPlan
                 "--cacert", ApiServerPlan.AuthorityOf(server.Folder), $"https://{server.Client}/readyz",
             ]);
         curl.WaitForExit();
+        // Without a pause the probes take the processor from the starting server.
+        Thread.Sleep(curl.ExitCode == 0 ? 0 : 100);
         return curl.ExitCode == 0;
     }
 }

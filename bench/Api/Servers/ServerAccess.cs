@@ -21,7 +21,7 @@ internal sealed class ServerAccess(ServerProcess server) : IDisposable
 
     public void Dispose() => _authority.Dispose();
 
-    private SslClientAuthenticationOptions MakeTls() => new()
+    public SslClientAuthenticationOptions MakeTls() => new()
     {
         CertificateChainPolicy = new X509ChainPolicy
         {

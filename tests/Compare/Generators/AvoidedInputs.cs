@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Keelson.Compare.Cases;
+
+namespace Keelson.Compare.Generators;
+
+/// <summary>
+/// Inputs that Keelson treats differently on purpose (docs/operations/compatibility.md). They would leave the servers
+/// with different field managers, so that nothing after them could be compared.
+/// </summary>
+internal static class AvoidedInputs
+{
+    /// <summary>
+    /// Removes fields of features that are off, and empty lists where Go tells them from missing ones.
+    /// </summary>
+    public static JsonObject Remove(JsonObject value, ValueShape shape)
+    {
+        foreach ((JsonNode node, ValueShape own) in shape.Walk(value).ToList())
+        {
+            if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDisabledInPod(node))
+            {
+                node.Detach();
+            }
+        }
+
+        return value;
+    }
+
+    /// <summary>
+    /// With these fields, Kubernetes lets an update or an apply create an object that is deleted already.
+    /// </summary>
+    public static JsonObject WithoutDeletion(JsonObject value)
+    {
+        value.At("metadata.deletionTimestamp").Detach();
+        value.At("metadata.deletionGracePeriodSeconds").Detach();
+        return value;
+    }
+
+    private static bool IsDisabledInPod(JsonNode node) =>
+        node.Parent is JsonObject { Parent: JsonArray { Parent: JsonObject } list }
+        && (list.GetPropertyName(), node.GetPropertyName()) switch
+        {
+            ("volumes", "image") or ("containers" or "ephemeralContainers", "restartPolicy") => true,
+            ("initContainers", "restartPolicy") => node.ToString() != "Always",
+            _ => false,
+        };
+}

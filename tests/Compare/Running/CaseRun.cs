@@ -1,0 +1,129 @@
+using System.Text.Json.Nodes;
+using Keelson.Compare.Cases;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>One case on one server. It removes its objects at the end, so that cases are independent.</summary>
+internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
+{
+    private readonly Aliases _aliases = new();
+    private readonly SortedSet<string> _objects = new(StringComparer.Ordinal);
+    private string? _definition;
+    private long? _firstVersion;
+
+    /// <summary>The response to the last step.</summary>
+    public static async Task<JsonNode> ReplayAsync(ComparedServer server, IReadOnlyList<Step> steps)
+    {
+        await using var run = new CaseRun(server);
+        foreach (Step step in steps.SkipLast(1))
+        {
+            await run.SendAsync(step);
+        }
+
+        return await run.SendAsync(steps[^1]);
+    }
+
+    public async Task<JsonNode> SendAsync(Step step)
+    {
+        step = Step.Parse(_aliases.Resolve(step.ToString()));
+        JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
+        return _aliases.Normalize(response, isStored: !step.IsDryRun && (int)response["code"]! < 300);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await RemoveObjectsAsync();
+        if (_definition is not null)
+        {
+            await server.SendAsync(new Step("DELETE", _definition));
+            await server.AwaitAsync(_definition, IsMissing);
+        }
+    }
+
+    private static bool IsMissing(JsonNode response) => (int)response["code"]! == 404;
+
+    private async Task<JsonNode> TrackAsync(Step step)
+    {
+        JsonNode response = await server.SendAsync(step);
+        if ((int)response["code"]! != 201 || step.IsDryRun
+            || step.Resource.EndsWith("reviews", StringComparison.Ordinal)
+            || !long.TryParse(response.TextAt("body.metadata.resourceVersion"), out long version))
+        {
+            return response;
+        }
+
+        string name = Uri.EscapeDataString(response.TextAt("body.metadata.name"));
+        string path = step.Method == "POST" ? $"{step.Resource}/{name}" : step.Resource;
+        if (step.Resource == Step.Definitions)
+        {
+            _definition = path;
+            await EstablishAsync(path);
+            return response;
+        }
+
+        _objects.Add(path);
+        _firstVersion ??= version;
+
+        return response;
+    }
+
+    private async Task EstablishAsync(string path)
+    {
+        JsonNode definition = (await server.AwaitAsync(path, static found => found.At("body.status.conditions")
+            .Children().Any(static each => each.TextAt("type") == "Established"
+                && each.TextAt("status") == "True")))["body"]!;
+        // kube-apiserver delays creations by two seconds while this condition is new.
+        foreach (JsonNode condition in definition.At("status.conditions").Children())
+        {
+            condition["lastTransitionTime"] = "2001-01-01T00:00:00Z";
+        }
+
+        await server.SendAsync(new Step("PUT", $"{path}/status", definition));
+        foreach (JsonNode version in
+            definition.At("spec.versions").Children().Where(static each => (bool)each["served"]!))
+        {
+            await server.AwaitAsync(
+                $"/apis/{definition.At("spec.group")}/{version["name"]}/{definition.At("spec.names.plural")}"
+                    + "?resourceVersion=0",
+                static found => (int)found["code"]! == 200);
+        }
+    }
+
+    private async Task<JsonNode> WatchAsync(Step step)
+    {
+        await RemoveObjectsAsync();
+        JsonNode mark = await TrackAsync(new Step("POST", step.Resource, step.Body));
+        Step watch = step.With("watch", "true").With("resourceVersion", $"{_firstVersion - 1}");
+        return mark.At("body.metadata.uid") is { } uid
+            ? await server.SendAsync(watch with { Method = "GET", Body = null }, uid.ToString())
+            : mark;
+    }
+
+    private async Task RemoveObjectsAsync()
+    {
+        foreach (string path in _objects)
+        {
+            var delete = new Step("DELETE", $"{path}?gracePeriodSeconds=0&propagationPolicy=Background");
+            JsonNode left = await server.SendAsync(delete);
+            if (left.At("body.metadata.finalizers") is not null)
+            {
+                var patch = JsonNode.Parse("""{"metadata":{"finalizers":null}}""");
+                left = await server.SendAsync(new Step("PATCH", path, patch) { ContentType = Step.MergePatch });
+            }
+
+            if (left.TextAt("body.kind") == "Namespace")
+            {
+                left.At("body.spec").Detach();
+                await server.SendAsync(new Step("PUT", $"{path}/finalize", left["body"]));
+                await server.SendAsync(delete);
+            }
+
+            if (!IsMissing(await server.SendAsync(new Step("GET", path))))
+            {
+                throw new TimeoutException($"{path} cannot be removed: {left.Text()}");
+            }
+        }
+
+        _objects.Clear();
+    }
+}

@@ -1,0 +1,99 @@
+using System.Text.Json.Nodes;
+using Keelson.Compare.Cases;
+using Keelson.Compare.Generators;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>Sends cases to both servers, and shrinks the first difference of each signature.</summary>
+internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson, Findings findings)
+{
+    /// <summary>Go starts at one of eight places in a small map, so a rare order takes many runs to appear.</summary>
+    private const int RepeatsMax = 24;
+
+    /// <summary>The runs to spend on shrinking a case.</summary>
+    public int Tries { get; init; } = 300;
+
+    public async Task RunAsync(RandomSteps generator, string origin)
+    {
+        foreach ((Mismatch mismatch, RecordedCase found) in await ExploreAsync(generator))
+        {
+            if (!findings.IsKnown(mismatch))
+            {
+                await ShrinkAsync(found.Steps, mismatch.Signature, origin);
+            }
+        }
+    }
+
+    public async Task ReplayAsync(IReadOnlyList<Step> steps, string origin)
+    {
+        findings.Requests += steps.Count;
+        JsonNode[] responses = await SendAsync(steps);
+        foreach (Mismatch mismatch in
+            Mismatch.Find(steps[^1], responses[0], responses[1]).Where(each => !findings.IsKnown(each)))
+        {
+            await ShrinkAsync(steps, mismatch.Signature, origin);
+        }
+    }
+
+    private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(RandomSteps generator)
+    {
+        await using CaseRun left = new(upstream), right = new(keelson);
+        List<(Mismatch, RecordedCase)> found = [];
+        List<Step> history = [];
+        foreach (Step step in generator.Make())
+        {
+            JsonNode[] responses = await Task.WhenAll(left.SendAsync(step), right.SendAsync(step));
+            generator.Observe(step, responses[0]);
+            findings.Requests++;
+            List<Mismatch> mismatches = Mismatch.Find(step, responses[0], responses[1]);
+            found.AddRange(mismatches.Select(each => (each, new RecordedCase([.. history, step], responses[0]))));
+            bool[] succeeded = [.. responses.Select(static response => (int)response["code"]! is >= 200 and < 300)];
+            findings.Successes += succeeded[0] ? 1 : 0;
+            bool differs = mismatches.Count > 0 || AcceptedDifferences.IsDefect(step, responses[0], responses[1]);
+            if (differs && succeeded.Contains(true) && !step.IsDryRun)
+            {
+                // The servers may hold different objects now.
+                break;
+            }
+
+            if (succeeded[0] && !step.IsDryRun)
+            {
+                history.Add(step);
+            }
+        }
+
+        return found;
+    }
+
+    private async Task ShrinkAsync(IReadOnlyList<Step> steps, string signature, string origin)
+    {
+        (Mismatch Mismatch, RecordedCase Case)? last = null;
+        async Task<bool> DiffersAsync(IReadOnlyList<Step> tried)
+        {
+            JsonNode[] responses = await SendAsync(tried);
+            Mismatch? same =
+                Mismatch.Find(tried[^1], responses[0], responses[1]).Find(each => each.Signature == signature);
+            last = same is null ? last : (same, new RecordedCase(tried, responses[0]));
+            return same is not null;
+        }
+
+        bool isStable = await DiffersAsync(steps);
+        steps = isStable ? await new Shrinker(steps, DiffersAsync, Tries).RunAsync() : steps;
+        for (int count = Math.Min(RepeatsMax, Tries / 10); isStable && count > 0; count--)
+        {
+            isStable = await DiffersAsync(steps);
+        }
+
+        if (isStable)
+        {
+            findings.Add(origin, last!.Value.Mismatch, last.Value.Case);
+        }
+        else
+        {
+            findings.AddUnstable(origin, signature);
+        }
+    }
+
+    private Task<JsonNode[]> SendAsync(IReadOnlyList<Step> steps) =>
+        Task.WhenAll(CaseRun.ReplayAsync(upstream, steps), CaseRun.ReplayAsync(keelson, steps));
+}

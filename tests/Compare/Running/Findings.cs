@@ -1,0 +1,52 @@
+using Keelson.Compare.Cases;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>What a run has found, one case for each signature.</summary>
+/// <param name="log">Gets a summary of each.</param>
+/// <param name="cases">Gets them in the form of <see cref="RecordedCase"/>.</param>
+internal sealed class Findings(TextWriter log, TextWriter cases)
+{
+    private const int ShownMax = 600;
+
+    private readonly HashSet<string> _signatures = [];
+    private int _repeated;
+    private int _unstable;
+
+    public long Requests { get; set; }
+
+    public long Successes { get; set; }
+
+    public int Count => _signatures.Count;
+
+    public bool IsKnown(Mismatch mismatch)
+    {
+        bool isKnown = _signatures.Contains(mismatch.Signature);
+        _repeated += isKnown ? 1 : 0;
+        return isKnown;
+    }
+
+    public void Add(string origin, Mismatch mismatch, RecordedCase found)
+    {
+        _signatures.Add(mismatch.Signature);
+        string summary = $"# {origin}: {mismatch.Signature}\n"
+            + $"#   kube-apiserver: {Cut(mismatch.Expected)}\n#   Keelson:        {Cut(mismatch.Actual)}";
+        log.WriteLine(summary);
+        cases.WriteLine($"{summary}\n{found}");
+        cases.Flush();
+    }
+
+    /// <summary>A difference that did not show each time, because it depends on chance or on the clock.</summary>
+    public void AddUnstable(string origin, string signature)
+    {
+        _unstable++;
+        log.WriteLine($"# {origin}: not repeatable: {signature}");
+    }
+
+    public override string ToString() => $"{Requests:N0} requests ({Successes:N0} successful), "
+        + $"{Count} differences (seen again {_repeated} times), {_unstable} not repeatable";
+
+    private static string Cut(string text) =>
+        (text.Length > ShownMax ? $"{text[..(ShownMax / 2)]} … {text[^(ShownMax / 2)..]}" : text)
+            .ReplaceLineEndings(" ");
+}

@@ -1,0 +1,116 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Keelson.Compare.Cases;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>One way in which two responses differ.</summary>
+/// <param name="Signature">Leaves out names and values, so that the many cases of one bug share it.</param>
+internal sealed partial record Mismatch(string Signature, string Expected, string Actual)
+{
+    private const int SignatureLengthMax = 130;
+
+    /// <param name="expected">The response of kube-apiserver.</param>
+    /// <param name="actual">That of Keelson.</param>
+    public static List<Mismatch> Find(Step step, JsonNode expected, JsonNode actual)
+    {
+        if (JsonNode.DeepEquals(expected, actual) || AcceptedDifferences.IsDefect(step, expected, actual))
+        {
+            return [];
+        }
+
+        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
+        AcceptedDifferences.Remove(step, expected);
+        AcceptedDifferences.Remove(step, actual);
+
+        string codes = $"{expected["code"]}/{actual["code"]}";
+        List<Mismatch> found = CompareSets($"{codes} error", TakeErrors(expected), TakeErrors(actual));
+        if (found.Count > 0)
+        {
+            return found;
+        }
+
+        return
+        [
+            .. CompareSets($"{codes} warning", TakeWarnings(expected), TakeWarnings(actual)),
+            .. Compare($"{step.Method} {expected.At("body.kind")}", expected, actual).Take(1),
+        ];
+    }
+
+    /// <summary>Kubernetes finds many errors and warnings in the random order of a Go map, so they are sets.</summary>
+    private static List<Mismatch> CompareSets(string what, string[] expected, string[] actual)
+    {
+        (string[] missing, string[] extra) = ([.. expected.Except(actual)], [.. actual.Except(expected)]);
+        return (missing.FirstOrDefault() ?? extra.FirstOrDefault()) is not { } first ? [] :
+        [
+            new Mismatch(
+                $"{what} {(missing.Length > 0 ? "missing" : "extra")}: {Outline(first)}",
+                string.Join(" | ", missing),
+                string.Join(" | ", extra)),
+        ];
+    }
+
+    private static string[] TakeWarnings(JsonNode response)
+    {
+        JsonNode? warnings = response["warnings"];
+        warnings.Detach();
+        return [.. warnings.Children()
+            .Select(static text => text.ToString()["299 - \"".Length..^1].Replace("\\\"", "\""))];
+    }
+
+    /// <summary>The causes of a failure, and the part of its message that does not repeat them.</summary>
+    private static string[] TakeErrors(JsonNode response)
+    {
+        if ((int)response["code"]! is >= 200 and < 300)
+        {
+            return [];
+        }
+
+        JsonNode? causes = response.At("body.details.causes");
+        string message = response.TextAt("body.message");
+        causes.Detach();
+        response.At("body.message").Detach();
+        IEnumerable<string> errors = causes.Children()
+            .Select(static cause => $"{cause["field"]}: {cause["message"]} ({cause["reason"]})")
+            .Concat(causes is null ? message.Split("\n  ") : [message.Split(": ")[0]]);
+        return [.. errors.Select(AcceptedDifferences.WithoutInternals)];
+    }
+
+    private static IEnumerable<Mismatch> Compare(
+        string path, JsonNode? expected, JsonNode? actual) => (expected, actual) switch
+        {
+            _ when JsonNode.DeepEquals(expected, actual) => [],
+            (JsonObject left, JsonObject right) => left.Concat(right).Select(static member => member.Key).Distinct()
+                // A difference in the content causes others in the metadata.
+                .OrderBy(static name => name is "metadata" or "resourceVersion")
+                .SelectMany(name => left.ContainsKey(name) == right.ContainsKey(name)
+                    ? Compare($"{path}.{name}", left[name], right[name])
+                    : [At($"{path}.{name}", Show(left, name), Show(right, name))]),
+            (JsonArray left, JsonArray right) when left.Count == right.Count =>
+                left.Zip(right).SelectMany(pair => Compare(path, pair.First, pair.Second)),
+            (JsonArray left, JsonArray right) => [At(path, Show(left, right), Show(right, left))],
+            _ => [At(path, expected.Text(), actual.Text())],
+        };
+
+    private static Mismatch At(string path, string expected, string actual) =>
+        new(Values().Replace(path, "_"), expected, actual);
+
+    private static string Show(JsonObject parent, string name) => parent.ContainsKey(name) ? parent[name].Text() : "";
+
+    private static string Show(JsonArray list, JsonArray other) => $"{list.Count} elements, with " + string.Join(
+        ", ", list.Where(item => !other.Any(each => JsonNode.DeepEquals(item, each))).Select(JsonTrees.Text));
+
+    private static string Outline(string error)
+    {
+        string outline = Parents().Replace(Values().Replace(error, "_"), "").ReplaceLineEndings(" ");
+        return outline[..Math.Min(outline.Length, SignatureLengthMax)];
+    }
+
+    [GeneratedRegex("""
+        "(\\.|[^"\\])*"|\[[^\]]*\]|\{.*\}|\(.*Kind=\w+\)|-?\d+|\b(f:)?(a+|[b-d]|web)\b(?! [a-z])
+        """)]
+    private static partial Regex Values();
+
+    [GeneratedRegex(@"(\w+\.)+(?=\w+\.\w+)|^[\w.]+(?= _ )")]
+    private static partial Regex Parents();
+}

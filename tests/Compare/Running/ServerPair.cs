@@ -1,0 +1,54 @@
+using System.Text;
+using Keelson.Bench.Api.Servers;
+using Keelson.Bench.Load.Servers;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>
+/// The processes of a run: on loopback, without controllers, and with data that is removed at the end.
+/// </summary>
+internal sealed class ServerPair(string folder) : IDisposable
+{
+    private readonly Stack<IDisposable> _owned = [];
+
+    public Task<ComparedServer> StartUpstreamAsync(string program, string etcd)
+    {
+        ServerProcess store =
+            Own(ServerProcess.StartFresh(new ServerKind("etcd", etcd, ["--unsafe-no-fsync"]), folder));
+        return ConnectAsync(Own(KubeApiServerPlan.Start(program, folder, store.Client, "--allow-privileged")));
+    }
+
+    public Task<ComparedServer> StartKeelsonAsync(string program) =>
+        ConnectAsync(Own(PodServer.StartEmpty(program, folder, null)));
+
+    public void Dispose()
+    {
+        while (_owned.TryPop(out IDisposable? owned))
+        {
+            owned.Dispose();
+        }
+    }
+
+    private async Task<ComparedServer> ConnectAsync(ServerProcess process)
+    {
+        ServerAccess access = Own(new ServerAccess(process));
+        HttpClient http = Own(new HttpClient(new SocketsHttpHandler
+        {
+            SslOptions = access.MakeTls(),
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+        }));
+        http.DefaultRequestHeaders.Authorization = new("Bearer", ApiServerPlan.Administrator);
+        var server = new ComparedServer(http, access.Address);
+        await server.PrepareAsync();
+        return server;
+    }
+
+    private T Own<T>(T value)
+        where T : IDisposable
+    {
+        _owned.Push(value);
+        return value;
+    }
+}
