@@ -160,6 +160,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            time.CreateTimer(dueTime == WatcherSet.SlicePeriod ? static _ => { } : callback, state, dueTime, period);
+            time.CreateTimer(
+                callback, state, dueTime == WatcherSet.SlicePeriod ? Timeout.InfiniteTimeSpan : dueTime, period);
     }
 }
