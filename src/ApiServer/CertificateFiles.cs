@@ -178,13 +178,7 @@ public sealed class CertificateFiles : IDisposable
                 "node-client",
                 () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
                 kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ClientSelector(),
-            CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                CustomTrustStore = { Servers.Certificate },
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-            },
+            CertificateChainPolicy = ChainPolicies.Rooted([Servers.Certificate]),
         };
     }
 

@@ -328,8 +328,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             return HandleNoFit(queued, filters, volumes, now);
         }
 
-        if (_nominated.Remove(queued.Uid, out PodRow? own)
-            && Array.TrueForAll(filters, filter => filter.Admits(own.Node)))
+        if (_nominated.Remove(queued.Uid, out PodRow? own) && filters.Admit(own.Node))
         {
             node = own.Node;
         }
@@ -516,7 +515,6 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         var preemption = new Preemption(_cluster, budgets: static _ => [], volumes: []);
         return nodes.Any(Admits) || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
 
-        bool Admits(int node) =>
-            _cluster.Nodes.Objects[node] is not null && Array.TrueForAll(filters, filter => filter.Admits(node));
+        bool Admits(int node) => _cluster.Nodes.Objects[node] is not null && filters.Admit(node);
     }
 }

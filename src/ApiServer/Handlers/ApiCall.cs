@@ -61,7 +61,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
         string? error = Read("resourceVersion", NumberStyles.None, out long value);
         version = new Revision(value);
         return error is null ? null
-            : Info.Verb is "get" or "watch" ? new StatusError(500, "", error)
+            : Info.Verb is "get" or "watch" ? StatusErrors.Unclassified(error)
             : StatusErrors.BadRequest($"invalid resource version: {error}");
     }
 

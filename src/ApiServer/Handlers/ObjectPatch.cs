@@ -65,7 +65,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
                 PatchError.Malformed => StatusErrors.BadRequest(exception.Message),
                 PatchError.Inapplicable => StatusErrors.Rejected(exception.Message),
                 PatchError.TooLarge => StatusErrors.TooLarge(exception.Message),
-                _ => new StatusError(500, "", exception.Message),
+                _ => StatusErrors.Unclassified(exception.Message),
             };
         }
         finally

@@ -84,7 +84,7 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong number) && number > 0;
         metadata.ResourceVersion = "";
         return isSet && !request.IsDryRun
-            ? new StatusError(500, "", "resourceVersion should not be set on objects to be created")
+            ? StatusErrors.Unclassified("resourceVersion should not be set on objects to be created")
             : null;
     }
 

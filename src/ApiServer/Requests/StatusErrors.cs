@@ -45,7 +45,7 @@ internal static class StatusErrors
 
     public static StatusError BadRequest(string message) => new(400, "BadRequest", message);
 
-    /// <summary>What kube-apiserver makes of a plugin's error that has no status of its own.</summary>
+    /// <summary>What kube-apiserver makes of an error that has no status of its own.</summary>
     public static StatusError Unclassified(string message) => new(500, "", message);
 
     public static StatusError NotFound(KindDescription kind, string name) =>

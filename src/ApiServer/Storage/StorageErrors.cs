@@ -17,7 +17,7 @@ internal static class StorageErrors
         bool isRefused = status == EtcdErrors.TooManyRequests || status == EtcdErrors.LeaseNotFound;
         return error.RetryAfterSeconds == 0 || isRefused
             ? error
-            : new StatusError(500, "", error.Message);
+            : StatusErrors.Unclassified(error.Message);
     }
 
     public static StatusError Of(RpcStatus status)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Base.Codec;
 using Keelson.Cli.Help;
 
 namespace Keelson.Cli.Flags;

@@ -55,7 +55,7 @@ internal sealed class EtcdEndpoint : IDisposable
         var failure = new RecentDialFailure();
         return new SocketsHttpHandler
         {
-            SslOptions = options.Tls ?? ClientTls.Read(authorities: null, certificate: null, key: null),
+            SslOptions = options.Tls ?? ClientTls.CreateDefault(),
             AllowAutoRedirect = false,
             UseCookies = false,
             UseProxy = false,

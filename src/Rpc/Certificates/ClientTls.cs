@@ -66,7 +66,7 @@ public static class ClientTls
         options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
 
     /// <summary>Trusts the machine's CAs. Without a policy, .NET requests the URLs that certificates name.</summary>
-    private static SslClientAuthenticationOptions CreateDefault() =>
+    public static SslClientAuthenticationOptions CreateDefault() =>
         new() { CertificateChainPolicy = new CertificateTrust(null).CreatePolicy() };
 
     private static void Trust(SslClientAuthenticationOptions options, CertificateFile<X509Certificate2Collection> file)

@@ -17,7 +17,7 @@ internal sealed class NodesWithRoom(PodNeeds needs, NodeTable nodes)
         NodeFilter[] local = NodeFilters.LocalOf(filters);
         foreach (int node in nodes.Changes.After(_version))
         {
-            _nodes.Set(node, NodeFilters.FindRefusing(local, node) is null);
+            _nodes.Set(node, local.Admit(node));
         }
 
         _version = nodes.Changes.Version;

@@ -49,7 +49,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
 
         if (needs.Nodes.Names is { } names)
         {
-            int[] named = [.. names.Select(nodes.FindSlot).OfType<int>().Where(node => AdmitsAll(filters, node))];
+            int[] named = [.. names.Select(nodes.FindSlot).OfType<int>().Where(node => filters.Admit(node))];
             named.CopyTo(_candidates, 0);
             return named.Length;
         }
@@ -67,7 +67,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         for (; tried < length && count < limit; tried++)
         {
             int node = withRoom?[next] ?? next;
-            if (AdmitsAll(filters, node))
+            if (filters.Admit(node))
             {
                 _candidates[count++] = node;
             }
@@ -76,7 +76,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         }
 
         _next = tried < length ? next : _next;
-        if (withRoom is null && count < tried - count)
+        if (withRoom is null && 2 * count < tried)
         {
             _scarce.Add(new NodesWithRoom(needs, cluster.Nodes));
         }
@@ -95,8 +95,6 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
 
         return stride;
     }
-
-    private static bool AdmitsAll(NodeFilter[] filters, int node) => NodeFilters.FindRefusing(filters, node) is null;
 
     private int Choose(PodProfile pod, int count)
     {

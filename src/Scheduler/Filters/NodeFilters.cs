@@ -49,6 +49,8 @@ internal static class NodeFilters
         return [.. filters];
     }
 
+    public static bool Admit(this NodeFilter[] filters, int node) => FindRefusing(filters, node) is null;
+
     /// <summary>The first filter that refuses a node, which is the one that messages name.</summary>
     public static NodeFilter? FindRefusing(NodeFilter[] filters, int node)
     {

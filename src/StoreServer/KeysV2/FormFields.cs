@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base.Codec;
 
 namespace Keelson.StoreServer.KeysV2;
 
@@ -31,9 +32,9 @@ internal sealed class FormFields
     /// </summary>
     public bool TryReadBoolean(string name, out bool value)
     {
-        string text = Encoding.UTF8.GetString(ValueOf(name));
-        value = text is "1" or "t" or "T" or "true" or "TRUE" or "True";
-        return value || !Contains(name) || text is "0" or "f" or "F" or "false" or "FALSE" or "False";
+        bool? read = GoBoolean.Parse(Encoding.UTF8.GetString(ValueOf(name)));
+        value = read == true;
+        return read is not null || !Contains(name);
     }
 
     /// <summary>False for a value that is not a number; an absent one reads as 0.</summary>

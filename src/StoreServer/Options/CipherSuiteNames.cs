@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Options;
 public static class CipherSuiteNames
 {
     /// <summary>Go always offers these suites with TLS 1.3; they cannot be chosen.</summary>
-    internal static readonly TlsCipherSuite[] OfTls13 =
+    private static readonly TlsCipherSuite[] OfTls13 =
     [
         TlsCipherSuite.TLS_AES_128_GCM_SHA256,
         TlsCipherSuite.TLS_AES_256_GCM_SHA384,

@@ -23,7 +23,7 @@ internal sealed record FlagValue(string Text)
         error = $"parse error: expected {Expected(kind)}";
         return kind switch
         {
-            FlagKind.Boolean => ParseBoolean(text) is { } boolean ? new FlagValue(text) { Boolean = boolean } : null,
+            FlagKind.Boolean => GoBoolean.Parse(text) is { } boolean ? new FlagValue(text) { Boolean = boolean } : null,
             FlagKind.Signed => ParseNumber(text, long.MinValue, ref error),
             FlagKind.Unsigned => ParseNumber(text, 0, ref error),
             FlagKind.Real => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
@@ -44,14 +44,6 @@ internal sealed record FlagValue(string Text)
         FlagKind.Unsigned => "a whole number without a sign",
         FlagKind.Duration => "a time with its unit, such as 5m or 1h30m",
         _ => "a number",
-    };
-
-    /// <summary>What strconv.ParseBool accepts.</summary>
-    private static bool? ParseBoolean(string text) => text switch
-    {
-        "1" or "t" or "T" or "true" or "TRUE" or "True" => true,
-        "0" or "f" or "F" or "false" or "FALSE" or "False" => false,
-        _ => null,
     };
 
     private static FlagValue? ParseNumber(string text, long minimum, ref string error)

@@ -48,7 +48,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
         {
             UseProxy = false,
             AllowAutoRedirect = false,
-            SslOptions = members.TlsPerConnection?.Invoke() ?? ClientTls.Read(null, null, null),
+            SslOptions = members.TlsPerConnection?.Invoke() ?? ClientTls.CreateDefault(),
         });
         client.Timeout = members.ConnectTimeout;
         string error = "none has an address for HTTP";

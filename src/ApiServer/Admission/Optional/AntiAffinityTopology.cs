@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Admission.Optional;
 /// <summary>A pod may keep others off its node, but no more (kubernetes, plugin/pkg/admission/antiaffinity).</summary>
 internal sealed class AntiAffinityTopology : IAdmissionPlugin
 {
-    private const string Hostname = "kubernetes.io/hostname";
+    private const string Hostname = WellKnown.HostnameLabel;
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         request is { IsDelete: false, Write.Subresource: "", Value: Pod { Spec.Affinity.PodAntiAffinity: { } rules } }

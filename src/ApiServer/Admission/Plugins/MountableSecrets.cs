@@ -23,9 +23,8 @@ internal static class MountableSecrets
                     InVariables($"ephemeral container {container.Name}", container.Env, container.EnvFrom)),
             account);
 
-    /// <summary>Go's spellings of true.</summary>
     private static bool IsEnforced(ServiceAccount account) =>
-        account.Metadata.Annotations?.GetValueOrDefault(Annotation) is "1" or "t" or "T" or "true" or "TRUE" or "True";
+        GoBoolean.Parse(account.Metadata.Annotations?.GetValueOrDefault(Annotation)) == true;
 
     private static string? FindUnlisted(IEnumerable<(string Place, string Name)> used, ServiceAccount account)
     {

@@ -33,7 +33,7 @@ internal sealed record AppliedConfiguration(JsonElement Value, bool Forces)
         JsonElement value = JsonValues.Write(json => Documents.Write(json, body));
         string fullName = $"{TextOf(metadata, "namespace")}/{TextOf(metadata, "name")}";
         return ValueCheck.Validate(value, MergeType.Of(kind.Schema)) is { } error
-            ? new StatusError(500, "", $"failed to create typed patch object ({fullName}; {type}): {error}")
+            ? StatusErrors.Unclassified($"failed to create typed patch object ({fullName}; {type}): {error}")
             : new AppliedConfiguration(value, forces);
     }
 

@@ -30,7 +30,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
         catch (ObjectFormatException exception)
         {
-            return new StatusError(500, "", $"failed to convert new object to proper version: {exception.Message}");
+            return StatusErrors.Unclassified($"failed to convert new object to proper version: {exception.Message}");
         }
     }
 
