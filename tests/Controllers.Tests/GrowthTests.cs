@@ -43,19 +43,24 @@ public sealed class GrowthTests
 
     [Test]
     public void PodsWithoutTheirOwners_AmongTenTimesTheJobs_CostNoMore() =>
-        AssertNoGrowth(400, async (server, size, meter) =>
+        AssertNoGrowth(1000, async (server, size, meter) =>
         {
-            for (int index = 0; index < size; index++)
-            {
-                server.Put(Read<Job>($"job{index}", "'spec':{'managedBy':'example.com/other'}"));
-            }
-
+            Job[] jobs = [.. Enumerable.Range(0, size).Select(index => server.Put(
+                new Job { Metadata = Samples.Meta($"job{index}", null), Spec = { ManagedBy = "example.com/other" } }))];
             var gone = new Job { Metadata = { Name = "gone", Uid = "gone" } };
             server.Put(Samples.Pod("first", gone));
+
+            // After a change of a job, a pass over all of them allocates their list anew.
+            void Add(Pod pod)
+            {
+                server.Put(jobs[0]);
+                server.Put(pod);
+            }
+
             await meter.RunAsync(
-                ("missing owner", Events, index => server.Put(Samples.Pod($"lost{index}", gone))),
-                ("orphan", 200, index => server.Put(Tracked(Samples.Pod($"orphan{index}", null)))));
-        });
+                ("missing owner", Events, index => Add(Samples.Pod($"lost{index}", gone))),
+                ("orphan", 400, index => Add(Tracked(Samples.Pod($"orphan{index}", null)))));
+        }, growthMax: 1.2);
 
     private static Pod Tracked(Pod pod)
     {
@@ -63,7 +68,7 @@ public sealed class GrowthTests
         return pod;
     }
 
-    private static void AssertNoGrowth(int size, Func<MemoryServer, int, Meter, Task> scenario)
+    private static void AssertNoGrowth(int size, Func<MemoryServer, int, Meter, Task> scenario, double growthMax = 2)
     {
         List<Cost> Measure(int count)
         {
@@ -78,7 +83,7 @@ public sealed class GrowthTests
             foreach ((Cost small, Cost large) in Measure(size).Zip(Measure(10 * size)))
             {
                 TestContext.Out.WriteLine($"{small}\n{large}");
-                Assert.That(large.Bytes, Is.LessThan(2 * small.Bytes), small.Name);
+                Assert.That(large.Bytes, Is.LessThan(growthMax * small.Bytes), small.Name);
                 Assert.That(large.Requests, Is.InRange(1, small.Requests * 3 / 2), small.Name);
             }
         }
