@@ -47,7 +47,7 @@ internal static class MastersCommands
             {
                 MasterNodes = Math.Min(machines.Nodes, 1),
                 HasDisks = MachineDisk.IsSupported,
-                Flags = [MastersRun.QuotaFlag],
+                Flags = [$"--quota-backend-bytes={MastersRun.QuotaBytes}"],
             }),
             Create("rollout", "shows a rollout while the leading master is killed", [], (_, testbed, clock, stopping) =>
                 new RolloutDemo(testbed, clock).RunAsync().WaitAsync(stopping)),

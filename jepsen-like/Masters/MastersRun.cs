@@ -14,7 +14,7 @@ namespace Keelson.Chaos.Masters;
 internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
 {
     /// <summary>Small enough to be filled within seconds.</summary>
-    public const string QuotaFlag = "--quota-backend-bytes=100000000";
+    public const long QuotaBytes = 100_000_000;
 
     /// <summary>A round has overlapping faults for this long, and then each outage once.</summary>
     private static readonly TimeSpan FaultsPerRound = TimeSpan.FromSeconds(110);

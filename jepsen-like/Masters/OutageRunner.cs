@@ -94,7 +94,7 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
     private async Task FillQuotaAsync(TestMachine restarted)
     {
         var filler = new StoreFiller(testbed.Masters[0].Api);
-        await filler.FillAsync();
+        await filler.FillAsync(MastersRun.QuotaBytes);
         await RestartAsync(restarted);
         await filler.RemoveAsync();
     }

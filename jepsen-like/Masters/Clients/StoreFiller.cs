@@ -10,22 +10,18 @@ internal sealed class StoreFiller(ApiClient api)
     private const string NamespaceName = "ballast";
     private const int ObjectBytes = 900_000;
 
-    /// <summary>Creates objects until the store says that it is full.</summary>
-    public async Task FillAsync()
+    /// <summary>Creates objects until the store says that it is full. A slow machine may take long for that.</summary>
+    /// <exception cref="TimeoutException">One got no response, or the store took twice its quota.</exception>
+    public async Task FillAsync(long quotaBytes)
     {
         await CreateNamespaceAsync();
-        await Polling.UntilAsync("the quota refuses an object", async cancellation =>
+        for (int count = 0; await TryCreateAsync(count); count++)
         {
-            try
+            if ((long)count * ObjectBytes > 2 * quotaBytes)
             {
-                await api.CreateAsync(Large($"{Guid.NewGuid()}"), cancellation);
-                return false;
+                throw new TimeoutException($"a quota of {quotaBytes} bytes admits {count} objects of {ObjectBytes}");
             }
-            catch (ApiException exception) when (exception.Message.Contains("space exceeded", StringComparison.Ordinal))
-            {
-                return true;
-            }
-        });
+        }
     }
 
     /// <summary>Replaces one object, which fills the log and the history. Returns whether that was accepted.</summary>
@@ -46,6 +42,26 @@ internal sealed class StoreFiller(ApiClient api)
 
         return found is null;
     });
+
+    /// <summary>False if the store is full.</summary>
+    private async Task<bool> TryCreateAsync(int number)
+    {
+        bool isCreated = true;
+        await Polling.UntilAsync($"large object {number} is created or refused", async cancellation =>
+        {
+            try
+            {
+                await api.CreateAsync(Large($"{Guid.NewGuid()}"), cancellation);
+            }
+            catch (ApiException exception) when (exception.Message.Contains("space exceeded", StringComparison.Ordinal))
+            {
+                isCreated = false;
+            }
+
+            return true;
+        });
+        return isCreated;
+    }
 
     private static ConfigMap Large(string name) => new()
     {

@@ -33,11 +33,25 @@ internal static class Polling
     public static async Task UntilAsync(string goal, Func<CancellationToken, Task<bool>> condition)
     {
         using var timeout = new CancellationTokenSource(WaitTimeout);
-        while (!await TryAsync(condition))
+        string failure = "";
+        while (true)
         {
+            using var attempt = new CancellationTokenSource(RequestTimeout);
+            try
+            {
+                if (await condition(attempt.Token))
+                {
+                    return;
+                }
+            }
+            catch (Exception exception) when (IsExpected(exception))
+            {
+                failure = $"; the last error: {exception.Message}";
+            }
+
             if (timeout.IsCancellationRequested)
             {
-                throw new TimeoutException($"waited {WaitTimeout.TotalSeconds} s in vain until {goal}");
+                throw new TimeoutException($"waited {WaitTimeout.TotalSeconds} s in vain until {goal}{failure}");
             }
 
             await Task.Delay(PollInterval);
