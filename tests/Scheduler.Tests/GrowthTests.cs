@@ -1,7 +1,9 @@
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Decisions;
 using Keelson.Scheduler.Filters;
+using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Tests;
 
@@ -9,7 +11,11 @@ namespace Keelson.Scheduler.Tests;
 public sealed class GrowthTests
 {
     private const int Small = Placement.CandidatesMax;
+    private const string Zone = "topology.kubernetes.io/zone";
     private const string Selector = "'labelSelector':{'matchLabels':{'app':'APP'}}";
+
+    private const string NearDatabase =
+        "{'topologyKey':'kubernetes.io/hostname','labelSelector':{'matchLabels':{'app':'db'}}}";
 
     [TestCase("")]
     [TestCase("'affinity':{'podAntiAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[{"
@@ -35,16 +41,6 @@ public sealed class GrowthTests
 
         Assert.That(filter.Visited.Order(), Is.EqualTo(Enumerable.Range(0, 10 * Small)));
         Assert.That(filter.Visited.Take(Small).DistinctBy(static node => node / 100).Count(), Is.EqualTo(50));
-    }
-
-    [TestCase("'nodeSelector':{'kubernetes.io/hostname':'n7'}")]
-    [TestCase("'affinity':{'nodeAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,'preference':"
-        + "{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In','values':['n7']}]}}]}}")]
-    public void OneWantedNode_AmongMany_IsAlwaysFound(string spec)
-    {
-        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
-        NodesOf(4 * Small).ForEach(scheduler.PutNode);
-        Assert.That(Enumerable.Range(0, 5).Select(_ => Place(scheduler, Samples.Pod("", spec))), Is.All.EqualTo("n7"));
     }
 
     [TestCase("", typeof(Decision.Wait))]
@@ -76,7 +72,6 @@ public sealed class GrowthTests
         Assert.That(BytesOfThird(Small) * 1.5, Is.GreaterThan(BytesOfThird(10 * Small)));
     }
 
-    /// <summary>Each node that a pod's rules are evaluated on keeps the result, which shows what was read.</summary>
     [Test]
     public void PodsOfAWorkloadOnAllNodes_ThatFewHaveRoomFor_ReadOnlyThose([Values(100, 1000)] int size)
     {
@@ -90,7 +85,70 @@ public sealed class GrowthTests
             cluster.Put(Samples.Pod("cpu=3"), profile, cluster.Nodes.Names[placement.Find(profile, [], out _)]);
         }
 
-        Assert.That(cluster.Nodes.Results.Count(static result => result.Owner is not null), Is.InRange(6, 7));
+        Assert.That(CountRead(cluster), Is.InRange(6, 7));
+    }
+
+    [TestCase("'nodeSelector':{'kubernetes.io/hostname':'n7'}")]
+    [TestCase("'affinity':{'nodeAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,'preference':"
+        + "{'matchExpressions':[{'key':'gpu','operator':'Exists'}]}}]}}")]
+    [TestCase("'affinity':{'podAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[" + NearDatabase + "]}}")]
+    [TestCase("'affinity':{'podAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,"
+        + "'podAffinityTerm':" + NearDatabase + "}]}}")]
+    [TestCase("'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'bound'}}]")]
+    [TestCase("'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'waiting'}}]")]
+    public void OneWantedNode_AmongMany_IsFoundWithoutReadingAll(string spec)
+    {
+        var cluster = new ClusterState();
+        NodesOf(10 * Small).ForEach(node => cluster.Nodes.Put(node));
+        cluster.Nodes.Put(Samples.Node("n7", labels: "gpu=large"));
+        Pod database = Samples.Pod(labels: "app=db"), pod = Samples.Pod("", spec);
+        cluster.Put(database, cluster.ProfileOf(database, null), "n7");
+        StorageLookup storage = StorageOn("n7");
+        NodeFilter[] volumes =
+            NodeFilters.ForVolumes(pod, PodClaims.HasAny(pod) ? new(pod, storage) : null, cluster, storage);
+
+        int chosen = new Placement(cluster, new TestRandom(1)).Find(cluster.ProfileOf(pod, null), volumes, out _);
+
+        Assert.That(cluster.Nodes.Names[chosen], Is.EqualTo("n7"));
+        Assert.That(CountRead(cluster), Is.AtMost(Small + 1));
+    }
+
+    [Test]
+    public void PodsThatSpread_OverSomeOfTheZones_DoNotReadAllNodes()
+    {
+        var cluster = new ClusterState();
+        var placement = new Placement(cluster, new TestRandom(1));
+        NodesOf(20 * Small).ForEach(node => cluster.Nodes.Put(node));
+        PodProfile profile = cluster.ProfileOf(Samples.Pod("", $$"""
+            'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[{
+            'matchExpressions':[{'key':'{{Zone}}','operator':'NotIn','values':['0']}]}]} } },
+            'topologySpreadConstraints':[{'maxSkew':1,'whenUnsatisfiable':'DoNotSchedule',
+            'topologyKey':'{{Zone}}',{{Selector.Replace("APP", "web")}} }]
+            """), null);
+        for (int placed = 0; placed < 5; placed++)
+        {
+            Array.Clear(cluster.Nodes.Results);
+            cluster.Put(Samples.Pod(), profile, cluster.Nodes.Names[placement.Find(profile, [], out _)]);
+        }
+
+        Assert.That(CountRead(cluster), Is.AtMost(4 * Small));
+    }
+
+    [Test]
+    public void Lookup_AfterRandomChanges_HasTheNodesWithALabel()
+    {
+        (var random, var cluster) = (new Random(1), new ClusterState());
+        for (int step = 0; step < 500; step++)
+        {
+            cluster.Nodes.Put(Samples.Node($"n{random.Next(20)}", labels: $"zone={random.Next(6)}"));
+            cluster.Nodes.Remove($"n{random.Next(60)}");
+            string zone = $"{random.Next(6)}";
+            NodeSubset found = cluster.MayMatch(new Dictionary<string, string> { [Zone] = zone })!;
+            Node?[] nodes = cluster.Nodes.Objects;
+            Assert.That(
+                Enumerable.Range(0, found.Count).Select(position => nodes[found[position]]),
+                Is.EquivalentTo(nodes.Where(node => node?.Metadata.Labels![Zone] == zone)));
+        }
     }
 
     [Test]
@@ -107,6 +165,35 @@ public sealed class GrowthTests
 
     private static List<Node> NodesOf(int count) =>
         [.. Enumerable.Range(0, count).Select(static index => Samples.Node($"n{index}", labels: $"zone={index % 3}"))];
+
+    /// <summary>Each node that a pod's rules are evaluated on keeps the result, which shows what was read.</summary>
+    private static int CountRead(ClusterState cluster) =>
+        cluster.Nodes.Results.Count(static result => result.Owner is not null);
+
+    /// <summary>One local volume, for a claim that is bound to it and one that waits for its pod.</summary>
+    private static StorageLookup StorageOn(string node)
+    {
+        PersistentVolume volume = Samples.Read<PersistentVolume>($$"""
+            {'metadata':{'name':'disk'},'spec':{'storageClassName':'local','nodeAffinity':{'required':{
+            'nodeSelectorTerms':[{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In',
+            'values':['{{node}}']}]}]} } },'status':{'phase':'Available'} }
+            """);
+        return new StorageLookup
+        {
+            Claim = static key => new PersistentVolumeClaim
+            {
+                Metadata = { Name = key.Name, Annotations = new() { [VolumeMatching.CompletedAnnotation] = "yes" } },
+                Spec = { StorageClassName = "local", VolumeName = key.Name == "bound" ? "disk" : "" },
+            },
+            Volume = _ => volume,
+            Candidates = _ => [volume],
+            Class = static _ => new()
+            {
+                Provisioner = "kubernetes.io/no-provisioner",
+                VolumeBindingMode = "WaitForFirstConsumer",
+            },
+        };
+    }
 
     private static string Place(SchedulerCore scheduler, Pod pod)
     {

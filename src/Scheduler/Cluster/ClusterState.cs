@@ -19,6 +19,7 @@ internal sealed class ClusterState
     private readonly ProfileCatalog _profiles = new();
     private readonly SetMap<ObjectKey, string> _byClaim = new();
     private readonly RecentList<DomainSums> _sums = new();
+    private readonly RecentList<SpreadDomains> _domains = new();
     private NodeResults? _results;
 
     public NodeTable Nodes { get; } = new();
@@ -98,4 +99,9 @@ internal sealed class ClusterState
     public Dictionary<int, int> SumsOf(PodTally tally, Topology topology, SpreadNodes? counted) =>
         (_sums.Find(sums => sums.IsOf(tally, topology, counted)) ?? _sums.Add(new(tally, topology, counted)))
             .Read(Nodes.Changes);
+
+    /// <summary>The number of domains that have a node that counts.</summary>
+    public int CountDomains(Topology topology, SpreadNodes counted) =>
+        (_domains.Find(known => known.IsOf(topology, counted)) ?? _domains.Add(new(topology, counted)))
+            .Count(Nodes.RuleChanges);
 }

@@ -6,10 +6,14 @@ internal sealed class Topology(string key)
     public const int None = -1;
 
     private readonly Dictionary<string, int> _domains = new(StringComparer.Ordinal);
-    private readonly List<(string Value, int Nodes)> _sizes = [];
+    private readonly List<(string Value, List<int> Nodes)> _members = [];
     private readonly Stack<int> _free = [];
+    private readonly SlotSet _labelled = new();
     private int[] _domainOf = [];
-    private int _labelled;
+
+    /// <summary>Where each node is among those of its domain.</summary>
+    private int[] _positionOf = [];
+
     private long _version;
 
     /// <summary>The node label.</summary>
@@ -22,56 +26,71 @@ internal sealed class Topology(string key)
     public int Count => _domains.Count;
 
     /// <summary>No two nodes share a domain, as with host names.</summary>
-    public bool IsPerNode => _labelled == Count;
+    public bool IsPerNode => _labelled.Slots.Count == Count;
+
+    public NodeSubset InDomains(IEnumerable<int> domains) => new(domains.Select(domain => _members[domain].Nodes));
+
+    public NodeSubset WithValues(IEnumerable<string> values) =>
+        InDomains(values.Where(_domains.ContainsKey).Select(value => _domains[value]));
+
+    public NodeSubset WithAnyValue() => new(_labelled.Slots);
 
     public void Refresh(NodeTable nodes)
     {
         int known = _domainOf.Length;
         Array.Resize(ref _domainOf, nodes.Objects.Length);
+        Array.Resize(ref _positionOf, nodes.Objects.Length);
         _domainOf.AsSpan(known).Fill(None);
         foreach (int node in nodes.RuleChanges.After(_version))
         {
-            Resize(_domainOf[node], -1);
-            _domainOf[node] = Find(nodes.Objects[node]);
-            Resize(_domainOf[node], 1);
+            Leave(node);
+            string? value = nodes.Objects[node]?.Metadata.Labels?.GetValueOrDefault(Key);
+            _labelled.Set(node, value is not null);
+            if (value is not null)
+            {
+                Enter(node, DomainFor(value));
+            }
         }
 
         _version = nodes.RuleChanges.Version;
     }
 
-    private void Resize(int domain, int change)
+    private void Enter(int node, int domain)
     {
+        (_domainOf[node], _positionOf[node]) = (domain, _members[domain].Nodes.Count);
+        _members[domain].Nodes.Add(node);
+    }
+
+    private void Leave(int node)
+    {
+        int domain = _domainOf[node];
         if (domain == None)
         {
             return;
         }
 
-        (string value, int nodes) = _sizes[domain];
-        _sizes[domain] = (value, nodes + change);
-        _labelled += change;
-        if (nodes + change == 0)
+        (string value, List<int> nodes) = _members[domain];
+        int last = nodes[^1];
+        (nodes[_positionOf[node]], _positionOf[last], _domainOf[node]) = (last, _positionOf[node], None);
+        nodes.RemoveAt(nodes.Count - 1);
+        if (nodes.Count == 0)
         {
             _domains.Remove(value);
             _free.Push(domain);
         }
     }
 
-    private int Find(Node? node)
+    private int DomainFor(string value)
     {
-        if (node?.Metadata.Labels?.GetValueOrDefault(Key) is not { } value)
-        {
-            return None;
-        }
-
         if (!_domains.TryGetValue(value, out int domain))
         {
             if (!_free.TryPop(out domain))
             {
-                domain = _sizes.Count;
-                _sizes.Add(default);
+                domain = _members.Count;
+                _members.Add(default);
             }
 
-            (_domains[value], _sizes[domain]) = (domain, (value, 0));
+            (_domains[value], _members[domain]) = (domain, (value, []));
         }
 
         return domain;

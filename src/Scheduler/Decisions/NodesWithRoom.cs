@@ -12,7 +12,7 @@ internal sealed class NodesWithRoom(PodNeeds needs, NodeTable nodes)
 
     public PodNeeds Needs => needs;
 
-    public IReadOnlyList<int> Read(NodeFilter[] filters)
+    public NodeSubset Read(NodeFilter[] filters)
     {
         NodeFilter[] local = NodeFilters.LocalOf(filters);
         foreach (int node in nodes.Changes.After(_version))
@@ -21,6 +21,6 @@ internal sealed class NodesWithRoom(PodNeeds needs, NodeTable nodes)
         }
 
         _version = nodes.Changes.Version;
-        return _nodes.Slots;
+        return new(_nodes.Slots);
     }
 }

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Keelson.Base.Seams;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Filters;
@@ -18,15 +17,8 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     /// </summary>
     public const int CandidatesMax = 500;
 
-    /// <summary>The golden ratio: however many such steps are taken, they cover the slots evenly.</summary>
-    private const double StrideShare = 0.6180339887;
-
+    private readonly NodeSearch _search = new(cluster.Nodes, CandidatesMax);
     private readonly RecentList<NodesWithRoom> _scarce = new();
-
-    /// <summary>Each search goes on where the last one ended, so that all nodes get their turn.</summary>
-    private int _next;
-
-    private int[] _candidates = [];
     private long[] _sums = [];
     private long[] _scores = [];
 
@@ -34,71 +26,45 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     public int Find(PodProfile pod, NodeFilter[] volumes, out NodeFilter[] filters)
     {
         filters = NodeFilters.For(pod, cluster, volumes);
-        int count = Filter(pod.Needs, filters);
-        return count == 0 ? -1 : count == 1 ? _candidates[0] : Choose(pod, count);
+        Search(pod.Needs, filters);
+        ReadOnlySpan<int> found = _search.Found;
+        return found.IsEmpty ? -1 : found.Length == 1 ? found[0] : Choose(pod, found);
     }
 
-    private int Filter(PodNeeds needs, NodeFilter[] filters)
+    private void Search(PodNeeds needs, NodeFilter[] filters)
     {
-        NodeTable nodes = cluster.Nodes;
-        if (_candidates.Length < nodes.Length)
-        {
-            int length = nodes.Objects.Length;
-            (_candidates, _sums, _scores) = (new int[length], new long[length], new long[length]);
-        }
-
-        if (needs.Nodes.Names is { } names)
-        {
-            int[] named = [.. names.Select(nodes.FindSlot).OfType<int>().Where(node => filters.Admit(node))];
-            named.CopyTo(_candidates, 0);
-            return named.Length;
-        }
-
-        // A sample would often miss the few nodes that a pod prefers.
-        return Search(needs, filters, needs.HasPreferredAffinity ? nodes.Length : CandidatesMax);
-    }
-
-    private int Search(PodNeeds needs, NodeFilter[] filters, int limit)
-    {
-        IReadOnlyList<int>? withRoom = _scarce.Find(known => known.Needs.NeedsSameRoom(needs))?.Read(filters);
-        int length = withRoom?.Count ?? cluster.Nodes.Length;
-        int stride = length > limit ? StrideOf(length) : 1;
-        (int count, int tried, int next) = (0, 0, _next % Math.Max(1, length));
-        for (; tried < length && count < limit; tried++)
-        {
-            int node = withRoom?[next] ?? next;
-            if (filters.Admit(node))
-            {
-                _candidates[count++] = node;
-            }
-
-            next += next + stride < length ? stride : stride - length;
-        }
-
-        _next = tried < length ? next : _next;
-        if (withRoom is null && 2 * count < tried)
+        NodeSubset? possible = NodeSubset.Smallest(filters.Select(filter => filter.FindNodes(cluster)));
+        bool areMany = possible is not { Count: <= CandidatesMax };
+        NodesWithRoom? withRoom = areMany ? _scarce.Find(known => known.Needs.NeedsSameRoom(needs)) : null;
+        _search.Begin(filters);
+        bool isComplete = _search.Add(NodeSubset.Smallest(possible, withRoom?.Read(filters)));
+        if (areMany && withRoom is null && 2 * _search.Found.Length < _search.Tried)
         {
             _scarce.Add(new NodesWithRoom(needs, cluster.Nodes));
         }
 
-        return count;
+        // A sample would often miss the few nodes that a pod prefers.
+        foreach (NodeSubset preferred in isComplete ? [] : FindPreferred(needs))
+        {
+            _search.Add(preferred);
+        }
     }
 
-    /// <summary>A step that reaches every slot once. Adjacent slots are often all in one zone.</summary>
-    private static int StrideOf(int length)
+    private IEnumerable<NodeSubset> FindPreferred(PodNeeds needs) =>
+        needs.Nodes.Preferred.Select(term => cluster.MayMatch(term.Preference)).OfType<NodeSubset>().Concat(
+            from term in needs.PodAffinity.Preferred
+            where term.Weight > 0
+            let pods = cluster.Counts.Of(term.Group)
+            select new DomainCounts(cluster, pods, cluster.TopologyOf(term.TopologyKey)).FindNodes());
+
+    private int Choose(PodProfile pod, ReadOnlySpan<int> nodes)
     {
-        int stride = (int)(length * StrideShare);
-        while (!BigInteger.GreatestCommonDivisor(stride, length).IsOne)
+        int count = nodes.Length;
+        if (_sums.Length < count)
         {
-            stride++;
+            (_sums, _scores) = (new long[2 * count], new long[2 * count]);
         }
 
-        return stride;
-    }
-
-    private int Choose(PodProfile pod, int count)
-    {
-        ReadOnlySpan<int> nodes = _candidates.AsSpan(0, count);
         Span<long> sums = _sums.AsSpan(0, count);
         Span<long> scores = _scores.AsSpan(0, count);
         sums.Clear();

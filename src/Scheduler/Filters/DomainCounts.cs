@@ -19,25 +19,26 @@ internal sealed class DomainCounts(ClusterState cluster, PodTally tally, Topolog
         ? _counts.TryGetValue(node, out int own) && Includes(node) ? own : 0
         : _counts.TryGetValue(topology.DomainOf[node], out int sum) ? sum : 0;
 
+    /// <summary>At least the nodes of the domains that have pods.</summary>
+    public NodeSubset FindNodes() =>
+        topology.IsPerNode ? new(_counts.Keys.ToArray()) : topology.InDomains(_counts.Keys);
+
     /// <summary>The pods in the emptiest domain that has an included node; 0 if there are too few of those.</summary>
-    public int Min(NodeTable nodes, int domainsMin)
+    public int Min(int domainsMin)
     {
-        if (!topology.IsPerNode && _counts.Count == topology.Count)
+        if (_counts.Count == 0)
         {
-            return _counts.Count < domainsMin ? 0 : _counts.Values.Min();
+            return 0;
         }
 
-        (int min, int included) = (int.MaxValue, 0);
-        for (int node = 0; node < nodes.Length && min > 0; node++)
+        int domains = counted is null ? topology.Count : cluster.CountDomains(topology, counted);
+        if (domains < Math.Max(1, domainsMin) || _counts.Count < domains)
         {
-            if (Includes(node))
-            {
-                (min, included) = (Math.Min(min, Around(node)), included + 1);
-            }
+            return 0;
         }
 
-        // Unless the minimum is 0 anyway, every included domain has a count.
-        return (topology.IsPerNode ? included : _counts.Count) < Math.Max(1, domainsMin) ? 0 : min;
+        int[] occupied = [.. topology.IsPerNode ? _counts.Keys.Where(Includes).Select(Around) : _counts.Values];
+        return occupied.Length < domains ? 0 : occupied.Min();
     }
 
     private bool Includes(int node) => HasLabel(node) && counted?.Include(node) != false;

@@ -11,6 +11,9 @@ internal sealed class ExclusionFilter(NodeResults results) : NodeFilter
 
     public override bool Admits(int node) => results[node].Exclusions == NodeExclusion.None;
 
+    public override NodeSubset? FindNodes(ClusterState cluster) => NodeSubset.Smallest(
+        cluster.MayMatch(results.Needs.Nodes.Labels), cluster.MayMatch(results.Needs.Nodes.Required));
+
     public override bool IsResolvable(int node) => false;
 
     /// <summary>Only the first exclusion is reported.</summary>

@@ -1,3 +1,5 @@
+using Keelson.Scheduler.Cluster;
+
 namespace Keelson.Scheduler.Filters;
 
 /// <summary>A rule that a node must satisfy to run a pod, prepared for one pod.</summary>
@@ -7,6 +9,9 @@ internal abstract class NodeFilter
     public virtual bool IsLocal => false;
 
     public abstract bool Admits(int node);
+
+    /// <summary>At least the nodes that it admits; null if only a pass over all nodes would tell.</summary>
+    public virtual NodeSubset? FindNodes(ClusterState cluster) => null;
 
     /// <summary>
     /// Why the node does not satisfy the rule, in Kubernetes' wording, which users and programs match on.

@@ -48,6 +48,9 @@ internal sealed class PodAffinityFilter : NodeFilter
     public override bool Admits(int node) =>
         HasMatchingPods(node) && !HasAny(_antiAffinity, node) && !HasAny(_existingAnti, node);
 
+    public override NodeSubset? FindNodes(ClusterState cluster) =>
+        _isFirst ? null : NodeSubset.Smallest(_affinity.Select(static term => term.FindNodes()));
+
     /// <summary>Removing pods cannot satisfy an affinity term.</summary>
     public override bool IsResolvable(int node) => HasMatchingPods(node);
 

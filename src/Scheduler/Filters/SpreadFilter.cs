@@ -25,7 +25,7 @@ internal sealed class SpreadFilter : NodeFilter
             var counts = new DomainCounts(cluster, cluster.Counts.Of(rule.Group), topologies[index], nodes);
             return new Prepared(counts)
             {
-                CountMin = counts.Min(cluster.Nodes, rule.DomainsMin),
+                CountMin = counts.Min(rule.DomainsMin),
                 SelfMatch = cluster.Counts.Has(rule.Group, pod.Needs) ? 1 : 0,
                 SkewMax = rule.SkewMax,
             };

@@ -24,6 +24,16 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
     public override bool Admits(int node) =>
         nodes.Objects[node] is { } found && Reaches(found) && Choose(found) is null;
 
+    public override NodeSubset? FindNodes(ClusterState cluster)
+    {
+        NodeSubset? Reaching(VolumeReach reach) => cluster.MayMatch(reach.Volume.Spec.NodeAffinity?.Required);
+
+        return NodeSubset.Smallest(_bound.Select(Reaching).Concat(_unbound.Select(claim =>
+            claim.SelectedNode is { } selected ? cluster.Named(selected)
+            : claim.HasProvisioner ? null
+            : NodeSubset.Union(claim.Volumes.Select(Reaching)))));
+    }
+
     public override bool IsResolvable(int node) => false;
 
     public override IEnumerable<string> Explain(int node) => new[]

@@ -22,7 +22,7 @@ internal static class NodeScores
 
         NodeResults results = cluster.ResultsOf(needs);
         yield return new ColumnScore(node => results[node].UntoleratedTaints, TaintWeight) { IsReversed = true };
-        if (needs.HasPreferredAffinity)
+        if (needs.Nodes.Preferred.Length > 0)
         {
             yield return new ColumnScore(node => results[node].Preference, PreferenceWeight);
         }

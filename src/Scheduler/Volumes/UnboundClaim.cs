@@ -15,6 +15,9 @@ internal sealed class UnboundClaim
     /// <summary>The smallest first.</summary>
     private readonly VolumeReach[] _volumes;
 
+    /// <summary>Their positions by <see cref="VolumeReach.Host"/>, so that a node is compared with its own.</summary>
+    private readonly ILookup<string?, int> _byHost;
+
     /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
     private readonly LabelSelector[]? _capacities;
 
@@ -31,6 +34,7 @@ internal sealed class UnboundClaim
         _volumes = Array.Find(suitable, static volume => volume.Spec.ClaimRef is not null) is { } reserved
             ? [new VolumeReach(reserved)]
             : Array.ConvertAll(suitable, static volume => new VolumeReach(volume));
+        _byHost = Enumerable.Range(0, _volumes.Length).ToLookup(position => _volumes[position].Host);
         _capacities = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
         [
             .. storage.Capacities(storageClass.Metadata.Name)
@@ -44,27 +48,38 @@ internal sealed class UnboundClaim
     /// <summary>Where its volume is being made; null if that has not begun.</summary>
     public string? SelectedNode { get; }
 
+    /// <summary>Those that exist and would do.</summary>
+    public IReadOnlyList<VolumeReach> Volumes => _volumes;
+
+    public bool HasProvisioner => _class.Provisioner != "kubernetes.io/no-provisioner";
+
     /// <summary>The smallest volume that exists; null if none will do on the node.</summary>
     /// <param name="taken">Those that other claims of the pod get.</param>
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
-        foreach (VolumeReach reach in _volumes)
-        {
-            if (reach.Has(node) && !IsAmong(reach.Volume, taken))
-            {
-                return reach.Volume;
-            }
-        }
-
-        return null;
+        string? host = node.Metadata.Labels?.GetValueOrDefault(WellKnown.HostnameLabel);
+        int first = Math.Min(FindFirst(_byHost[host], node, taken), FindFirst(_byHost[null], node, taken));
+        return first < _volumes.Length ? _volumes[first].Volume : null;
     }
 
-    public bool CanProvisionOn(Node node) =>
-        _class.Provisioner != "kubernetes.io/no-provisioner" && VolumeMatching.Allows(_class, node);
+    public bool CanProvisionOn(Node node) => HasProvisioner && VolumeMatching.Allows(_class, node);
 
     public bool HasCapacityAt(Node node) =>
         _capacities is null
             || Array.Exists(_capacities, capacity => LabelSelectors.Matches(capacity, node.Metadata.Labels));
+
+    private int FindFirst(IEnumerable<int> positions, Node node, ReadOnlySpan<PersistentVolume?> taken)
+    {
+        foreach (int position in positions)
+        {
+            if (_volumes[position].Has(node) && !IsAmong(_volumes[position].Volume, taken))
+            {
+                return position;
+            }
+        }
+
+        return _volumes.Length;
+    }
 
     private static bool IsAmong(PersistentVolume volume, ReadOnlySpan<PersistentVolume?> others)
     {

@@ -10,6 +10,12 @@ internal sealed class VolumeReach(PersistentVolume volume)
 
     public PersistentVolume Volume => volume;
 
+    /// <summary>The hostname label of the one node that can use a local volume; null for other volumes.</summary>
+    public string? Host { get; } = volume.Spec.NodeAffinity?.Required?.NodeSelectorTerms
+        is [{ MatchExpressions: [{ Key: WellKnown.HostnameLabel, Operator: "In", Values: [var host] }, ..] }]
+        ? host
+        : null;
+
     public bool Has(Node node)
     {
         foreach (NodeTerm term in _terms ?? [])
