@@ -13,15 +13,24 @@ internal sealed class RoutePlan
     private readonly RoutedNode _own;
     private readonly IReadOnlyList<MachineAddress> _machine;
     private readonly PodNetworkMode _mode;
-    private readonly List<PlannedRoute> _routes = [];
-    private readonly List<TunnelPeer> _peers = [];
+    private readonly Dictionary<string, (RoutedNode Node, NodeRoutes Part)> _others = new(StringComparer.Ordinal);
     private readonly List<string> _problems = [];
+
+    /// <summary>The ranges that have a route.</summary>
+    private readonly SortedSet<IPNetwork> _taken;
+
+    /// <summary>Of the other nodes. Nodes behind a NAT may share one, so they are counted too.</summary>
+    private readonly SortedSet<IPNetwork> _addresses = new(PodRanges.ByAddress);
+
+    private readonly Dictionary<IPAddress, int> _nodesByAddress = [];
+    private readonly Dictionary<IPFamily, int> _peersByTunnel = [];
 
     private RoutePlan(RoutedNode own, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode)
     {
         _own = own;
         _machine = machine;
         _mode = mode;
+        _taken = new(own.Ranges, PodRanges.ByAddress);
     }
 
     /// <summary>From where this node's pods get addresses; empty if its ranges cannot be used.</summary>
@@ -32,10 +41,18 @@ internal sealed class RoutePlan
     /// </summary>
     public int PodMtu => MtuOf(_own.Addresses.Select(static address => address.Family).DefaultIfEmpty().Min());
 
-    public IReadOnlyList<PlannedRoute> Routes => _routes;
+    /// <summary>Each pod has a route of its own. Packets to the rest of the own ranges must not leave.</summary>
+    public IReadOnlyList<PlannedRoute> Routes =>
+    [
+        .. OwnRanges.Select(static range => new PlannedRoute(range)),
+        .. _others.Values.SelectMany(static other => other.Part.Routes),
+    ];
 
     public IReadOnlyList<Tunnel> Tunnels =>
-        [.. _peers.GroupBy(static peer => peer.Node.Family).Select(peers => TunnelOf(peers.Key, [.. peers]))];
+    [
+        .. _others.Values.SelectMany(static other => other.Part.Peers).GroupBy(static peer => peer.Node.Family)
+            .Select(peers => TunnelOf(peers.Key, [.. peers])),
+    ];
 
     /// <summary>What is left out and why, in sentences.</summary>
     public IReadOnlyList<string> Problems => _problems;
@@ -65,8 +82,41 @@ internal sealed class RoutePlan
             [.. machine.Where(address => isOurs || !own.Ranges.Any(range => range.Contains(address.Address)))],
             mode);
         plan.AddOwnRanges();
-        plan.AddOthers([.. all.Where(node => node.Name != nodeName)]);
+        RoutedNode[] others = Array.FindAll(all, node => node.Name != nodeName);
+        Array.ForEach(others, node => plan.CountAddresses(node, 1));
+        Array.ForEach(others, node => plan.Add(node));
         return plan;
+    }
+
+    /// <summary>Follows a change of one node, at a cost that does not depend on the number of others.</summary>
+    /// <param name="node">Null if it is gone.</param>
+    /// <returns>Null if that may concern other nodes or a whole tunnel. The plan must then be made anew.</returns>
+    public (NodeRoutes Before, NodeRoutes After)? Replace(string name, RoutedNode? node)
+    {
+        if (name == _own.Name || _problems.Count > 0
+            || node?.Addresses.Any(address => _taken.Contains(PodRanges.Only(address))) == true)
+        {
+            return null;
+        }
+
+        HashSet<IPFamily> tunnels = [.. _peersByTunnel.Keys];
+        NodeRoutes before = Remove(name);
+        CountAddresses(node, 1);
+        NodeRoutes after = node is null ? new() : Add(node);
+        return _problems.Count == 0 && tunnels.SetEquals(_peersByTunnel.Keys) ? (before, after) : null;
+    }
+
+    /// <summary>Returns the new count. A key is dropped at zero.</summary>
+    private static int Count<T>(Dictionary<T, int> counts, T key, int change)
+        where T : notnull
+    {
+        int count = counts[key] = counts.GetValueOrDefault(key) + change;
+        if (count == 0)
+        {
+            counts.Remove(key);
+        }
+
+        return count;
     }
 
     private void AddOwnRanges()
@@ -79,40 +129,59 @@ internal sealed class RoutePlan
             }
         }
 
-        if (_problems.Count == 0)
+        OwnRanges = _problems.Count == 0 ? _own.Ranges : [];
+    }
+
+    private void CountAddresses(RoutedNode? node, int change)
+    {
+        foreach (IPAddress address in node?.Addresses ?? [])
         {
-            OwnRanges = _own.Ranges;
-            // Each pod has a route of its own. Packets to the rest must not leave by the default route.
-            _routes.AddRange(OwnRanges.Select(static range => new PlannedRoute(range)));
+            _ = Count(_nodesByAddress, address, change) > 0
+                ? _addresses.Add(PodRanges.Only(address))
+                : _addresses.Remove(PodRanges.Only(address));
         }
     }
 
-    private void AddOthers(RoutedNode[] others)
+    private NodeRoutes Add(RoutedNode node)
     {
-        var taken = new SortedSet<IPNetwork>(_own.Ranges, PodRanges.ByAddress);
-        var nodes = new SortedSet<IPNetwork>(
-            others.SelectMany(static node => node.Addresses).Select(PodRanges.Only), PodRanges.ByAddress);
-        HashSet<IPFamily> families = [.. _own.Ranges.Select(static range => range.BaseAddress.Family)];
+        var part = new NodeRoutes();
+        _others[node.Name] = (node, part);
         // A node gets its range when it registers, and reports its addresses a moment later.
-        foreach (RoutedNode node in others.Where(static node => node.Addresses.Count > 0))
+        foreach (IPNetwork range in node.Addresses.Count > 0 ? node.Ranges.Where(IsOfOwnFamily) : [])
         {
-            foreach (IPNetwork range in node.Ranges.Where(range => families.Contains(range.BaseAddress.Family)))
+            string? reason = FindOverlap(range)
+                ?? (_addresses.TryGetValue(range, out IPNetwork met) ? $"has the address of a node, {met.BaseAddress}"
+                : _taken.TryGetValue(range, out met) ? $"overlaps {met} of another node"
+                : AddRoute(node, range, part));
+            if (reason is null)
             {
-                string? reason = FindOverlap(range)
-                    ?? (nodes.TryGetValue(range, out IPNetwork met) ? $"has the address of a node, {met.BaseAddress}"
-                    : taken.TryGetValue(range, out met) ? $"overlaps {met} of another node"
-                    : AddRoute(node, range));
-                if (reason is null)
-                {
-                    taken.Add(range);
-                }
-                else
-                {
-                    _problems.Add($"the pod range {range} of the node {node.Name} gets no route: it {reason}");
-                }
+                _taken.Add(range);
+            }
+            else
+            {
+                _problems.Add($"the pod range {range} of the node {node.Name} gets no route: it {reason}");
             }
         }
+
+        part.Peers.ForEach(peer => Count(_peersByTunnel, peer.Node.Family, 1));
+        return part;
     }
+
+    private NodeRoutes Remove(string name)
+    {
+        if (!_others.Remove(name, out var other))
+        {
+            return new();
+        }
+
+        CountAddresses(other.Node, -1);
+        other.Part.Routes.ForEach(route => _taken.Remove(route.Destination));
+        other.Part.Peers.ForEach(peer => Count(_peersByTunnel, peer.Node.Family, -1));
+        return other.Part;
+    }
+
+    private bool IsOfOwnFamily(IPNetwork range) =>
+        _own.Ranges.Any(own => own.BaseAddress.Family == range.BaseAddress.Family);
 
     private string? FindOverlap(IPNetwork range) =>
         _machine.FirstOrDefault(address => PodRanges.Overlap(address.Network, range)) is { } met
@@ -123,7 +192,7 @@ internal sealed class RoutePlan
     /// Only the addresses that the two nodes announce count, not what other links they share, so that the other node
     /// comes to the same choice. Returns why there is no route; null if there is one.
     /// </summary>
-    private string? AddRoute(RoutedNode node, IPNetwork range)
+    private string? AddRoute(RoutedNode node, IPNetwork range, NodeRoutes part)
     {
         if (node.Addresses.Any(address => _machine.Any(local => local.Address.Equals(address))))
         {
@@ -134,7 +203,7 @@ internal sealed class RoutePlan
         if (_mode != PodNetworkMode.Vxlan && node.AddressOf(family) is { } neighbour
             && LinkOf(family) is { } link && link.Network.Contains(neighbour))
         {
-            _routes.Add(new PlannedRoute(range, link.Link, neighbour));
+            part.Routes.Add(new PlannedRoute(range, link.Link, neighbour));
             return null;
         }
 
@@ -150,8 +219,8 @@ internal sealed class RoutePlan
             return "needs an address of both nodes in the same family";
         }
 
-        _peers.Add(new TunnelPeer(range.BaseAddress, node.TunnelMac, remote));
-        _routes.Add(new PlannedRoute(range, Tunnel.NameOf(remote.Family), range.BaseAddress));
+        part.Peers.Add(new TunnelPeer(range.BaseAddress, node.TunnelMac, remote));
+        part.Routes.Add(new PlannedRoute(range, Tunnel.NameOf(remote.Family), range.BaseAddress));
         return null;
     }
 

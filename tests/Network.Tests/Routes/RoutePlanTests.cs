@@ -130,6 +130,63 @@ public sealed class RoutePlanTests
     public void Flannel_Nonsense_IsRefused(string json) =>
         Assert.That(() => new RouteSettings(PodNetworkMode.Auto).WithFlannel(json), Throws.TypeOf<FormatException>());
 
+    [Test]
+    public void Replace_ForRandomChanges_GivesWhatANewPlanHas([Range(1, 5)] int seed)
+    {
+        var random = new Random(seed);
+        Dictionary<string, Node> nodes = new() { ["node0"] = NodeOf(Own, 0) };
+        RoutePlan PlanAnew() => RoutePlan.Of("node0", nodes.Values, Machine, PodNetworkMode.Auto)!;
+        (RoutePlan plan, int followed) = (PlanAnew(), 0);
+        for (int step = 0; step < 500; step++)
+        {
+            Node node = RandomNode(random);
+            string name = node.Metadata.Name;
+            bool exists = (!nodes.Remove(name) || random.Next(2) == 0) && nodes.TryAdd(name, node);
+            RoutePlan expected = PlanAnew();
+            PlannedRoute[] routes = [.. plan.Routes];
+            if (plan.Replace(name, exists ? RoutedNode.Of(node) : null) is not var (before, after))
+            {
+                plan = expected;
+                continue;
+            }
+
+            followed++;
+            Assert.That(expected.Problems, Is.Empty, $"step {step}");
+            Assert.That(routes.Except(before.Routes).Concat(after.Routes), Is.EquivalentTo(expected.Routes));
+            Assert.That(
+                plan.Tunnels.SelectMany(static tunnel => tunnel.Peers),
+                Is.EquivalentTo(expected.Tunnels.SelectMany(static tunnel => tunnel.Peers)));
+        }
+
+        Assert.That(followed, Is.InRange(100, 490));
+    }
+
+    [Test]
+    public void Replace_AmongTenTimesTheNodes_AllocatesNoMore()
+    {
+        static long BytesAmong(int count)
+        {
+            string[] nodes = [.. Enumerable.Range(0, count).Select(static n => $"10.{n / 99}.{n % 99}.0/24 11.0.0.1")];
+            RoutePlan plan = PlanOf("Auto", [Own, .. nodes]);
+            RoutedNode? moved = RoutedNode.Of(NodeOf("10.0.0.0/24 11.0.0.2", 1));
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.That(plan.Replace("node1", moved)?.After.Peers, Has.One.Items);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        Assert.That(BytesAmong(500) * 1.5, Is.GreaterThan(BytesAmong(5000)));
+    }
+
+    /// <summary>Some have another node's range, and some an address in one.</summary>
+    private static Node RandomNode(Random random)
+    {
+        int number = random.Next(2, 8);
+        int range = random.Next(20) == 0 ? random.Next(2, 8) : number;
+        string address = random.Next(20) == 0 ? $"10.244.{random.Next(2, 8)}.9"
+            : random.GetItems<string>([$"192.168.1.{number}", $"192.168.2.{random.Next(3)}", $"fd72::{number}"], 1)[0];
+        return NodeOf($"10.244.{range}.0/24,fd00:{range}::/64 {address}", number);
+    }
+
     private static IEnumerable<string> Ways(RoutePlan plan) => plan.Routes.Where(static route => route.Link is not null)
         .Select(static route => $"{route.Destination} {route.Link} {route.Gateway}");
 

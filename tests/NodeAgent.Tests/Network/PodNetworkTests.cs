@@ -71,7 +71,10 @@ public sealed class PodNetworkTests
         RoutedMachine one = Join(1, "192.168.1.1/24"), two = Join(2, "192.168.1.2/24"), far = Join(3, "192.168.2.3/24");
         using var stop = new CancellationTokenSource();
         Task[] loops =
-            [.. _machines.Select(machine => new PodNetwork(machine.OptionsFor(Informer)).RunAsync(stop.Token))];
+        [
+            .. _machines.Select(machine => machine.OptionsFor(Informer) with { Time = new FakeTimeProvider() })
+                .Select(options => new PodNetwork(options).RunAsync(stop.Token)),
+        ];
         _cluster!.Informers.Start();
         foreach (Node node in Nodes)
         {
@@ -84,6 +87,17 @@ public sealed class PodNetworkTests
         Assert.That(Packets.Tcp(one.Pod, two.Pod, "10.244.2.2"), Is.EqualTo("10.244.1.2"));
         Assert.That(Packets.Tcp(far.Pod, one.Pod, "10.244.1.2"), Is.EqualTo("10.244.3.2"));
         Assert.That(Packets.Udp(two.Pod, far.Pod, "fd00:3::2"), Is.EqualTo("fd00:2::2"));
+
+        // Only a full sync would bring this route back.
+        one.Network.Ip("route del 10.244.2.0/24");
+        await _cluster.Client.CreateAsync(Join(4, "192.168.2.4/24").Node);
+        await UntilAsync(() => one.State.Contains("fd00:4::/64 via", StringComparison.Ordinal));
+        Assert.That(one.State, Does.Not.Contain("10.244.2.0/24"));
+        Assert.That(one.Network.Execute("bridge", ["fdb"]), Does.Contain("dst 192.168.2.4"));
+        await _cluster.Client.DeleteAsync<Node>("", "node4");
+        await UntilAsync(() => !one.State.Contains("fd00:4:", StringComparison.Ordinal));
+        Assert.That(one.State, Does.Not.Contain("10.244.4."));
+        Assert.That(one.Network.Execute("bridge", ["fdb"]), Does.Not.Contain("dst 192.168.2.4"));
 
         await _cluster.Client.DeleteAsync<Node>("", "node3");
         await UntilAsync(() => one.State is var state

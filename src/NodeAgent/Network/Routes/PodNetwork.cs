@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Network;
@@ -14,10 +15,10 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     /// <summary>How often to check for changes that others made on the machine.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    /// <summary>A sync reads all nodes and routes. So syncs become rarer, in steps of this many nodes.</summary>
+    /// <summary>A full sync reads all nodes and routes. So those become rarer, in steps of this many nodes.</summary>
     private const int NodesPerStep = 500;
 
-    /// <summary>For how long changes are batched, for each such step.</summary>
+    /// <summary>The least time between two full syncs, for each such step.</summary>
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Another plugin's file may be missing for a while during its upgrade.</summary>
@@ -29,7 +30,13 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private readonly CniInstallation _files;
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
+    private readonly ConcurrentDictionary<string, bool> _changedNodes = new(StringComparer.Ordinal);
     private HashSet<string> _logged = [];
+
+    /// <summary>What the kernel has; null if only a full sync can tell.</summary>
+    private RoutePlan? _written;
+
+    private volatile bool _needsFullSync;
     private volatile bool _isOurs;
     private bool _hasWritten;
     private bool _hasLeft;
@@ -65,13 +72,21 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _options.Nodes.AddHandler(this);
         await Task.Yield();
         _ = WakeWhenSyncedAsync(cancellation);
-        using var folder = new CniFolderWatch(_options.CniFolders.Configuration, _signal.Set);
+        using var folder = new CniFolderWatch(_options.CniFolders.Configuration, RequestFullSync);
         while (Sync(_options.Nodes.HasSynced ? _options.Nodes.Lister.List() : []) || !_hasEnded)
         {
             folder.TryStart();
             int steps = _options.Nodes.Lister.List().Count / NodesPerStep;
             await Task.Delay(steps * BatchTime, _options.Time, cancellation);
-            await _signal.WaitAsync(_clock.Now + (Math.Max(1, steps) * Period), cancellation);
+            DateTimeOffset due = _clock.Now + (Math.Max(1, steps) * Period);
+            do
+            {
+                await _signal.WaitAsync(due, cancellation);
+            }
+            while (!_needsFullSync && _clock.Now < due && TryFollowNodes());
+
+            _needsFullSync = false;
+            _changedNodes.Clear();
         }
     }
 
@@ -81,6 +96,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         lock (_lock)
         {
             List<string> problems = [];
+            _written = null;
             try
             {
                 _options.OnNode(() => Reconcile(nodes, problems));
@@ -107,7 +123,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     {
         lock (_lock)
         {
-            _hasEnded = true;
+            (_hasEnded, _written) = (true, null);
             if (!_hasWritten && !_files.IsInstalled)
             {
                 return;
@@ -124,25 +140,69 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    void IObjectHandler<Node>.Added(Node value) => WakeIf(RoutedNode.Of(value) is not null);
+    void IObjectHandler<Node>.Added(Node value) => WakeIf(value, RoutedNode.Of(value) is not null);
 
-    void IObjectHandler<Node>.Updated(Node before, Node after) => WakeIf(RoutedNode.Differ(before, after));
+    void IObjectHandler<Node>.Updated(Node before, Node after) => WakeIf(after, RoutedNode.Differ(before, after));
 
-    void IObjectHandler<Node>.Deleted(Node last) => WakeIf(RoutedNode.Of(last) is not null);
+    void IObjectHandler<Node>.Deleted(Node last) => WakeIf(last, RoutedNode.Of(last) is not null);
 
     /// <summary>Waits for all nodes: a plan for only some would remove the routes to the others.</summary>
     private async Task WakeWhenSyncedAsync(CancellationToken cancellation)
     {
         await _options.Nodes.WaitForVersionAsync(0, cancellation);
+        RequestFullSync();
+    }
+
+    private void RequestFullSync()
+    {
+        _needsFullSync = true;
         _signal.Set();
     }
 
-    private void WakeIf(bool matters)
+    private void WakeIf(Node node, bool matters)
     {
         if (matters)
         {
+            _changedNodes[node.Metadata.Name] = true;
             _signal.Set();
         }
+    }
+
+    /// <summary>Writes the routes of the nodes that changed. False if that takes a full sync.</summary>
+    private bool TryFollowNodes()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                _options.OnNode(FollowNodes);
+                return _written is not null;
+            }
+            catch (IOException)
+            {
+                // The full sync reports it.
+                return false;
+            }
+        }
+    }
+
+    private void FollowNodes()
+    {
+        using var kernel = new KernelNetwork();
+        List<string> problems = [];
+        foreach (string name in _changedNodes.Keys.Where(name => _changedNodes.TryRemove(name, out _)))
+        {
+            RoutedNode? node = _options.Nodes.Lister.Find("", name) is { } found ? RoutedNode.Of(found) : null;
+            if (_written?.Replace(name, node) is not var (before, after))
+            {
+                _written = null;
+                return;
+            }
+
+            new RouteWriter(kernel, problems).Replace(before, after);
+        }
+
+        _written = problems.Count == 0 ? _written : null;
     }
 
     private void Reconcile(IReadOnlyList<Node> nodes, List<string> problems)
@@ -183,7 +243,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
         problems.AddRange(plan.Problems);
         writer.Write(plan.Tunnels, plan.Routes, settings);
-        _hasWritten = true;
+        (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
         if (plan.OwnRanges.Count > 0)
         {
             Install(plan);

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
@@ -42,24 +43,44 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             Try(() => WriteTunnel(name, tunnels.FirstOrDefault(tunnel => tunnel.Name == name), settings));
         }
 
-        Dictionary<string, int> links = kernel.Links.List()
-            .ToDictionary(static link => link.Name, static link => link.Index);
         Reconcile(
             kernel.Routes.List().Where(static route => route.Protocol == Protocol),
-            routes.Where(route => route.Link is null || links.ContainsKey(route.Link)).Select(route =>
-                new Route(route.Destination, route.Link is null ? 0 : links[route.Link], route.Gateway)
-                {
-                    IsOnLink = Tunnel.Names.Contains(route.Link),
-                    Metric = Metric,
-                    Protocol = Protocol,
-                }),
+            RoutesOf(routes),
             kernel.Routes.Remove,
             kernel.Routes.Add);
     }
 
+    /// <summary>Writes what changed for one node, without reading the routes to the others.</summary>
+    /// <exception cref="IOException">A link is gone, or the right to change the tables is missing.</exception>
+    public void Replace(NodeRoutes before, NodeRoutes after)
+    {
+        IEnumerable<Neighbour> Neighbours(NodeRoutes part) =>
+            part.Peers.SelectMany(peer => NeighboursOf(kernel.Links.Read(Tunnel.NameOf(peer.Node.Family)).Index, peer));
+
+        Reconcile(Neighbours(before), Neighbours(after), kernel.Neighbours.Remove, kernel.Neighbours.Add);
+        Reconcile(RoutesOf(before.Routes), RoutesOf(after.Routes), kernel.Routes.Remove, kernel.Routes.Add);
+    }
+
+    private static Neighbour[] NeighboursOf(int link, TunnelPeer peer) =>
+        [new(link, peer.Gateway, peer.Mac, IsForwarding: false), new(link, peer.Node, peer.Mac, IsForwarding: true)];
+
     private static bool Fits(Link link, Tunnel tunnel, VxlanSettings vxlan) =>
         link.Mac == tunnel.Mac && link.Mtu == tunnel.Mtu
         && link.Vxlan == (vxlan.Local.Equals(IPAddress.IPv6Any) ? vxlan with { Local = IPAddress.Any } : vxlan);
+
+    /// <summary>Without those whose link is missing.</summary>
+    private IEnumerable<Route> RoutesOf(IEnumerable<PlannedRoute> routes) =>
+        from planned in routes
+        group planned by planned.Link into ofLink
+        let link = ofLink.Key is null ? 0 : kernel.Links.Find(ofLink.Key)?.Index
+        where link is not null
+        from route in ofLink
+        select new Route(route.Destination, link.Value, route.Gateway)
+        {
+            IsOnLink = Tunnel.Names.Contains(route.Link),
+            Metric = Metric,
+            Protocol = Protocol,
+        };
 
     private void WriteTunnel(string name, Tunnel? tunnel, RouteSettings settings)
     {
@@ -99,11 +120,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             kernel.Addresses.Add);
         Reconcile(
             kernel.Neighbours.List().Where(neighbour => neighbour.Link == link),
-            tunnel.Peers.SelectMany(peer => (Neighbour[])
-            [
-                new(link, peer.Gateway, peer.Mac, IsForwarding: false),
-                new(link, peer.Node, peer.Mac, IsForwarding: true),
-            ]),
+            tunnel.Peers.SelectMany(peer => NeighboursOf(link, peer)),
             kernel.Neighbours.Remove,
             kernel.Neighbours.Add);
     }
