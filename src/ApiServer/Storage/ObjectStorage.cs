@@ -26,7 +26,7 @@ internal sealed class ObjectStorage
     /// <param name="time">Decides when a lease of the store is too old for another object.</param>
     public ObjectStorage(IKeyValueStore store, TimeProvider time)
     {
-        _store = store;
+        (_store, Time) = (store, time);
         _leases = new SharedLeases(store, time);
     }
 
@@ -38,6 +38,8 @@ internal sealed class ObjectStorage
 
     /// <summary>Limits this server's concurrent passes over the history, which are expensive.</summary>
     public SemaphoreSlim HistoryPasses { get; } = new(HistoryPassesMax);
+
+    public TimeProvider Time { get; }
 
     /// <summary>Whether the store is no fuller than this.</summary>
     public async ValueTask<bool> HasRoomAsync(SpaceLevel limit, CancellationToken cancellation) =>

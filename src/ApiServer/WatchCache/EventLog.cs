@@ -34,9 +34,7 @@ internal sealed class EventLog
             EventRing ring = _rings.Find(scope)!;
             if (after < ring.CompleteAfter && after >= CompleteAfter)
             {
-                var alone = new ScopeMap<EventRing>(_index);
-                alone.Add(scope, ring);
-                ring.Reset(after, [.. _all.After(after).Where(storeEvent => alone.ConcernedBy(storeEvent).Count > 0)]);
+                ring.Reset(after, [.. _all.After(after).Where(storeEvent => scope.Has(storeEvent, _index))]);
             }
 
             return ring.Collect(after, reached, into);

@@ -11,7 +11,7 @@ internal sealed class KindCache
         Kind = kind;
         Index = new SelectorIndex(kind, storage);
         Log = new EventLog(Index, completeAfter);
-        CatchUp = new WatchCatchUp(storage, Index, Log);
+        CatchUp = new WatchCatchUp(storage, Index, Log, storage.Time);
         Backfill = new LogBackfill(storage, Index, Log, window);
     }
 

@@ -15,6 +15,11 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
     /// <summary>The history after this revision and after earlier ones could not be read.</summary>
     private long _failedAt;
 
+    /// <summary>The revision at which the watch cache began.</summary>
+    private long _began;
+
+    private bool _goesFurther = true;
+
     /// <summary>After the task, the watch tries the log again. Null if the log will never reach back so far.</summary>
     /// <param name="stopping">Of the server: a pass outlives the watch that began it.</param>
     public Task? ReachBack(Revision after, CancellationToken stopping)
@@ -31,9 +36,15 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
     {
         // The caller holds the lock, so continue outside it.
         await Task.Yield();
-        if (after < end && await TryPrependAsync(after, end, stopping) is { } failedAt)
+        // A pass reads the changes of all kinds, so it goes twice as far back, for the watches that come next.
+        _began = Math.Max(_began, end.Value);
+        long further = Math.Max((2 * after.Value) - _began, _failedAt + 2);
+        Revision first = _goesFurther ? new(Math.Min(further, after.Value)) : after;
+        if (after < end && await TryPrependAsync(first, end, stopping) is { } failedAt)
         {
-            Volatile.Write(ref _failedAt, Math.Max(after.Value, failedAt));
+            // Only a compaction tells how far the next pass can go.
+            _goesFurther &= failedAt > first.Value;
+            Volatile.Write(ref _failedAt, Math.Max(first.Value, failedAt));
         }
     }
 

@@ -39,17 +39,17 @@ internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
     }
 
     /// <summary>The node of an event's object before and after it; null if that cannot be told.</summary>
-    public (string Before, string After)? NodesOf(StoreEvent storeEvent)
+    public Tuple<string, string>? NodesOf(StoreEvent storeEvent)
     {
-        if (storeEvent.IsEncrypted || storeEvent.WasEncrypted)
+        if (storeEvent.Nodes is not null || storeEvent.IsEncrypted || storeEvent.WasEncrypted)
         {
-            return null;
+            return storeEvent.Nodes;
         }
 
         ReadAttributes(storeEvent);
         SelectorAttributes? before = storeEvent.PreviousAttributes ?? storeEvent.Attributes;
-        return before is { IsUnreadable: false }
-            ? (NodeOf(before), NodeOf(storeEvent.IsDelete ? before : storeEvent.Attributes!))
+        return storeEvent.Nodes = before is { IsUnreadable: false }
+            ? new(NodeOf(before), NodeOf(storeEvent.IsDelete ? before : storeEvent.Attributes!))
             : null;
     }
 

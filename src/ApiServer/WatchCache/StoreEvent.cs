@@ -48,6 +48,9 @@ internal sealed class StoreEvent
     /// <inheritdoc cref="Attributes"/>
     public SelectorAttributes? PreviousAttributes { get; private set; }
 
+    /// <summary>Set by <see cref="SelectorIndex.NodesOf"/>, which every node that resumes asks.</summary>
+    public Tuple<string, string>? Nodes { get; set; }
+
     /// <summary>Memory that the event takes.</summary>
     public int Bytes =>
         _change.Current.Value.Length + (_change.Previous?.Value.Length ?? 0) + _change.Current.Key.Length;

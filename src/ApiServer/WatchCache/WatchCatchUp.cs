@@ -9,8 +9,19 @@ namespace Keelson.ApiServer.WatchCache;
 /// Reads a kind's history from the store for watches that are behind its log, as all are after a restart. Watches of
 /// one object or node need almost none of it, so all that wait share the next pass.
 /// </summary>
-internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log)
+internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log, TimeProvider time)
 {
+    /// <summary>
+    /// While many watches come, a pause of this many times its length follows each pass. Without one, the passes would
+    /// keep a core from the connections that they wait for.
+    /// </summary>
+    private const int PauseFactor = 4;
+
+    /// <summary>Fewer watches get no pause, so that one with a long backlog reads its pieces at full speed.</summary>
+    private const int CrowdMin = 4;
+
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
+
     private readonly Lock _lock = new();
     private readonly HashSet<CatchUpRequest> _waiting = [];
     private bool _isSharing;
@@ -75,7 +86,11 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
     {
         while (TakeWaiting() is [_, ..] requests)
         {
+            (long began, bool areMany) = (time.GetTimestamp(), requests.Count >= CrowdMin);
             await RunPassAsync(requests, stopping);
+            TimeSpan pause = areMany ? PauseFactor * time.GetElapsedTime(began) : TimeSpan.Zero;
+            await Task.Delay(pause < PauseMax ? pause : PauseMax, time, stopping).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 

@@ -23,6 +23,13 @@ internal readonly record struct WatchScope(string Value, bool IsNode = false)
         : selection.ValueOf(NodeFieldOf(kind)) is { } node ? new(node, IsNode: true)
         : new(ObjectKeys.PrefixOf(kind, ns));
 
+    /// <summary>Whether it has the object before or after an event. <see cref="ScopeMap{T}"/> asks many.</summary>
+    public bool Has(StoreEvent storeEvent, SelectorIndex index) =>
+        IsNode ? index.NodesOf(storeEvent) is not var (before, after) || before == Value || after == Value
+        : View is not null ? storeEvent.Changes(index.Kind, View)
+        : Value[^1] == '/' ? storeEvent.KeyText.StartsWith(Value, StringComparison.Ordinal)
+        : storeEvent.KeyText == Value;
+
     /// <summary>The index of spec.nodeName among the kind's selectable fields; null if it has none.</summary>
     public static int? NodeFieldOf(KindDescription kind) => kind.Custom is null
         && Array.FindIndex(kind.SelectableFields, static field => field.Name == "spec.nodeName") is >= 0 and var index

@@ -6,6 +6,7 @@ using Keelson.ApiServer.WatchCache;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.WatchCache;
 
@@ -113,7 +114,7 @@ public sealed class ScopedWatchTests
         await cache.Backfill.ReachBack(at[1], default)!.WaitAsync(TestTimeout);
 
         Revision first = cache.Log.CompleteAfter;
-        Assert.That(first, fits ? Is.EqualTo(at[1]) : Is.InRange(at[2], at[21]));
+        Assert.That(first, fits ? Is.AtMost(at[1]) : Is.InRange(at[2], at[21]));
         Assert.That(cache.Log.HasDropped, Is.EqualTo(!fits));
         List<StoreEvent> seen = [];
         for (Revision position = first; position < at[25];)
@@ -125,6 +126,68 @@ public sealed class ScopedWatchTests
             seen.Select(static happened => happened.Revision.Value),
             Is.Not.Empty.And.EqualTo(pods.EventsOf(Queries[6], first.Value).Select(static change => change.Revision)
                 .TakeWhile(revision => revision <= at[25].Value)));
+    }
+
+    [Test]
+    public async Task Watches_ThatResumeEverFurtherBack_NeedFewPasses([Values] bool isCompacted)
+    {
+        await using TestApiServer server = await TestApiServer.StartAsync();
+        var pods = new RandomPods(server.Store, seed: 1);
+        await pods.ChangeAsync(70);
+        Revision[] at = [.. pods.Changes.Select(static change => new Revision(change.Revision))];
+        if (isCompacted)
+        {
+            await server.Store.CompactAsync(at[19], default);
+        }
+
+        var cache = new KindCache(
+            server.Kinds.Current.Find(Pod.Definition),
+            new ObjectStorage(server.Store, TimeProvider.System),
+            new EventWindow(1 << 22, static () => []),
+            at[^1]);
+        int passes = 0;
+        foreach (Revision position in at[20..].Reverse())
+        {
+            for (; position < cache.Log.CompleteAfter; passes++)
+            {
+                await cache.Backfill.ReachBack(position, default)!.WaitAsync(TestTimeout);
+            }
+        }
+
+        Assert.That(passes, Is.AtMost(8));
+    }
+
+    [Test]
+    public async Task Nodes_ThatKeepComing_WaitBetweenPasses()
+    {
+        await using TestApiServer server = await TestApiServer.StartAsync();
+        var pods = new RandomPods(server.Store, seed: 1);
+        await pods.ChangeAsync(5);
+        (IKeyValueStore store, var time) = (InterruptedStore.Over(server.Store), new FakeTimeProvider());
+        var link = (InterruptedStore)store;
+        var cache = new KindCache(
+            server.Kinds.Current.Find(Pod.Definition),
+            new ObjectStorage(store, time),
+            new EventWindow(0, static () => []),
+            new Revision(pods.Changes[^1].Revision));
+        Task ResumeAsync(int count) => Task.WhenAll(Enumerable.Range(0, count).Select(node =>
+            cache.CatchUp.ReadAsync(new(new($"n{node}", IsNode: true), new Revision(1)), default, default)));
+
+        // The first pass hangs until ten nodes wait. Theirs seems to take seconds.
+        Task first = ResumeAsync(11);
+        time.AutoAdvanceAmount = TimeSpan.FromSeconds(1);
+        link.Interrupt(EtcdErrors.ServerStopped);
+        await first.WaitAsync(TestTimeout);
+        Task later = ResumeAsync(10);
+
+        Assert.That(() => later.WaitAsync(TimeSpan.FromSeconds(0.3)), Throws.TypeOf<TimeoutException>());
+        Assert.That(link.Watches, Is.EqualTo(2));
+        while (await Task.WhenAny(later, Task.Delay(10)) != later)
+        {
+            time.Advance(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.That(link.Watches, Is.EqualTo(3));
     }
 
     private static async Task<Stream> WatchAsync(TestApiServer server, Query query, long after, bool isProtobuf)
