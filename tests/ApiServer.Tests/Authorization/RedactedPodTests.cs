@@ -54,6 +54,23 @@ public sealed class RedactedPodTests
             .And.Contain("\"name\":\"side\",\"containerPort\":81").And.Not.Contain("\"containerPort\":82"));
 
     [Test]
+    public async Task Event_ThatNodesShare_StaysWholeForOthers()
+    {
+        string version = (string)(await _server.SendAsync(HttpMethod.Get, Pods)).Body["metadata"]!["resourceVersion"]!;
+        await CreateAsync("sloop", "quay");
+        List<bool> isWhole = [];
+        foreach (HttpClient client in new[] { _server.Admin, _network, _network, _server.Admin })
+        {
+            using StreamReader events = new(await client.GetStreamAsync($"{Pods}?watch=1&resourceVersion={version}"));
+            string line = (await events.ReadLineAsync())!;
+            Assert.That(line, Does.Contain("sloop"));
+            isWhole.Add(line.Contains("hidden", StringComparison.Ordinal));
+        }
+
+        Assert.That(isWhole, Is.EqualTo(new[] { true, false, false, true }));
+    }
+
+    [Test]
     public async Task Selector_OfAHiddenField_IsForbidden()
     {
         using HttpResponseMessage response = await _network.GetAsync($"{Pods}?fieldSelector=spec.serviceAccountName=a");

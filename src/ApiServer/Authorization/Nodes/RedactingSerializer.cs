@@ -22,8 +22,11 @@ internal sealed class RedactingSerializer : Serializer
 
     public override string StreamContentType => _inner.StreamContentType;
 
-    public override string? SharedFormat =>
-        field ??= _reader is null && _inner.SharedFormat is { } format ? $"{format};redacted" : null;
+    /// <summary>Redacted JSON is shared too, because it is no mere copy.</summary>
+    public override string? SharedFormat => field ??=
+        _reader is null && (_inner is ObjectJsonSerializer ? MediaRange.Json : _inner.SharedFormat) is { } format
+            ? $"{format};redacted"
+            : null;
 
     public override Func<StoredObject, StoredObject>? SharedView => _reader is null ? RedactForAll : null;
 
