@@ -74,6 +74,28 @@ public sealed class ReviewTests
         Assert.That((bool?)local["status"]!["allowed"], Is.EqualTo(isAllowed));
     }
 
+    [TestCase(""" "rawSelector":"spec.nodeName=pier" """, true, null)]
+    [TestCase(""" "rawSelector":"spec.nodeName" """, false, "ignored")]
+    [TestCase(""" "requirements":[{"key":"spec.nodeName","operator":"In","values":["pier"]}] """, true, null)]
+    [TestCase(""" "requirements":[{"key":"spec.nodeName","operator":"NotIn","values":["pier"]}] """, false, null)]
+    [TestCase(
+        """ "requirements":[{"key":"spec.nodeName","operator":"In","values":["pier","quay"]}] """, false, "ignored")]
+    [TestCase(
+        """ "requirements":[{"key":"spec.nodeName","operator":"In","values":["pier"]},{"key":"a"}] """,
+        true,
+        "partially ignored")]
+    public async Task SubjectAccessReview_OfANodesPods_ReadsTheSelector(string selector, bool isAllowed, string? error)
+    {
+        (_, JsonNode response) = await _server.SendAsync(HttpMethod.Post, $"{Authorization}/subjectaccessreviews", $$"""
+            {"spec":{"user":"system:node:pier","groups":["system:nodes"],
+            "resourceAttributes":{"verb":"list","resource":"pods","fieldSelector":{ {{selector}} } } } }
+            """);
+        Assert.That((bool?)response["status"]!["allowed"], Is.EqualTo(isAllowed));
+        Assert.That(
+            (string?)response["status"]!["evaluationError"],
+            Is.EqualTo(error is null ? null : $"spec.resourceAttributes.fieldSelector {error} due to parse error"));
+    }
+
     [Test]
     public async Task LocalSubjectAccessReview_AboutAnotherNamespace_IsRefused()
     {

@@ -3,7 +3,6 @@ using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Objects.RbacV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.ApiServer.Authorization.Nodes;
 
@@ -91,19 +90,10 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
             _ => Refused,
         };
 
-    private static bool Selects(AccessRequest request, string field, string node)
-    {
-        try
-        {
-            return request.FieldSelector.Contains(field, StringComparison.Ordinal)
-                && FieldSelectorText.Parse(request.FieldSelector).Any(
-                    requirement => requirement.Field == field && requirement.IsEqual && requirement.Value == node);
-        }
-        catch (FormatException)
-        {
-            return false;
-        }
-    }
+    private static bool Selects(AccessRequest request, string field, string node) =>
+        RequestSelectors.FieldsOf(request).Exists(
+            requirement => requirement is { Operator: "In", Values: [var value] }
+                && requirement.Key == field && value == node);
 
     private NodeVerdict DecidePod(string node, AccessRequest request) => (request.Subresource, request.Verb) switch
     {

@@ -100,12 +100,13 @@ internal static class AccessReviews
                 Reviewed = resource,
             };
         AccessDecision decision = await authorizer.DecideAsync(request, cancellation);
+        string?[] errors = [decision.Error, .. RequestSelectors.ErrorsOf(request)];
         return new SubjectAccessReviewStatus
         {
             Allowed = decision.IsAllowed,
             Denied = decision.IsDenied,
             Reason = decision.Explain(user),
-            EvaluationError = decision.Error ?? "",
+            EvaluationError = string.Join("; ", errors.Where(static error => error?.Length > 0)),
         };
     }
 
