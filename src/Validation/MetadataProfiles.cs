@@ -19,5 +19,5 @@ internal static class MetadataProfiles
         (value is Objects.AppsV1.ControllerRevision || value.Kind.Group is not ("apps" or "autoscaling"))
         && value.Kind.Name is not ("CronJob" or "CSIDriver" or "CustomResourceDefinition" or "Event" or "Ingress"
             or "IngressClass" or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice"
-            or "ServiceCIDR");
+            or "Service" or "ServiceCIDR");
 }

@@ -20,24 +20,21 @@ public static class PodWarnings
 
     public static IEnumerable<string> Of(Pod pod) =>
     [
-        .. OfAnnotations(pod.Spec, pod.Metadata.Annotations ?? [], FieldPath.Of("metadata", "annotations"), true),
+        .. OfAnnotations(pod.Spec, pod.Metadata.Annotations ?? [], FieldPath.Of("metadata", "annotations")),
         .. Of(pod.Spec, FieldPath.Of("spec")),
     ];
 
     public static IEnumerable<string> Of(PodTemplateSpec? template, FieldPath field) => template is null ? [] :
     [
         .. OfAnnotations(
-            template.Spec,
-            template.Metadata.Annotations ?? [],
-            field.Child("metadata").Child("annotations"),
-            false),
+            template.Spec, template.Metadata.Annotations ?? [], field.Child("metadata").Child("annotations")),
         .. Of(template.Spec, field.Child("spec")),
     ];
 
     private static IEnumerable<string> OfAnnotations(
-        PodSpec spec, Dictionary<string, string> annotations, FieldPath field, bool isPod) =>
+        PodSpec spec, Dictionary<string, string> annotations, FieldPath field) =>
         OldAnnotations.Where(old => annotations.ContainsKey(old.Key))
-            .Concat(ProfileAnnotationRules.FindOld(spec, annotations, isPod))
+            .Concat(ProfileAnnotationRules.FindOld(spec, annotations))
             .Select(old => $"{field.Key(old.Key)}: {old.Text}");
 
     private static IEnumerable<string> Of(PodSpec spec, FieldPath field) =>

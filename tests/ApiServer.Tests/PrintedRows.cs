@@ -60,7 +60,7 @@ internal static class PrintedRows
             "containerRuntimeVersion":"containerd://2.1"}}}
             """,
             "web | NotReady,SchedulingDisabled | control-plane,edge,worker | 5m | v1.34.0 | 10.0.0.9 | 1.1.1.1 | Linux "
-            + "| 6.1 (arm64) | containerd://2.1"),
+            + "| 6.1 | containerd://2.1"),
         ("v1 PersistentVolume",
             """
             "spec":{"capacity":{"storage":"10Gi"},"accessModes":["ReadWriteMany","ReadWriteOnce"],

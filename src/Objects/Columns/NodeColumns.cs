@@ -40,12 +40,6 @@ internal static class NodeColumns
 
     public static string ExternalAddress(List<NodeAddress>? addresses) => Address(addresses, "ExternalIP");
 
-    public static string Kernel(NodeSystemInfo system)
-    {
-        string version = CellText.Or(system.KernelVersion, CellText.Unknown);
-        return system.Architecture.Length > 0 ? $"{version} ({system.Architecture})" : version;
-    }
-
     private static string Address(List<NodeAddress>? addresses, string type) =>
         addresses?.Find(address => address.Type == type)?.Address ?? CellText.None;
 }

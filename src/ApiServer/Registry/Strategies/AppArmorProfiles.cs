@@ -18,7 +18,7 @@ internal static class AppArmorProfiles
 
         AppArmorProfile? whole = pod.Spec.SecurityContext?.AppArmorProfile;
         List<Container> containers = [.. pod.Spec.InitContainers ?? [], .. pod.Spec.Containers ?? []];
-        foreach ((string key, string text) in ProfileAnnotationRules.FindOld(pod.Spec, annotations, isPod: true))
+        foreach ((string key, string text) in ProfileAnnotationRules.FindOld(pod.Spec, annotations))
         {
             // Unlike other warnings, these also come with a refusal.
             if (key.StartsWith(ProfileAnnotationRules.AppArmor, StringComparison.Ordinal))
