@@ -164,7 +164,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     {
         for (int next = 0; next < source.Events.Count;)
         {
-            using (await call.Turns.TakeAsync())
+            using (await call.Turns.TakeForEventsAsync())
             {
                 next = WritePiece(next);
             }

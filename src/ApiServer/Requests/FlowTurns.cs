@@ -14,34 +14,24 @@ internal sealed class FlowTurns(int threads)
 
     private readonly Lock _lock = new();
 
-    /// <summary>At most one for each request of the flow.</summary>
-    private Queue<TaskCompletionSource<FlowTurn>>? _waiting;
+    /// <summary>Both have at most one for each request of the flow.</summary>
+    private Queue<TaskCompletionSource<FlowTurn>>? _steps;
+
+    private Queue<TaskCompletionSource<FlowTurn>>? _events;
+    private bool _areEventsNext;
     private int _taken;
 
     /// <summary>Several steps wait for a turn.</summary>
-    public bool IsContended => _waiting?.Count > 1;
+    public bool IsContended => (_steps?.Count ?? 0) + (_events?.Count ?? 0) > 1;
 
     /// <summary>The caller must not await anything before it disposes of the turn.</summary>
-    public ValueTask<FlowTurn> TakeAsync()
-    {
-        if (threads == int.MaxValue)
-        {
-            return default;
-        }
+    public ValueTask<FlowTurn> TakeAsync() => TakeAsync(ref _steps);
 
-        lock (_lock)
-        {
-            if (_taken < threads)
-            {
-                _taken++;
-                return new(new FlowTurn(this));
-            }
-
-            var next = new TaskCompletionSource<FlowTurn>(TaskCreationOptions.RunContinuationsAsynchronously);
-            (_waiting ??= new()).Enqueue(next);
-            return new(next.Task);
-        }
-    }
+    /// <summary>
+    /// The same for a watch's events, which alternate with the flow's other steps. The proxies of all nodes are one
+    /// flow: behind their thousands of watches, a request would hold its seat for seconds.
+    /// </summary>
+    public ValueTask<FlowTurn> TakeForEventsAsync() => TakeAsync(ref _events);
 
     /// <summary>Runs a step in a turn, which ends when the step first has to wait.</summary>
     public async ValueTask<TResult> RunAsync<TState, TResult>(TState state, Func<TState, ValueTask<TResult>> step)
@@ -63,12 +53,35 @@ internal sealed class FlowTurns(int threads)
         TaskCompletionSource<FlowTurn>? next = null;
         lock (_lock)
         {
-            if (_waiting?.TryDequeue(out next) != true)
+            bool areEvents = _events?.Count > 0 && (_areEventsNext || _steps is not { Count: > 0 });
+            _areEventsNext = !areEvents;
+            if ((areEvents ? _events : _steps)?.TryDequeue(out next) != true)
             {
                 _taken--;
             }
         }
 
         next?.SetResult(new FlowTurn(this));
+    }
+
+    private ValueTask<FlowTurn> TakeAsync(ref Queue<TaskCompletionSource<FlowTurn>>? waiting)
+    {
+        if (threads == int.MaxValue)
+        {
+            return default;
+        }
+
+        lock (_lock)
+        {
+            if (_taken < threads)
+            {
+                _taken++;
+                return new(new FlowTurn(this));
+            }
+
+            var next = new TaskCompletionSource<FlowTurn>(TaskCreationOptions.RunContinuationsAsynchronously);
+            (waiting ??= new()).Enqueue(next);
+            return new(next.Task);
+        }
     }
 }

@@ -16,6 +16,28 @@ public sealed class FlowTurnsTests
     }
 
     [Test]
+    public async Task Requests_BehindManyWatches_AlternateWithTheirEvents()
+    {
+        var turns = new FlowTurns(1);
+        FlowTurn running = await turns.TakeAsync();
+        List<(char Kind, Task<FlowTurn> Turn)> waiting =
+        [
+            .. Enumerable.Range(0, 5).Select(_ => ('e', turns.TakeForEventsAsync().AsTask())),
+            .. Enumerable.Range(0, 3).Select(_ => ('r', turns.TakeAsync().AsTask())),
+        ];
+        string order = "";
+        while (waiting.Count > 0)
+        {
+            running.Dispose();
+            (char kind, Task<FlowTurn> turn) = waiting.Single(static step => step.Turn.IsCompleted);
+            waiting.Remove((kind, turn));
+            (order, running) = (order + kind, await turn);
+        }
+
+        Assert.That(order, Is.EqualTo("rerereee"));
+    }
+
+    [Test]
     public async Task Caller_ThatResumes_HasTheTurnUntilItWaitsAgain()
     {
         var turns = new FlowTurns(1);
