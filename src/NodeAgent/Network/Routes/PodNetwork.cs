@@ -173,12 +173,17 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     {
         lock (_lock)
         {
+            if (_written is null)
+            {
+                return false;
+            }
+
             try
             {
                 _options.OnNode(FollowNodes);
                 return _written is not null;
             }
-            catch (IOException)
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
                 // The full sync reports it.
                 return false;
