@@ -117,10 +117,11 @@ run_suite() {
     { time wait $!; } 2>"$logs/$name.time"
 }
 
-# $1: a project.
+# $1: a project. Suites that compute leave the processors to the program's build, and later fill the pauses of the
+# suites that had to wait for it.
 can_start() {
     [ "${suites_now[$(lane "$1")]}" -lt "${suites_max[$(lane "$1")]}" ] || return 1
-    ! { $is_program_pending && needs_program "$1"; }
+    ! $is_program_pending || { [ "$(lane "$1")" = waits ] && ! needs_program "$1"; }
 }
 
 # Starts the waiting suites that have room and all that they need.
