@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Network.Routes;
 
@@ -19,11 +20,13 @@ internal sealed class RoutePlan
     /// <summary>The ranges that have a route.</summary>
     private readonly SortedSet<IPNetwork> _taken;
 
-    /// <summary>Of the other nodes. Nodes behind a NAT may share one, so they are counted too.</summary>
+    /// <summary>The addresses of the other nodes, sorted so that those in a range can be found.</summary>
     private readonly SortedSet<IPNetwork> _addresses = new(PodRanges.ByAddress);
 
-    private readonly Dictionary<IPAddress, int> _nodesByAddress = [];
-    private readonly Dictionary<IPFamily, int> _peersByTunnel = [];
+    /// <summary>Nodes behind a NAT may share an address.</summary>
+    private readonly SetMap<IPAddress, string> _nodesByAddress = new();
+
+    private readonly SetMap<IPFamily, TunnelPeer> _peersByTunnel = new();
 
     private RoutePlan(RoutedNode own, IReadOnlyList<MachineAddress> machine, PodNetworkMode mode)
     {
@@ -83,7 +86,7 @@ internal sealed class RoutePlan
             mode);
         plan.AddOwnRanges();
         RoutedNode[] others = Array.FindAll(all, node => node.Name != nodeName);
-        Array.ForEach(others, node => plan.CountAddresses(node, 1));
+        Array.ForEach(others, plan.AddAddresses);
         Array.ForEach(others, node => plan.Add(node));
         return plan;
     }
@@ -101,22 +104,9 @@ internal sealed class RoutePlan
 
         HashSet<IPFamily> tunnels = [.. _peersByTunnel.Keys];
         NodeRoutes before = Remove(name);
-        CountAddresses(node, 1);
+        AddAddresses(node);
         NodeRoutes after = node is null ? new() : Add(node);
         return _problems.Count == 0 && tunnels.SetEquals(_peersByTunnel.Keys) ? (before, after) : null;
-    }
-
-    /// <summary>Returns the new count. A key is dropped at zero.</summary>
-    private static int Count<T>(Dictionary<T, int> counts, T key, int change)
-        where T : notnull
-    {
-        int count = counts[key] = counts.GetValueOrDefault(key) + change;
-        if (count == 0)
-        {
-            counts.Remove(key);
-        }
-
-        return count;
     }
 
     private void AddOwnRanges()
@@ -132,13 +122,12 @@ internal sealed class RoutePlan
         OwnRanges = _problems.Count == 0 ? _own.Ranges : [];
     }
 
-    private void CountAddresses(RoutedNode? node, int change)
+    private void AddAddresses(RoutedNode? node)
     {
         foreach (IPAddress address in node?.Addresses ?? [])
         {
-            _ = Count(_nodesByAddress, address, change) > 0
-                ? _addresses.Add(PodRanges.Only(address))
-                : _addresses.Remove(PodRanges.Only(address));
+            _nodesByAddress.Add(address, node!.Name);
+            _addresses.Add(PodRanges.Only(address));
         }
     }
 
@@ -163,7 +152,7 @@ internal sealed class RoutePlan
             }
         }
 
-        part.Peers.ForEach(peer => Count(_peersByTunnel, peer.Node.Family, 1));
+        part.Peers.ForEach(peer => _peersByTunnel.Add(peer.Node.Family, peer));
         return part;
     }
 
@@ -174,9 +163,17 @@ internal sealed class RoutePlan
             return new();
         }
 
-        CountAddresses(other.Node, -1);
+        foreach (IPAddress address in other.Node.Addresses)
+        {
+            _nodesByAddress.Remove(address, name);
+            if (_nodesByAddress[address].Count == 0)
+            {
+                _addresses.Remove(PodRanges.Only(address));
+            }
+        }
+
         other.Part.Routes.ForEach(route => _taken.Remove(route.Destination));
-        other.Part.Peers.ForEach(peer => Count(_peersByTunnel, peer.Node.Family, -1));
+        other.Part.Peers.ForEach(peer => _peersByTunnel.Remove(peer.Node.Family, peer));
         return other.Part;
     }
 

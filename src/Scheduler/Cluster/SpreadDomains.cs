@@ -1,10 +1,12 @@
+using Keelson.Objects.Selection;
+
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>The domains over which a rule spreads pods. The next pod reads only the nodes that changed since.</summary>
 internal sealed class SpreadDomains(Topology topology, SpreadNodes counted)
 {
     private readonly Dictionary<int, int> _domainOf = [];
-    private readonly Dictionary<int, int> _sizes = [];
+    private readonly SetMap<int, int> _nodesOf = new();
     private long _version;
 
     public bool IsOf(Topology domains, SpreadNodes nodes) => topology == domains && counted.AreSame(nodes);
@@ -13,18 +15,19 @@ internal sealed class SpreadDomains(Topology topology, SpreadNodes counted)
     {
         foreach (int node in ruleChanges.After(_version))
         {
-            if (_domainOf.Remove(node, out int before) && --_sizes[before] == 0)
+            if (_domainOf.Remove(node, out int before))
             {
-                _sizes.Remove(before);
+                _nodesOf.Remove(before, node);
             }
 
             if (topology.DomainOf[node] is not Topology.None and int domain && counted.Include(node))
             {
-                (_domainOf[node], _sizes[domain]) = (domain, _sizes.GetValueOrDefault(domain) + 1);
+                _domainOf[node] = domain;
+                _nodesOf.Add(domain, node);
             }
         }
 
         _version = ruleChanges.Version;
-        return _sizes.Count;
+        return _nodesOf.Keys.Count;
     }
 }

@@ -31,7 +31,10 @@ internal sealed class DomainCounts(ClusterState cluster, PodTally tally, Topolog
             return 0;
         }
 
-        int domains = counted is null ? topology.Count : cluster.CountDomains(topology, counted);
+        // If every domain has pods that count, no node has to be read.
+        int domains = counted is null || (!topology.IsPerNode && _counts.Count == topology.Count)
+            ? topology.Count
+            : cluster.CountDomains(topology, counted);
         if (domains < Math.Max(1, domainsMin) || _counts.Count < domains)
         {
             return 0;
