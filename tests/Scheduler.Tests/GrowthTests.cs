@@ -43,6 +43,16 @@ public sealed class GrowthTests
         Assert.That(filter.Visited.Take(Small).DistinctBy(static node => node / 100).Count(), Is.EqualTo(50));
     }
 
+    [TestCase("'nodeSelector':{'kubernetes.io/hostname':'n7'}")]
+    [TestCase("'affinity':{'nodeAffinity':{'preferredDuringSchedulingIgnoredDuringExecution':[{'weight':1,'preference':"
+        + "{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In','values':['n7']}]}}]}}")]
+    public void OneWantedNode_AmongMany_IsAlwaysFound(string spec)
+    {
+        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+        NodesOf(4 * Small).ForEach(scheduler.PutNode);
+        Assert.That(Enumerable.Range(0, 5).Select(_ => Place(scheduler, Samples.Pod("", spec))), Is.All.EqualTo("n7"));
+    }
+
     [TestCase("", typeof(Decision.Wait))]
     [TestCase("'priority':5", typeof(Decision.Preempt))]
     [TestCase("'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[{"

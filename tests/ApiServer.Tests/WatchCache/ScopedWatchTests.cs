@@ -114,7 +114,8 @@ public sealed class ScopedWatchTests
         await cache.Backfill.ReachBack(at[1], default)!.WaitAsync(TestTimeout);
 
         Revision first = cache.Log.CompleteAfter;
-        Assert.That(first, fits ? Is.AtMost(at[1]) : Is.InRange(at[2], at[21]));
+        var twiceAsFar = new Revision(at[1].Value - (at[25].Value - at[1].Value));
+        Assert.That(first, fits ? Is.EqualTo(twiceAsFar) : Is.InRange(at[2], at[21]));
         Assert.That(cache.Log.HasDropped, Is.EqualTo(!fits));
         List<StoreEvent> seen = [];
         for (Revision position = first; position < at[25];)
