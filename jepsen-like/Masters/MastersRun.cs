@@ -13,7 +13,7 @@ namespace Keelson.Chaos.Masters;
 /// </summary>
 internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
 {
-    /// <summary>Small enough to be filled within seconds.</summary>
+    /// <summary>Small enough to be filled within a minute.</summary>
     public const long QuotaBytes = 100_000_000;
 
     /// <summary>A round has overlapping faults for this long, and then each outage once.</summary>
