@@ -11,6 +11,7 @@ internal sealed class RecoveryCheck(
     Testbed testbed, RunClock clock, Func<CancellationToken, Task<string[]>> findUnsettled)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly List<TimeSpan> _times = [];
@@ -22,14 +23,23 @@ internal sealed class RecoveryCheck(
     public async Task RunAsync()
     {
         TimeSpan began = clock.Now;
+        (TimeSpan looked, TimeSpan logged) = (began, began);
         while (await FindProblemAsync() is { } problem)
         {
-            if (clock.Now - began > Limit)
+            // On a busy machine a look takes seconds, and what it found may be from its beginning.
+            if (looked - began > Limit)
             {
                 throw new TimeoutException($"{Limit.TotalSeconds} s after the fault: {problem}");
             }
 
+            if (clock.Now - logged > LogInterval)
+            {
+                logged = clock.Now;
+                clock.Log($"not healthy yet: {problem}");
+            }
+
             await Task.Delay(PollInterval);
+            looked = clock.Now;
         }
 
         _times.Add(clock.Now - began);
@@ -43,11 +53,12 @@ internal sealed class RecoveryCheck(
         return await master.ServesAsync(cancellation);
     }
 
-    private static string? FindInStatus(TestMachine machine)
+    private static async Task<string?> FindInStatusAsync(TestMachine machine)
     {
         try
         {
-            machine.Run("status", "--timeout=5s");
+            await Task.Factory.StartNew(
+                () => machine.Run("status"), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             return null;
         }
         catch (InvalidOperationException exception)
@@ -74,8 +85,7 @@ internal sealed class RecoveryCheck(
         ];
         return problems.Length > 0
             ? string.Join("; ", problems)
-            : await Task.Run(
-                () => testbed.Machines.Select(FindInStatus).FirstOrDefault(static item => item is not null));
+            : (await Task.WhenAll(testbed.Machines.Select(FindInStatusAsync))).OfType<string>().FirstOrDefault();
     }
 
     private async Task<string[]> FindOldAddressesAsync(CancellationToken cancellation) =>

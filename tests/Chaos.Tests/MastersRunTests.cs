@@ -26,6 +26,8 @@ internal sealed class MastersRunTests
         string[] words =
         [
             "masters", "--nodes=0", $"--seconds={Short.Duration.Seconds}", $"--seed={Short.Seed}", $"--folder={folder}",
+            // One for each master: other suites run beside this one, and the default number alone takes two cores.
+            "--clients=3",
             $"--program={string.Join(' ', ChaosRunTests.Program.SkipLast(1))}",
         ];
         List<string> lines = [];
