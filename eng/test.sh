@@ -213,11 +213,17 @@ write_solution_filter() {
     printf '{"solution":{"path":"../../Store.sln","projects":[%s]}}\n' "${list%,}"
 }
 
-# Readers, and CI excerpts, see only the end of a long run.
+# Readers, and CI excerpts, see only the end of a long run. A message that is a log has the reason in its last lines.
 repeat_failures() {
     say "failed tests (full logs in $logs)"
-    failures_in "$logs"/*.log | awk '/^  Failed / { left = 6 } /^  Stack Trace:/ { left = 0 }
-        (NF && !/^  Error Message:/ && left-- > 0) || /^  (Expected|But was)/' | cut -c 1-400 | head -n 20 || true
+    failures_in "$logs"/*.log | awk '
+        function show(line) {
+            for (line = 1; line <= count; line++) if (line <= 3 || line > count - 8) print lines[line]
+            count = reading = 0
+        }
+        /^  (Failed |Stack Trace:)/ { show(); reading = /^  Failed / }
+        reading && NF && !/^  Error Message:/ { lines[++count] = $0 }
+        END { show() }' | cut -c 1-400 | head -n 24 || true
 }
 
 projects=()
