@@ -1,3 +1,5 @@
+using System.Runtime;
+
 namespace Keelson.Cli;
 
 /// <summary>
@@ -24,6 +26,13 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>Compacting a larger heap would cause too long a pause.</summary>
     private const long MovedBytesMax = 1 << 30;
 
+    /// <summary>
+    /// The runtime stops all threads to compact a fragmented heap, which takes seconds for each gigabyte and makes
+    /// requests and elections time out. Above this size it may do so only if memory is short (dotnet/runtime, gc.cpp:
+    /// generation_to_condemn).
+    /// </summary>
+    private const long LowLatencyBytesMin = 256 << 20;
+
     /// <summary>Array pools release unused arrays only after several collections.</summary>
     private const int Collections = 4;
 
@@ -48,6 +57,9 @@ internal sealed class HeapTrimmer : IDisposable
 
     private void Check()
     {
+        GCSettings.LatencyMode = GC.GetTotalMemory(forceFullCollection: false) > LowLatencyBytesMin
+            ? GCLatencyMode.SustainedLowLatency
+            : GCLatencyMode.Interactive;
         long allocated = GC.GetTotalAllocatedBytes();
         TimeSpan computed = Environment.CpuUsage.TotalTime;
         bool isBusy = allocated - _allocated > BusyBytes || computed - _computed > BusyTime;
