@@ -73,9 +73,7 @@ public static class ObjectProtobuf
         output.Text(ContentTypeField, "");
     }
 
-    /// <summary>
-    /// Converts an object from JSON to its message, without creating it.
-    /// </summary>
+    /// <summary>Converts an object from JSON to its message, without creating it.</summary>
     /// <param name="output">Receives the message's fields.</param>
     /// <param name="kind">The object's kind.</param>
     /// <param name="json">As <see cref="ObjectJson.Write"/> writes it, or known to decode.</param>

@@ -42,7 +42,7 @@ internal static partial class ConditionRules
 
         if (condition.LastTransitionTime is null)
         {
-            errors.Required(field.Child("lastTransitionTime"), "must be set");
+            errors.Required(field.Child("lastTransitionTime"));
         }
 
         CheckReason(condition.Reason, field.Child("reason"), errors);
@@ -53,7 +53,7 @@ internal static partial class ConditionRules
     {
         if (reason.Length == 0)
         {
-            errors.Required(field, "must be set");
+            errors.Required(field);
         }
         else if (!Reason().IsMatch(reason))
         {

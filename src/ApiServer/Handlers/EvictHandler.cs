@@ -30,8 +30,21 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
         }
 
         DeleteOptions options = ((Eviction)body.Value).DeleteOptions ?? new DeleteOptions();
-        StatusError? error = RequestOptions.Check(options)
+        StatusError? error = RefuseUnsafe(options, call.Info.Name) ?? RequestOptions.Check(options)
             ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });
         return error is null ? StatusResponses.Created : error;
+    }
+
+    private static StatusError? RefuseUnsafe(DeleteOptions options, string name)
+    {
+        var cause = new StatusCause
+        {
+            Reason = "FieldValueInvalid",
+            Message = "Invalid value: true: can not be set for pod eviction, try after removing the option",
+            Field = "deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential",
+        };
+        return options.IgnoreStoreReadErrorWithClusterBreakingPotential == true
+            ? StatusErrors.Invalid(Eviction.Definition, name, [cause])
+            : null;
     }
 }

@@ -122,18 +122,17 @@ internal static class ObjectBody
     {
         const int ShownMax = 1024;
         const int SummaryMax = 30;
-        if (kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Length > 0))
+        if (kind.Custom is null || type.Kind == kind.Name)
         {
             return null;
         }
 
-        if (type.Kind.Length == 0 || type.ApiVersion.Length == 0)
+        if (type.Kind.Length == 0)
         {
             string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
             return StatusErrors.BadRequest(
-                $"the object provided is unrecognized (must be of type {kind.Name}): Object "
-                + $"'{(type.Kind.Length == 0 ? "Kind" : "apiVersion")}' is missing in '{text}' "
-                + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
+                $"the object provided is unrecognized (must be of type {kind.Name}): Object 'Kind' is missing in "
+                + $"'{text}' ({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
         }
 
         KindDescription named = PartialObjectMetadata.Describe(
@@ -147,9 +146,9 @@ internal static class ObjectBody
         return StatusErrors.Invalid(named, ((KubernetesObject)ObjectJson.Read(named, body)).Metadata.Name, [cause]);
     }
 
-    /// <summary>apiVersion and kind may be missing, but must not differ from the path.</summary>
+    /// <summary>apiVersion and kind of a built-in kind may be missing, but must not differ from the path.</summary>
     private static StatusError? Mismatch(KindDescription kind, TypeMeta type) =>
-        type.ApiVersion.Length > 0 && type.ApiVersion != kind.ApiVersion
+        (type.ApiVersion.Length > 0 || kind.Custom is not null) && type.ApiVersion != kind.ApiVersion
             ? StatusErrors.BadRequest(
                 $"the API version in the data ({type.ApiVersion}) does not match the expected API version "
                 + $"({kind.ApiVersion})")

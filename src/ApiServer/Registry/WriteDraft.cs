@@ -72,9 +72,10 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
     private KubernetesObject FromStored(KubernetesObject before)
     {
         KubernetesObject shown = request.View?.FromStored(before) ?? before;
-        if (request.View is ScaleView)
+        if (shown is Objects.AutoscalingV1.Scale scale)
         {
-            shown.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
+            scale.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
+            scale.Spec.Replicas = ScaleView.Validate(before) is null ? scale.Spec.Replicas : ScaleView.NoReplicas;
         }
 
         return shown;

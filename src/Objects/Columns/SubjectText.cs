@@ -14,5 +14,5 @@ internal static class SubjectText
     private static string Names(List<Subject>? subjects, string kind) => string.Join(
         ", ",
         (subjects ?? []).Where(subject => subject.Kind == kind).Select(static subject =>
-            subject.Namespace.Length > 0 ? CellText.Path(subject.Namespace, subject.Name) : subject.Name));
+            subject.Kind == "ServiceAccount" ? $"{subject.Namespace}/{subject.Name}" : subject.Name));
 }

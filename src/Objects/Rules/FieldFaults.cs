@@ -83,7 +83,12 @@ public sealed class FieldFaults
         Add("FieldValueNotFound", field, "Not found", value, detail);
 
     public void TooLong(FieldPath field, int bytesMax) =>
-        Add("FieldValueTooLong", field, "Too long", FieldValue.Omitted, $"may not be more than {bytesMax} bytes");
+        Add(
+            "FieldValueTooLong",
+            field,
+            "Too long",
+            FieldValue.Omitted,
+            $"may not be more than {bytesMax} {(bytesMax == 1 ? "byte" : "bytes")}");
 
     public void TooMany(FieldPath field, int count, int countMax) =>
         Add(

@@ -93,7 +93,7 @@ internal static class MetricRules
     {
         CheckIdentifier(source.Metric, field.Child("metric"), errors);
         CheckTarget(source.Target, field.Child("target"), errors);
-        if (source.Target.AverageValue is not { } value || value <= default(Quantity))
+        if (source.Target.AverageValue is null)
         {
             errors.Required(
                 field.Child("target").Child("averageValue"), "must specify a positive target averageValue");

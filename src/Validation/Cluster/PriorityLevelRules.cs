@@ -15,7 +15,7 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
         PriorityLevelConfigurationSpec spec = value.Spec;
         if (value.Metadata.Name == "exempt" != (spec.Type == "Exempt"))
         {
-            errors.Invalid(Spec.Child("type"), spec.Type, "type must be 'Exempt' if and only if name is 'exempt'");
+            errors.Invalid(Spec.Child("type"), spec.Type, "must be 'Exempt' if and only if `name` is 'exempt'");
         }
 
         if (spec is { Type: "Exempt", Limited: not null })

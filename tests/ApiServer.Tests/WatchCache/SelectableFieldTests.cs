@@ -60,7 +60,7 @@ public sealed class SelectableFieldTests
         Assert.That(
             Matches(stored, "regarding.kind=Pod,regarding.namespace=n,regarding.name=p,regarding.uid=u,"
                 + "regarding.apiVersion=v1,regarding.resourceVersion=5,regarding.fieldPath=spec,"
-                + "reason=Late,type=Warning,source=old,reportingController=new"),
+                + "reason=Late,type=Warning,reportingController=new"),
             Is.True);
     }
 

@@ -44,7 +44,7 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
                 yield return step.With("continue", _token);
             }
 
-            if (step.Method == "DELETE" || step.Resource.EndsWith("/eviction", StringComparison.Ordinal)
+            if (step.Method == "DELETE" || step.Resource.Split('/')[^1] is "eviction" or "scale"
                 || (_code == 200 && _current.At("metadata.deletionTimestamp") is not null))
             {
                 yield return new Step("GET", ObjectPath);

@@ -14,9 +14,18 @@ internal static partial class AcceptedDifferences
     public static bool IsDefect(Step step, JsonNode expected, JsonNode actual) => (int)expected["code"]! switch
     {
         // It calls a bad request an internal error, or fails on what it has stored itself.
-        500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message")),
+        500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
+            || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
+                && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
         // It forgets all managers of an object when a list's element lacks its key.
         < 300 when actual.At("body.metadata.managedFields").Text().Contains("\"k:{}\"") => true,
+        < 300 when step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)
+            && expected.At("body.metadata.managedFields") is null
+            && actual.At("body.metadata.managedFields") is not null => true,
+        200 when StoresUnchanged(step, expected, actual) || SplitsManager(expected) => true,
+        // Without an apiVersion, it decodes a patch's result as an internal type, which knows none of the fields.
+        400 or 422 when step.Method == "PATCH" && !step.IsCustom && step.Body.Text().Contains("apiVersion")
+            && NothingDecoded().IsMatch(expected.TextAt("body.message")) => true,
         _ => step is { IsCustom: true, ContentType: Step.Apply } && LosesEmptied(step, expected, actual),
     };
 
@@ -32,11 +41,9 @@ internal static partial class AcceptedDifferences
                 node[node.ContainsKey("rows") ? "rows" : "items"] ??= new JsonArray();
             }
 
-            // Kubernetes adds this annotation to whole objects only.
-            if (node.TextAt("kind") == "PartialObjectMetadata" && node.At("metadata.annotations") is JsonObject all
-                && all.Remove("deprecated.daemonset.template.generation") && all.Count == 0)
+            if (node.TextAt("kind") == "PartialObjectMetadata" && node.At("metadata.annotations") is JsonObject all)
             {
-                all.Detach();
+                RemoveConverted(all);
             }
 
             // Kubernetes gives these rows a cell without a column.
@@ -44,6 +51,17 @@ internal static partial class AcceptedDifferences
             {
                 cells.RemoveAt(2);
             }
+        }
+
+        if (step.IsDryRun)
+        {
+            RemoveEchoes(step, response);
+        }
+
+        // Here, admin access is checked only in a claim that is otherwise valid.
+        if (response.At("body.details.causes") is JsonArray { Count: > 1 } causes)
+        {
+            causes.RemoveAll(static cause => cause.TextAt("message").Contains("admin access to devices requires"));
         }
 
         // It warns about the template that an update replaces.
@@ -54,7 +72,60 @@ internal static partial class AcceptedDifferences
     }
 
     /// <summary>Where Kubernetes shows its Go types and storage keys, Keelson speaks of what the client sent.</summary>
-    public static string WithoutInternals(string error) => Internals().Replace(error, "");
+    public static string WithoutInternals(string error) =>
+        MapKeys().Replace(Internals().Replace(error, ""), ".$1");
+
+    /// <summary>Kubernetes adds the annotations of a conversion to whole objects only.</summary>
+    private static void RemoveConverted(JsonObject annotations)
+    {
+        annotations.Children().Where(static value => ConvertedNames().IsMatch(value.GetPropertyName())).ToList()
+            .ForEach(JsonTrees.Detach);
+        if (annotations.Count == 0)
+        {
+            annotations.Detach();
+        }
+    }
+
+    /// <summary>In a dry run, it sends back what its storage would drop.</summary>
+    private static void RemoveEchoes(Step step, JsonNode response)
+    {
+        response.At("body.metadata.selfLink").Detach();
+        if (step.Method != "GET" && (int)response["code"]! == 201)
+        {
+            response.At("body.metadata.resourceVersion").Detach();
+        }
+    }
+
+    /// <summary>
+    /// It stores an update that changes nothing if it has not stored the defaults yet, and counts it as a generation if
+    /// an empty list or a null is dropped.
+    /// </summary>
+    private static bool StoresUnchanged(Step step, JsonNode expected, JsonNode actual)
+    {
+        bool hasEmpty = step.Body.Text().Contains("[]") || step.Body.Text().Contains(":null");
+        string[] counters = hasEmpty ? ["resourceVersion", "generation"] : ["resourceVersion"];
+        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
+        Remove(step, expected);
+        Remove(step, actual);
+        bool isRaised = false;
+        foreach (string path in counters.Select(static name => $"body.metadata.{name}"))
+        {
+            if (long.TryParse(expected.TextAt(path), out long theirs)
+                && long.TryParse(actual.TextAt(path), out long own) && theirs > own)
+            {
+                isRaised = true;
+                expected.At(path).Detach();
+                actual.At(path).Detach();
+            }
+        }
+
+        return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
+    }
+
+    /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
+    private static bool SplitsManager(JsonNode expected) => expected.At("body.metadata.managedFields").Children()
+        .GroupBy(static each => $"{each["manager"]} {each["operation"]} {each["apiVersion"]} {each["subresource"]}")
+        .Any(static entries => entries.Count() > 1);
 
     /// <summary>Server-side apply turns an object or a list into null when it takes the last field out.</summary>
     private static bool LosesEmptied(Step step, JsonNode expected, JsonNode actual)
@@ -70,12 +141,25 @@ internal static partial class AcceptedDifferences
             .Any(node => node.Text() is "{}" or "[]" && !kept.Contains(node.Pointer()));
     }
 
+    [GeneratedRegex(@"^(deprecated\.daemonset\.template\.generation|autoscaling\.alpha\.kubernetes\.io/.*)$")]
+    private static partial Regex ConvertedNames();
+
+    /// <summary>Only in the metadata of an embedded object does Kubernetes put a map's key in brackets.</summary>
+    [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]\d][^\]]*)\](?=[^"]*metadata\.)""")]
+    private static partial Regex MapKeys();
+
+    [GeneratedRegex("was undeterminable|unknown field \"metadata\"")]
+    private static partial Regex NothingDecoded();
+
     [GeneratedRegex("^failed to create (manager for existing fields|typed live object)|panic")]
     private static partial Regex Failures();
 
     [GeneratedRegex(
         """
         (?<=value:\ )(\[?\{.*\}\]?|"\{.*\}"|"map\[.*\]"|\[\]|null)(?=:\ |\ \(Field)  # a structure
+        | (?<=distinguisherMethod\.type:\ Unsupported\ value:\ )"[^"]*"
+        # A dry run has an allocator of its own, with other words.
+        | (?<=failed\ to\ allocate\ IP\ \S+\ the\ provided\ ).*(?=\ \(Field)
         | \n.*(?=\ \(Field)                                                         # the diff of two
         | StorageError:.*AdditionalErrorMsg:\x20
         # Why a body, a patch, a selector or a URL cannot be read.

@@ -7,8 +7,8 @@ using Keelson.Compare.Cases;
 namespace Keelson.Compare.Running;
 
 /// <summary>
-/// Replaces what a server takes from its clock, its revision or chance. Values are numbered as they first appear, so
-/// it still shows whether one has changed, and requests can name them.
+/// Replaces what a server takes from its clock, its revision or chance. Values are numbered as they first appear, so it
+/// still shows whether one has changed, and requests can name them.
 /// </summary>
 internal sealed partial class Aliases
 {

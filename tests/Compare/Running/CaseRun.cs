@@ -107,7 +107,8 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
             JsonNode left = await server.SendAsync(delete);
             if (left.At("body.metadata.finalizers") is not null)
             {
-                var patch = JsonNode.Parse("""{"metadata":{"finalizers":null}}""");
+                // A write of the status can store a generateName that every later update is refused for.
+                var patch = JsonNode.Parse("""{"metadata":{"finalizers":null,"generateName":null}}""");
                 left = await server.SendAsync(new Step("PATCH", path, patch) { ContentType = Step.MergePatch });
             }
 

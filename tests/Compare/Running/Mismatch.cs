@@ -55,7 +55,8 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
         JsonNode? warnings = response["warnings"];
         warnings.Detach();
         return [.. warnings.Children()
-            .Select(static text => text.ToString()["299 - \"".Length..^1].Replace("\\\"", "\""))];
+            .Select(static text => text.ToString()["299 - \"".Length..^1].Replace("\\\"", "\""))
+            .Select(AcceptedDifferences.WithoutInternals)];
     }
 
     /// <summary>The causes of a failure, and the part of its message that does not repeat them.</summary>

@@ -62,7 +62,11 @@ internal sealed class DefinitionStatusWriter(
                     Plan(definition, ApiApproval.Of(definition), StructuralRules.ViolationsOf(definition.Spec));
                 return definition;
             },
-            services.Write(CustomResourceDefinition.Definition, name, stop) with { Subresource = "status" });
+            services.Write(CustomResourceDefinition.Definition, name, stop) with
+            {
+                Subresource = "status",
+                Manager = "kube-apiserver",
+            });
         if (written is { IsOK: false, Error.Reason: not "NotFound" })
         {
             services.Logger.DefinitionNotWritten(name, written.Error.Message);

@@ -33,7 +33,7 @@ internal static class ResetFields
 
     public static FieldFilter Of(KindDescription kind, string subresource) =>
         kind.Custom is null && Special.TryGetValue((kind.Name, subresource), out FieldFilter? special) ? special
-        : subresource == "status" ? kind.Custom is null ? NoSpec : NoSpecOrMetadata
+        : subresource == "status" ? NoSpec
         : kind.Subresources.Contains("status") ? NoStatus
         : All;
 }

@@ -16,6 +16,12 @@ namespace Keelson.ApiServer.Registry.Resources;
 /// </summary>
 internal sealed class ScaleView() : ObjectView(Scale.Definition)
 {
+    /// <summary>
+    /// What a write finds where a custom object has no number of replicas, so that it shows whether one was set
+    /// (apiextensions-apiserver, pkg/registry/customresource/etcd.go).
+    /// </summary>
+    public const int NoReplicas = int.MinValue;
+
     public static readonly ScaleView Instance = new();
 
     /// <summary>Null unless the object is a custom one that does not say how many replicas it wants.</summary>
@@ -64,6 +70,11 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)served).Spec.Replicas;
+        if (replicas == NoReplicas && before.Kind.Custom?.Scale is { } paths)
+        {
+            return StatusErrors.BadRequest($"the spec replicas field \"{paths.SpecReplicasPath}\" cannot be empty");
+        }
+
         if (before is not CustomObject && served.Metadata.Name == before.Metadata.Name
             && StatusErrors.InvalidIfAny(served, KindRules.Check(served, null, Names.FaultsOfSubdomain)) is { } invalid)
         {

@@ -58,6 +58,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
+        && IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before)
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
         && (spec.IpFamilies is not { Count: > 0 } || ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies))

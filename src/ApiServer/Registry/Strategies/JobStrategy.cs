@@ -31,6 +31,13 @@ internal sealed class JobStrategy : StatusStrategy<Job>
         }
     }
 
+    public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
+    {
+        KubernetesObject after = base.PrepareStatus(value, before);
+        Complete(after);
+        return after;
+    }
+
     /// <summary>Labels on the template also go on the job, so that one selector finds both.</summary>
     public override void Complete(KubernetesObject value)
     {

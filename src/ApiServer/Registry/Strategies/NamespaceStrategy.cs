@@ -67,7 +67,11 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
 
         ns.Metadata.DeletionTimestamp = now;
         ns.Status.Phase = NamespaceLifecycle.Terminating;
-        DependentFinalizers.Apply(ns.Metadata, options, Dependents);
+        // Only for a namespace does this older option mean a deletion in the foreground.
+        DependentFinalizers.Apply(
+            ns.Metadata,
+            options.OrphanDependents == false ? new() { PropagationPolicy = "Foreground" } : options,
+            Dependents);
         return true;
     }
 
