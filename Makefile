@@ -3,7 +3,7 @@
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-sets bench-masters bench-definitions bench-scale profile
+.PHONY: bench-sets bench-masters bench-definitions bench-scale bench-start profile
 
 ##@ Build and run
 
@@ -138,6 +138,10 @@ bench-scale: ## Measure a whole control plane under many nodes and pods
 profile: ## Profile the native executable under that load (needs perf)
 ## NODES=1000 PHASE=start, and the variables of bench-scale
 	@eng/profile.sh
+
+bench-start: ## Measure how soon a test control plane serves
+## ROUNDS=5 KUBERNETES=folder SERVER=path
+	@eng/bench-start.sh "$(or $(ROUNDS),5)" $(KUBERNETES)
 
 bench-scheduler: ## Measure scheduling throughput
 ## NODES=5000 CASE=name
