@@ -8,7 +8,7 @@ namespace Keelson.NodeAgent;
 /// <summary>Describes the machine that the agent runs on.</summary>
 public static class MachineDescription
 {
-    private const int PodsMax = 110;
+    public const int DefaultPodsMax = 110;
 
     /// <summary>Memory reserved for the machine: the eviction threshold (pkg/kubelet/eviction defaults).</summary>
     private static readonly Quantity ReservedMemory = Quantity.Parse("100Mi");
@@ -21,7 +21,7 @@ public static class MachineDescription
             ["cpu"] = Quantity.Of(Environment.ProcessorCount),
             ["memory"] = Quantity.Of(MachineUsage.ReadMemory()["MemTotal"], QuantityFormat.BinarySI),
             ["ephemeral-storage"] = Quantity.Of(new DriveInfo("/").TotalSize, QuantityFormat.BinarySI),
-            ["pods"] = Quantity.Of(PodsMax),
+            ["pods"] = Quantity.Of(DefaultPodsMax),
         },
         Reserved = new Dictionary<string, Quantity>
         {

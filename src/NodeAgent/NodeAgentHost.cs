@@ -46,6 +46,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _options = options;
         var source = new EventSource { Component = "kubelet", Host = options.NodeName };
         _events = new EventRecorder(options.Client, source, options.Time, options.Logger);
+        var logins = new ProviderLogins(options.Settings.CredentialProviders, options.Time, options.Logger);
         _agent = new AgentContext
         {
             NodeName = options.NodeName,
@@ -59,7 +60,10 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Machine = options.Node.Support,
             RuntimeSupport = support,
             Cgroups = new PodCgroups(
-                options.Settings.CgroupRoot, options.Node.Support, support.UsesSystemd ? new(options.Time) : null),
+                options.Settings.CgroupRoot, options.Node.Support, support.UsesSystemd ? new(options.Time) : null)
+            {
+                PodProcessesMax = options.Settings.PodProcessesMax,
+            },
             UserNamespaces = new UserNamespaces(options.Settings),
             Logger = options.Logger,
             Events = new PodEvents(_events, options.RecordsOnlyWarnings),
@@ -69,6 +73,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Services = options.Services,
             WaitForServices = options.WaitForServices,
             IsolatePod = options.IsolatePod,
+            FindLogins = logins.FindAsync,
             RuntimeName = version.Name,
             Addresses = options.Node.Addresses,
         };
@@ -85,7 +90,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
     {
         RuntimeVersion version = await options.Runtime.VersionAsync(cancellation);
         RuntimeSupport support = await options.Runtime.ReadSupportAsync(cancellation);
-        var host = new NodeAgentHost(options with { Node = WithDiskReserve(options) }, version, support);
+        var host = new NodeAgentHost(
+            options with { Node = NodeReservations.AddTo(options.Node, options.Settings) }, version, support);
         try
         {
             await host.RegisterAsync(version, cancellation);
@@ -146,20 +152,6 @@ public sealed class NodeAgentHost : IAsyncDisposable
             new LogFiles(settings).Remove(uid);
             _agent.Cgroups.RemoveUnlessSlice(uid);
         }
-    }
-
-    /// <summary>Reserves the disk's eviction threshold, so that it is not allocatable to pods.</summary>
-    private static NodeDescription WithDiskReserve(NodeAgentOptions options)
-    {
-        Dictionary<string, Quantity> reserved = new(options.Node.Reserved);
-        foreach (EvictionThreshold threshold in EvictionThreshold.ParseAll(options.Settings.EvictionHard)
-            .Where(static threshold => threshold.Signal == EvictionThreshold.NodeDisk))
-        {
-            long capacity = options.Node.Capacity.GetValueOrDefault(EvictionPlan.Disk).Value;
-            reserved.TryAdd(EvictionPlan.Disk, threshold.Of(capacity));
-        }
-
-        return options.Node with { Reserved = reserved };
     }
 
     /// <summary>CSI drivers stay registered, for the pods that end afterwards.</summary>
@@ -225,6 +217,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(new DirectoryReports(_agent).RunAsync),
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
+            loops.RunAsync(stop => NodeReservations.EnforceAsync(description, _agent.Settings, _agent.Cgroups, stop)),
             loops.RunAsync(pods.RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }

@@ -31,6 +31,9 @@ public sealed record NodeDescription
     /// <summary>In addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Those that it has when it is first registered.</summary>
+    public IReadOnlyList<Taint> Taints { get; init; } = [];
+
     /// <summary>Versions and identity of the system. The agent adds its own and the runtime's.</summary>
     public required NodeSystemInfo System { get; init; }
 

@@ -21,6 +21,20 @@ public static class NodePreflight
         }
     }
 
+    /// <summary>Why the soft thresholds or reservations cannot be used on this machine; null if they can.</summary>
+    public static string? FindError(NodeSettings settings)
+    {
+        try
+        {
+            _ = EvictionThreshold.ParseSoft(settings.EvictionSoft, settings.EvictionSoftGrace);
+            return settings.Reserved.Count == 0 ? null : FindExcess(settings);
+        }
+        catch (FormatException exception)
+        {
+            return exception.Message;
+        }
+    }
+
     /// <summary>
     /// A running pod, if the runtime has some and this node started none of them; otherwise null. An agent removes
     /// every pod that its API server does not know, as a kubelet does, so it would destroy another node's pods.
@@ -37,5 +51,16 @@ public static class NodePreflight
             [.. sandboxes.Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Pod)];
         HashSet<string> own = [.. PodFolder.All(dataDirectory).Select(static folder => folder.Uid)];
         return running.Length == 0 || running.Any(pod => own.Contains(pod.Uid)) ? null : running[0];
+    }
+
+    private static string? FindExcess(NodeSettings settings)
+    {
+        NodeDescription machine = MachineDescription.Read([]);
+        Dictionary<string, Quantity> capacity =
+            new(machine.Capacity) { [NodeReservations.Processes] = Quantity.Of(MachineUsage.ReadProcesses().Max) };
+        return (from reserved in NodeReservations.AddTo(machine, settings).Reserved
+                where reserved.Value >= capacity[reserved.Key]
+                select $"nothing is left for pods: {reserved.Value} of this machine's {capacity[reserved.Key]} "
+                    + $"{reserved.Key} would be reserved").FirstOrDefault();
     }
 }

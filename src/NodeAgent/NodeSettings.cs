@@ -60,9 +60,31 @@ public sealed record NodeSettings
     /// <summary>
     /// Pods are evicted when one of these holds, as kubelet's --eviction-hard has them:
     /// "memory.available&lt;100Mi,nodefs.available&lt;10%". The latter is the disk with <see cref="DataDirectory"/>,
-    /// "imagefs.available" the one with the images. Empty for never.
+    /// "imagefs.available" the one with the images. There are also "nodefs.inodesFree", "imagefs.inodesFree" and
+    /// "pid.available". Empty for never.
     /// </summary>
     public string EvictionHard { get; init; } = "";
+
+    /// <summary>The same for thresholds that must hold for their <see cref="EvictionSoftGrace"/>.</summary>
+    public string EvictionSoft { get; init; } = "";
+
+    /// <summary>For each soft threshold: "memory.available=1m30s".</summary>
+    public string EvictionSoftGrace { get; init; } = "";
+
+    /// <summary>Limits the grace period of a pod that a soft threshold evicts; negative for no limit.</summary>
+    public TimeSpan EvictionPodGraceMax { get; init; }
+
+    /// <summary>What is kept for the machine's other programs: "cpu", "memory", "ephemeral-storage", "pid".</summary>
+    public IReadOnlyDictionary<string, Quantity> Reserved { get; init; } = new Dictionary<string, Quantity>();
+
+    /// <summary>How many processes and threads a pod may have; 0 for any number.</summary>
+    public long PodProcessesMax { get; init; }
+
+    /// <summary>A container that names no seccomp profile gets the runtime's default one, instead of none.</summary>
+    public bool HasDefaultSeccomp { get; init; }
+
+    /// <summary>Their logins are tried after those of a pod's secrets.</summary>
+    public IReadOnlyList<CredentialProvider> CredentialProviders { get; init; } = [];
 
     /// <summary>How often the eviction thresholds are checked.</summary>
     public TimeSpan PressureCheckPeriod { get; init; } = TimeSpan.FromSeconds(10);

@@ -37,4 +37,7 @@ internal sealed record PodInputs
 
     /// <summary>Where the node has seccomp profiles.</summary>
     public string SeccompFolder { get; init; } = "";
+
+    /// <inheritdoc cref="NodeSettings.HasDefaultSeccomp"/>
+    public bool HasDefaultSeccomp { get; init; }
 }

@@ -60,6 +60,9 @@ internal static class ResourceLimits
         ? Of(own.GetValueOrDefault("cpu"), own.GetValueOrDefault("cpu"), own.GetValueOrDefault("memory").Value)
         : null;
 
+    /// <summary>For all pods together. They may use processors that the machine's other programs leave idle.</summary>
+    public static ContainerResources OfNode(Quantity cpu, long memoryLimit) => Of(cpu, default, memoryLimit);
+
     /// <summary>Zero for none.</summary>
     public static Quantity LimitOf(PodSpec spec, Container container, string resource) =>
         container.Resources.Limits?.GetValueOrDefault(resource) is { IsZero: false } own

@@ -60,8 +60,9 @@ internal static class SecuritySettings
         {
             RunAsUser = lacksUser && image.UserName.Length == 0 ? image.UserId ?? 0 : security.RunAsUser,
             RunAsUserName = lacksUser ? image.UserName : "",
-            SeccompProfile = seccomp?.LocalhostProfile is { } file
-                ? RelativePath.Of(file).In(inputs.SeccompFolder) : security.SeccompProfile,
+            SeccompProfile = seccomp?.LocalhostProfile is { } file ? RelativePath.Of(file).In(inputs.SeccompFolder)
+                : seccomp is null && inputs.HasDefaultSeccomp ? "RuntimeDefault"
+                : security.SeccompProfile,
             AppArmor = AppArmorOf(pod, container),
         };
     }

@@ -54,6 +54,10 @@ internal sealed record AgentContext
     public Func<Pod, IReadOnlyList<string>, CancellationToken, Task> IsolatePod { get; init; } =
         static (_, _, _) => Task.CompletedTask;
 
+    /// <summary>The node's own logins for an image.</summary>
+    public Func<string, CancellationToken, Task<IReadOnlyList<RegistryLogin>>> FindLogins { get; init; } =
+        static (_, _) => Task.FromResult<IReadOnlyList<RegistryLogin>>([]);
+
     public required PodEvents Events { get; init; }
 
     public CsiDrivers Drivers { get; } = new();

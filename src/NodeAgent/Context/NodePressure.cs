@@ -12,7 +12,7 @@ internal sealed class NodePressure(TimeSpan holdMax)
     private readonly Dictionary<string, (DateTimeOffset At, TimeSpan Hold)> _seen = new(StringComparer.Ordinal);
     private IReadOnlyList<string> _conditions = [];
 
-    /// <summary>"MemoryPressure", "DiskPressure", or none.</summary>
+    /// <summary>Of "DiskPressure", "MemoryPressure" and "PIDPressure".</summary>
     public IReadOnlyList<string> Conditions => Volatile.Read(ref _conditions);
 
     /// <summary>

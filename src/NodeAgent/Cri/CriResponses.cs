@@ -58,6 +58,7 @@ internal static class CriResponses
         NumberOf(message.WritableLayer?.UsedBytes))
     {
         Id = message.Attributes.Id,
+        Inodes = NumberOf(message.WritableLayer?.InodesUsed),
         CpuTime = TimeSpan.FromTicks(NumberOf(message.Cpu?.UsageCoreNanoSeconds) / TimeSpan.NanosecondsPerTick),
         MemoryWithCaches = NumberOf(message.Memory?.UsageBytes),
         ResidentMemory = NumberOf(message.Memory?.RssBytes),

@@ -2,9 +2,7 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Cri;
 
-/// <summary>
-/// Finds out what has changed by comparing lists (kubernetes, pkg/kubelet/pleg/generic.go).
-/// </summary>
+/// <summary>Finds out what has changed by comparing lists (kubernetes, pkg/kubelet/pleg/generic.go).</summary>
 internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
 {
     /// <summary>Sandboxes rarely end by themselves, and these lists are much of what an idle node does.</summary>

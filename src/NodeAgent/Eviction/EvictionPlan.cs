@@ -1,31 +1,58 @@
 using Keelson.NodeAgent.Admission;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Eviction;
 
 /// <summary>
-/// Chooses the pod to evict when a node runs out of memory or disk, and says why (kubernetes,
-/// pkg/kubelet/eviction/helpers.go: rankMemoryPressure, rankDiskPressureFunc, evictionMessage).
+/// Chooses the pod to evict when a node runs out of memory, disk or process IDs, and says why (kubernetes,
+/// pkg/kubelet/eviction/helpers.go: rankMemoryPressure, rankDiskPressureFunc, rankPIDPressure, evictionMessage).
 /// </summary>
 internal static class EvictionPlan
 {
     public const string Memory = "memory";
     public const string Disk = "ephemeral-storage";
+    public const string Inodes = "inodes";
+    public const string Processes = "pids";
 
     private const long SmallDiskBytes = 1 << 20;
+    private const long FewInodes = 256;
     private const int SparedChecks = 3;
+
+    /// <summary>The grace period of a pod that is evicted at once (eviction_manager.go).</summary>
+    public static TimeSpan ImmediateGrace { get; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A pod that would free next to no disk space outlives a short spike, which it has not caused.</summary>
     public static bool IsSpared(string resource, long used, int checksUnderPressure) =>
-        resource == Disk && used < SmallDiskBytes && checksUnderPressure <= SparedChecks;
+        IsOnDisk(resource) && used < (resource == Disk ? SmallDiskBytes : FewInodes)
+        && checksUnderPressure <= SparedChecks;
+
+    public static bool IsOnDisk(string resource) => resource is Disk or Inodes;
+
+    /// <param name="softMax">See <see cref="NodeSettings.EvictionPodGraceMax"/>.</param>
+    public static TimeSpan GraceOf(Pod pod, EvictionThreshold threshold, TimeSpan softMax)
+    {
+        TimeSpan own = ContainerRules.GraceOf(pod);
+        TimeSpan soft = softMax < TimeSpan.Zero || own < softMax ? own : softMax;
+        return threshold.Grace is not null && soft > ImmediateGrace ? soft : ImmediateGrace;
+    }
 
     /// <summary>Whether the images may be on a disk that is low. One of another size is another disk.</summary>
-    public static bool HasImages(IEnumerable<ResourceSignal> low, IEnumerable<ResourceSignal> all) => all
-        .Where(static signal => signal.Name == EvictionThreshold.ImageDisk)
-        .All(images => low.Any(disk => disk.Capacity == images.Capacity));
+    public static bool HasImages(IEnumerable<ResourceSignal> low, IEnumerable<ResourceSignal> all)
+    {
+        ResourceSignal[] images =
+            [.. all.Where(static each => each.Name is EvictionThreshold.ImageDisk or EvictionThreshold.ImageInodes)];
+        return images.Length == 0 || low.Any(disk => Array.Exists(images, own => own.Capacity == disk.Capacity));
+    }
 
-    public static string ResourceOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
+    public static string ResourceOf(string signal) => signal switch
+    {
+        EvictionThreshold.Memory => Memory,
+        EvictionThreshold.NodeInodes or EvictionThreshold.ImageInodes => Inodes,
+        EvictionThreshold.Processes => Processes,
+        _ => Disk,
+    };
 
     /// <summary>
     /// Prefers pods that use more than they requested, then the lowest priority, then the largest excess over the
@@ -44,9 +71,11 @@ internal static class EvictionPlan
     public static string Explain(PodUsage pod, EvictionThreshold threshold, ResourceSignal signal)
     {
         string resource = ResourceOf(signal.Name);
-        IEnumerable<string> overuse = pod.Containers.Select(usage => Explain(pod.Pod, usage, resource));
+        bool isBytes = resource is Memory or Disk;
+        IEnumerable<string> overuse = isBytes ? pod.Containers.Select(usage => Explain(pod.Pod, usage, resource)) : [];
+        Quantity available = isBytes ? Text(signal.Available / 1024 * 1024) : Quantity.Of(signal.Available);
         return $"The node was low on resource: {resource}. Threshold quantity: {threshold.Of(signal.Capacity)}, "
-            + $"available: {Text(signal.Available / 1024 * 1024)}. {string.Concat(overuse)}";
+            + $"available: {available}. {string.Concat(overuse)}";
     }
 
     /// <summary>Empty for a container that takes no more than it requested.</summary>

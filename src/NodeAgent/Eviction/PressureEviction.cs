@@ -10,16 +10,19 @@ using Keelson.NodeAgent.Workers;
 namespace Keelson.NodeAgent.Eviction;
 
 /// <summary>
-/// Evicts pods, one at a time, while the node is short of memory or disk, and pods that exceed their own limits
-/// (kubernetes, pkg/kubelet/eviction/eviction_manager.go: synchronize).
+/// Evicts pods, one at a time, while the node is short of memory, disk or process IDs, and pods that exceed their own
+/// limits (kubernetes, pkg/kubelet/eviction/eviction_manager.go: synchronize).
 /// </summary>
 internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, ImageCleanup images)
 {
-    /// <summary>The grace period of evicted pods (the same file: immediateEvictionGracePeriodSeconds).</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
-
     private readonly NodeResources _resources = new(agent);
-    private readonly EvictionThreshold[] _thresholds = EvictionThreshold.ParseAll(agent.Settings.EvictionHard);
+    private readonly EvictionThreshold[] _thresholds =
+    [
+        .. EvictionThreshold.ParseAll(agent.Settings.EvictionHard),
+        .. EvictionThreshold.ParseSoft(agent.Settings.EvictionSoft, agent.Settings.EvictionSoftGrace),
+    ];
+
+    private readonly ThresholdHistory _history = new();
     private PodWorker? _evicting;
     private int _checksUnderPressure;
     private DateTimeOffset _reclaimDeadline;
@@ -61,7 +64,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             {
                 agent.Events.Warning(usage.Pod, "", "Evicted", message);
                 worker.FreeDisk();
-                worker.Terminate(new PodTermination("Evicted", message) { Grace = Grace });
+                worker.Terminate(new PodTermination("Evicted", message) { Grace = EvictionPlan.ImmediateGrace });
             }
         }
     }
@@ -71,6 +74,8 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
         agent.Pressure.Observe(
             met.Select(static entry => PressureRules.ConditionOf(entry.Signal.Name)), agent.Clock.Now);
+        _history.Observe(met.Select(static entry => entry.Threshold), agent.Clock.Now);
+        met = Array.FindAll(met, entry => _history.IsDue(entry.Threshold, agent.Clock.Now));
         _checksUnderPressure = met.Length == 0 ? 0 : _checksUnderPressure + 1;
         IReadOnlyList<PodWorker> pods = workers.List();
         if (met.Length == 0 || pods.Any(IsAwaited))
@@ -82,7 +87,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         (EvictionThreshold threshold, ResourceSignal signal) = met[0];
         string resource = EvictionPlan.ResourceOf(signal.Name);
         agent.Events.OfNode(agent.NodeName, "EvictionThresholdMet", $"Attempting to reclaim {resource}");
-        if (resource == EvictionPlan.Memory
+        if (!EvictionPlan.IsOnDisk(resource)
             || !await FreeDiskAsync(pods, met.Select(static entry => entry.Signal), cancellation))
         {
             await EvictAsync(pods, threshold, signal, cancellation);
@@ -135,20 +140,24 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     {
         string resource = EvictionPlan.ResourceOf(signal.Name);
         IEnumerable<Pod> running = pods.Where(IsEvictable).Select(static worker => worker.Pod);
-        IEnumerable<PodUsage> candidates = (await _resources.ReadPodsAsync(running, cancellation))
-            .Where(usage => !EvictionPlan.IsSpared(resource, usage.Of(resource), _checksUnderPressure));
+        IReadOnlyList<PodUsage> measured = await (resource == EvictionPlan.Processes
+            ? _resources.ReadProcessesAsync(running, cancellation)
+            : _resources.ReadPodsAsync(running, cancellation));
+        IEnumerable<PodUsage> candidates =
+            measured.Where(usage => !EvictionPlan.IsSpared(resource, usage.Of(resource), _checksUnderPressure));
         if (EvictionPlan.Choose(resource, candidates) is { } chosen)
         {
             string message = EvictionPlan.Explain(chosen, threshold, signal);
             _evicting = pods.First(worker => worker.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
-            _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout;
+            TimeSpan grace = EvictionPlan.GraceOf(chosen.Pod, threshold, agent.Settings.EvictionPodGraceMax);
+            _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout + (grace - EvictionPlan.ImmediateGrace);
             agent.Events.Warning(chosen.Pod, "", "Evicted", message);
-            if (resource == EvictionPlan.Disk)
+            if (EvictionPlan.IsOnDisk(resource))
             {
                 _evicting.FreeDisk();
             }
 
-            _evicting.Terminate(new PodTermination("Evicted", message) { Grace = Grace, Disruption = message });
+            _evicting.Terminate(new PodTermination("Evicted", message) { Grace = grace, Disruption = message });
         }
     }
 }

@@ -3,12 +3,12 @@ namespace Keelson.NodeAgent.Files;
 /// <summary>Measures a folder as <c>du -x</c> does (kubernetes, pkg/volume/util/fs/fs.go: DiskUsage).</summary>
 internal static class DiskUsage
 {
-    /// <summary>In bytes; zero if there is no such folder.</summary>
-    public static long Of(string folder)
+    /// <summary>Zero if there is no such folder.</summary>
+    public static (long Bytes, long Inodes) Of(string folder)
     {
         HashSet<ulong> linked = [];
         ulong? device = null;
-        long sum = 0;
+        (long bytes, long inodes) = (0, 0);
         bool Count(byte[] path)
         {
             if (NativeFiles.OwnStatusOf(path) is not { } file || file.Device != (device ??= file.Device))
@@ -16,7 +16,11 @@ internal static class DiskUsage
                 return false;
             }
 
-            sum += file.Links == 1 || linked.Add(file.Inode) ? file.DiskBytes : 0;
+            if (file.Links == 1 || linked.Add(file.Inode))
+            {
+                (bytes, inodes) = (bytes + file.DiskBytes, inodes + 1);
+            }
+
             return file.Type == FileType.Folder;
         }
 
@@ -29,6 +33,6 @@ internal static class DiskUsage
             // The tree has changed under the walk. The next measurement counts the rest.
         }
 
-        return sum;
+        return (bytes, inodes);
     }
 }

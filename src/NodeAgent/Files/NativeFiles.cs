@@ -62,6 +62,15 @@ internal static class NativeFiles
     public static bool IsMounted(string folder) => StatusOf(folder) is { } own
         && (own.IsMount || own.Device != StatusOf(Path.GetDirectoryName(folder)!)?.Device);
 
+    /// <summary>Of the file system that has this path.</summary>
+    public static (long Free, long All) InodesOf(string path)
+    {
+        // struct statvfs on 64-bit machines: two sizes, three counts of blocks, f_files, f_ffree and more.
+        long[] fields = new long[16];
+        Check(FileSystemStatus(ref Text(path)[0], ref fields[0]), $"statvfs {path}");
+        return (fields[6], fields[5]);
+    }
+
     public static bool AreSame(string one, string other) => StatusOf(one) is { } first && StatusOf(other) is { } second
         && (first.Device, first.Inode) == (second.Device, second.Inode);
 
@@ -301,6 +310,10 @@ internal static class NativeFiles
     [DllImport(Library, EntryPoint = "statx", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Status(int folder, ref byte path, int flags, uint mask, ref byte status);
+
+    [DllImport(Library, EntryPoint = "statvfs", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int FileSystemStatus(ref byte path, ref long fields);
 
     [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

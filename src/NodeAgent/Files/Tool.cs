@@ -3,16 +3,21 @@ using System.Diagnostics;
 
 namespace Keelson.NodeAgent.Files;
 
-/// <summary>A program of the machine, such as nft or mount.</summary>
+/// <summary>A program of the machine, by its name or its absolute path.</summary>
 internal sealed class Tool(string name, TimeProvider time)
 {
-    /// <summary>
-    /// Far above what the largest table of a firewall takes; a program that hangs must not stop its caller for good.
-    /// </summary>
-    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
-
     /// <summary>nft repeats the line that it refuses, which may have all elements of a map.</summary>
     private const int ReasonLengthMax = 300;
+
+    /// <summary>
+    /// A program that hangs must not stop its caller for good. The default is far above what a firewall's table takes.
+    /// </summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>Its standard input, short enough for a pipe's buffer; null for this process' own.</summary>
+    public string? Input { get; init; }
+
+    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Null if it is not installed. The folders of administrators are not in every PATH.</summary>
     public string? Find() => $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
@@ -23,9 +28,10 @@ internal sealed class Tool(string name, TimeProvider time)
     public async Task<string> RunAsync(string[] arguments, CancellationToken cancellation)
     {
         using Process process = Start(arguments);
-        using var timeout = new CancellationTokenSource(RunTimeout, time);
+        using var timeout = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
-        await using CancellationTokenRegistration killing = linked.Token.Register(process.Kill);
+        await using CancellationTokenRegistration killing = linked.Token.Register(() => process.Kill(true));
+        await WriteInputAsync(process);
         Task<string> output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         await process.WaitForExitAsync(CancellationToken.None);
@@ -36,16 +42,36 @@ internal sealed class Tool(string name, TimeProvider time)
             process.ExitCode);
     }
 
+    private async Task WriteInputAsync(Process process)
+    {
+        try
+        {
+            await using StreamWriter? input = Input is null ? null : process.StandardInput;
+            await (input?.WriteAsync(Input) ?? Task.CompletedTask);
+        }
+        catch (IOException)
+        {
+            // It has ended without reading, and its exit code and output say more.
+        }
+    }
+
     private Process Start(string[] arguments)
     {
         string program = Find() ?? throw new IOException($"{name} is not installed");
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardInput = Input is not null,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach ((string variable, string value) in Variables)
+        {
+            start.Environment[variable] = value;
+        }
+
         try
         {
-            return Process.Start(new ProcessStartInfo(program, arguments)
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
+            return Process.Start(start)!;
         }
         catch (Win32Exception exception)
         {

@@ -69,7 +69,8 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
         Pod pod, Container container, IReadOnlyList<Secret> secrets, CancellationToken cancellation)
     {
         string name = container.Image;
-        IReadOnlyList<RegistryLogin> logins = RegistryLogins.Find(name, secrets);
+        IReadOnlyList<RegistryLogin> logins =
+            [.. RegistryLogins.Find(name, secrets), .. await agent.FindLogins(name, cancellation)];
         agent.Events.Normal(pod, container.Name, "Pulling", $"Pulling image \"{name}\"");
         long start = agent.Time.GetTimestamp();
         await PullAsync(name, logins, cancellation);

@@ -13,10 +13,15 @@ internal static class RegistryLogins
 {
     private const string DefaultRegistry = "index.docker.io";
 
+    /// <inheritdoc cref="Choose"/>
+    public static IReadOnlyList<RegistryLogin> Find(string image, IEnumerable<Secret> secrets) =>
+        Choose(image, secrets.SelectMany(Read));
+
     /// <returns>Those for the longest part of the image's name first. Each may be tried.</returns>
-    public static IReadOnlyList<RegistryLogin> Find(string image, IEnumerable<Secret> secrets)
+    public static IReadOnlyList<RegistryLogin> Choose(
+        string image, IEnumerable<(string Place, RegistryLogin Login)> entries)
     {
-        ILookup<string, RegistryLogin> all = secrets.SelectMany(Read).ToLookup(
+        ILookup<string, RegistryLogin> all = entries.ToLookup(
             static entry => entry.Place, static entry => entry.Login, StringComparer.Ordinal);
         string repository = RepositoryOf(image);
         RegistryLogin[] found =
@@ -44,7 +49,7 @@ internal static class RegistryLogins
     /// Whether a pattern matches a repository: host labels may have wildcards, the ports must be equal, and the
     /// pattern's path must be a prefix of the repository's.
     /// </summary>
-    private static bool Covers(string pattern, string repository)
+    internal static bool Covers(string pattern, string repository)
     {
         (string host, string path) = Split(pattern);
         (string ownHost, string ownPath) = Split(repository);
@@ -57,13 +62,17 @@ internal static class RegistryLogins
                 FileSystemName.MatchesSimpleExpression(pair.First, pair.Second, ignoreCase: false));
     }
 
+    /// <param name="logins">An object with a property for each registry.</param>
+    internal static (string Place, RegistryLogin Login)[] Read(JsonElement logins) =>
+        [.. logins.EnumerateObject().Select(static property => (PatternOf(property.Name), LoginOf(property.Value)))];
+
     private static (string Host, string Path) Split(string pattern)
     {
         int slash = pattern.IndexOf('/', StringComparison.Ordinal);
         return slash < 0 ? (pattern, "") : (pattern[..slash], pattern[slash..]);
     }
 
-    private static IEnumerable<(string Place, RegistryLogin Login)> Read(Secret secret)
+    private static (string Place, RegistryLogin Login)[] Read(Secret secret)
     {
         byte[]? content = secret.Type switch
         {
@@ -81,8 +90,8 @@ internal static class RegistryLogins
             using var document = JsonDocument.Parse(content);
             JsonElement root = document.RootElement;
             return (secret.Type == "kubernetes.io/dockerconfigjson" ? PropertyOf(root, "auths") : root) is { } all
-                ? [.. all.EnumerateObject()
-                    .Select(static property => (PatternOf(property.Name), LoginOf(property.Value)))] : [];
+                ? Read(all)
+                : [];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {

@@ -7,6 +7,8 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
 {
     private string WeightFile => isUnified ? "cpu.weight" : "cpu.shares";
 
+    private string ThreadsFile => isUnified ? "cgroup.threads" : "tasks";
+
     /// <summary>Version 2 has weights from 1 to 10,000 for shares from 2 to 262,144.</summary>
     public long WeightOf(long shares) => isUnified ? 1 + ((shares - 2) * 9999 / 262142) : shares;
 
@@ -39,7 +41,7 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
     /// <summary>Makes the group if it is missing.</summary>
     public void WriteWeight(string group, long weight)
     {
-        Make(group);
+        Make(group, "cpu", "memory");
         Write("cpu", group, WeightFile, Text(weight));
     }
 
@@ -57,6 +59,17 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
             Write("memory", group, "memory.limit_in_bytes", Limit(limits.MemoryLimit));
         }
     }
+
+    public void WriteProcessLimit(string group, long max)
+    {
+        Make(group, "pids");
+        Write("pids", group, "pids.max", Text(max));
+    }
+
+    /// <summary>With their threads, and with those of the groups in it.</summary>
+    public long CountProcesses(string group) => !Directory.Exists(FolderOf("cpu", group)) ? 0
+        : Directory.EnumerateFiles(FolderOf("cpu", group), ThreadsFile, SearchOption.AllDirectories)
+            .Sum(static file => File.ReadLines(file).LongCount());
 
     /// <summary>From every hierarchy.</summary>
     /// <exception cref="IOException">A process is still in it.</exception>
@@ -86,15 +99,15 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
     private void Write(string controller, string group, string file, string value) =>
         File.WriteAllText(Path.Join(FolderOf(controller, group), file), value);
 
-    private void Make(string group)
+    private void Make(string group, params string[] controllers)
     {
-        Directory.CreateDirectory(FolderOf("cpu", group));
-        Directory.CreateDirectory(FolderOf("memory", group));
+        Array.ForEach(controllers, controller => Directory.CreateDirectory(FolderOf(controller, group)));
+        string enabled = string.Join(' ', controllers.Select(static controller => $"+{controller}"));
         string[] names = group.Split('/', StringSplitOptions.RemoveEmptyEntries);
         // In cgroup v2, a group has only the controllers that all its ancestors enable for their children.
         for (int depth = 0; isUnified && depth < names.Length; depth++)
         {
-            Write("", string.Join('/', names[..depth]), "cgroup.subtree_control", "+cpu +memory");
+            Write("", string.Join('/', names[..depth]), "cgroup.subtree_control", enabled);
         }
     }
 }

@@ -30,6 +30,9 @@ internal sealed class PodCgroups(
     /// <summary>Whether pods get limits as a whole.</summary>
     public bool SetsLimits => root.Length > 0;
 
+    /// <inheritdoc cref="NodeSettings.PodProcessesMax"/>
+    public long PodProcessesMax { get; init; }
+
     private string[] Classes => SetsLimits ? ["", Burstable, BestEffort] : [];
 
     /// <summary>The name of a pod's group for the runtime; empty for its own choice.</summary>
@@ -41,10 +44,21 @@ internal sealed class PodCgroups(
     {
         if (SetsLimits)
         {
-            await SetAsync(NameOf(pod), _files.WeightOf(limits.CpuShares), limits, cancellation);
+            await SetAsync(NameOf(pod), _files.WeightOf(limits.CpuShares), limits, PodProcessesMax, cancellation);
             await SetClassWeightAsync(ClassOf(pod), cancellation);
         }
     }
+
+    /// <summary>The same for the group around all pods.</summary>
+    /// <param name="processesMax">0 for any number.</param>
+    /// <exception cref="IOException">The kernel or systemd refuses them.</exception>
+    public Task LimitAllAsync(ContainerResources limits, long processesMax, CancellationToken cancellation) =>
+        SetsLimits
+            ? SetAsync(GroupOf(""), _files.WeightOf(limits.CpuShares), limits, processesMax, cancellation)
+            : Task.CompletedTask;
+
+    /// <summary>With their threads. Zero if the pod has no group of its own.</summary>
+    public long CountProcesses(Pod pod) => SetsLimits ? _files.CountProcesses(NameOf(pod)) : 0;
 
     /// <summary>Runtimes remove the groups of containers, and leave the one around them.</summary>
     /// <exception cref="IOException">A process is still in one, or systemd does not respond.</exception>
@@ -97,11 +111,12 @@ internal sealed class PodCgroups(
         return systemd is null ? path : SliceOf(path);
     }
 
-    private async Task SetAsync(string group, long weight, ContainerResources? limits, CancellationToken cancellation)
+    private async Task SetAsync(
+        string group, long weight, ContainerResources? limits, long processesMax, CancellationToken cancellation)
     {
         if (systemd is not null)
         {
-            await systemd.SetAsync(Path.GetFileName(group), PropertiesOf(weight, limits), cancellation);
+            await systemd.SetAsync(Path.GetFileName(group), PropertiesOf(weight, limits, processesMax), cancellation);
         }
 
         _files.WriteWeight(group, weight);
@@ -109,10 +124,15 @@ internal sealed class PodCgroups(
         {
             _files.WriteLimits(group, limits);
         }
+
+        if (processesMax > 0)
+        {
+            _files.WriteProcessLimit(group, processesMax);
+        }
     }
 
     /// <summary>As in systemd.resource-control(5).</summary>
-    private Dictionary<string, ulong> PropertiesOf(long weight, ContainerResources? limits)
+    private Dictionary<string, ulong> PropertiesOf(long weight, ContainerResources? limits, long processesMax)
     {
         static ulong Limit(long amount) => amount > 0 ? (ulong)amount : ulong.MaxValue;
         bool isUnified = machine.HasUnifiedCgroups;
@@ -123,6 +143,11 @@ internal sealed class PodCgroups(
             long percent = ((limits.CpuQuota * 100) + limits.CpuPeriod - 1) / limits.CpuPeriod;
             properties["CPUQuotaPerSecUSec"] = Limit(percent * 10_000);
             properties[isUnified ? "MemoryMax" : "MemoryLimit"] = Limit(limits.MemoryLimit);
+        }
+
+        if (processesMax > 0)
+        {
+            properties["TasksMax"] = (ulong)processesMax;
         }
 
         return properties;
@@ -145,7 +170,7 @@ internal sealed class PodCgroups(
         {
             long sum = quality == BestEffort ? 0
                 : _files.ChildrenOf(group).Sum(pod => _files.ReadWeight($"{group}/{pod}"));
-            await SetAsync(group, _files.ClampWeight(sum), limits: null, cancellation);
+            await SetAsync(group, _files.ClampWeight(sum), limits: null, processesMax: 0, cancellation);
         }
         finally
         {

@@ -41,6 +41,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4012, LogLevel.Warning, "logs of a container could not be removed, and stay on the disk")]
     public static partial void LogsNotRemoved(this ILogger logger, string pod, string reason);
 
+    [LoggerMessage(4013, LogLevel.Error, "a credential provider failed; pulling the image without its logins")]
+    public static partial void CredentialProviderFailed(this ILogger logger, string path, string image, string reason);
+
     [LoggerMessage(4023, LogLevel.Warning, "node shutdown is waiting for a pod, at most for its grace period")]
     public static partial void PodAwaited(this ILogger logger, string pod);
 

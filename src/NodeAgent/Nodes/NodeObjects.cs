@@ -20,12 +20,14 @@ internal static class NodeObjects
     {
         var node = new Node();
         node.Metadata.Name = name;
+        List<Taint> taints = [.. description.Taints];
         if (description.Cloud is { } cloud)
         {
             node.Spec.ProviderID = cloud.ProviderId;
-            node.Spec.Taints = [new Taint { Key = CloudNames.Uninitialized, Value = "true", Effect = "NoSchedule" }];
+            taints.Add(new Taint { Key = CloudNames.Uninitialized, Value = "true", Effect = "NoSchedule" });
         }
 
+        node.Spec.Taints = taints.Count > 0 ? taints : null;
         Describe(node, description);
         return node;
     }
@@ -158,7 +160,11 @@ internal static class NodeObjects
             pressure.Contains(PressureRules.Disk)
                 ? New(PressureRules.Disk, True, "KubeletHasDiskPressure", "kubelet has disk pressure")
                 : New(PressureRules.Disk, False, "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
-            New("PIDPressure", False, "KubeletHasSufficientPID", "kubelet has sufficient PID available"),
+            pressure.Contains(PressureRules.Processes)
+                ? New(PressureRules.Processes, True, "KubeletHasInsufficientPID",
+                    "kubelet has insufficient PID available")
+                : New(PressureRules.Processes, False, "KubeletHasSufficientPID",
+                    "kubelet has sufficient PID available"),
             error.Length == 0
                 ? New("Ready", True, "KubeletReady", "kubelet is posting ready status")
                 : New("Ready", False, "KubeletNotReady", error),

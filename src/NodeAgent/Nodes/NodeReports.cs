@@ -132,8 +132,8 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     }
 
     /// <summary>
-    /// The node is watched, because others change it: after a gap, the controller declares it unreachable. Its
-    /// pods are evicted unless the node corrects that soon.
+    /// The node is watched, because others change it: after a gap, the controller declares it unreachable. Its pods are
+    /// evicted unless the node corrects that soon.
     /// </summary>
     private async Task HeartbeatAsync(ObjectWatches watch, CancellationToken cancellation)
     {

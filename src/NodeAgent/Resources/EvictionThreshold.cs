@@ -1,26 +1,54 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.NodeAgent.Resources;
 
 /// <summary>Below this the node evicts pods (kubernetes, pkg/kubelet/eviction/helpers.go).</summary>
-/// <param name="Amount">In bytes; null for a share.</param>
+/// <param name="Amount">Null for a share.</param>
 /// <param name="Share">Of the capacity, from 0 to 1.</param>
 internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double Share)
 {
     public const string Memory = "memory.available";
     public const string NodeDisk = "nodefs.available";
     public const string ImageDisk = "imagefs.available";
+    public const string NodeInodes = "nodefs.inodesFree";
+    public const string ImageInodes = "imagefs.inodesFree";
+    public const string Processes = "pid.available";
 
-    private static readonly string[] Signals = [Memory, NodeDisk, ImageDisk];
+    private static readonly string[] Signals = [Memory, NodeDisk, NodeInodes, ImageDisk, ImageInodes, Processes];
+
+    /// <summary>How long a soft threshold must be met before pods are evicted; null for a hard one.</summary>
+    public TimeSpan? Grace { get; private init; }
 
     /// <param name="text">"memory.available&lt;100Mi,nodefs.available&lt;10%", or empty.</param>
     /// <exception cref="FormatException">There is no such signal or amount.</exception>
-    public static EvictionThreshold[] ParseAll(string text) =>
-        [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Parse)];
+    public static EvictionThreshold[] ParseAll(string text) => [.. Split(text).Select(Parse)];
 
-    /// <summary>For a node that has so many bytes of the resource. Upstream keeps shares in 32 bits.</summary>
+    /// <param name="periods">"memory.available=1m30s,nodefs.available=2m".</param>
+    /// <exception cref="FormatException">There is no such signal or amount, or a threshold has no period.</exception>
+    public static EvictionThreshold[] ParseSoft(string text, string periods)
+    {
+        ILookup<string, TimeSpan> known =
+            Split(periods).Select(ParsePeriod).ToLookup(static each => each.Signal, static each => each.Period);
+        return Array.ConvertAll(ParseAll(text), threshold => known.Contains(threshold.Signal)
+            ? threshold with { Grace = known[threshold.Signal].Last() }
+            : throw new FormatException(
+                $"the soft eviction threshold {threshold.Signal} needs a grace period, such as {threshold.Signal}=1m"));
+    }
+
+    /// <summary>For a node that has so much of the resource. Upstream keeps shares in 32 bits.</summary>
     public Quantity Of(long capacity) =>
         Amount ?? Quantity.Of((long)(capacity * (double)(float)Share), QuantityFormat.BinarySI);
 
     public bool IsMet(ResourceSignal signal) => signal.Name == Signal && signal.Available < Of(signal.Capacity).Value;
+
+    private static string[] Split(string list) =>
+        list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static (string Signal, TimeSpan Period) ParsePeriod(string one) =>
+        one.Split('=') is [var signal, var text] && Signals.Contains(signal)
+        && GoDuration.TryParse(text, out TimeSpan period) && period >= TimeSpan.Zero
+            ? (signal, period)
+            : throw new FormatException($"an eviction grace period is SIGNAL=DURATION, not {one}");
 
     private static EvictionThreshold Parse(string one)
     {
@@ -31,7 +59,7 @@ internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double
 
         if (!Signals.Contains(signal))
         {
-            throw new FormatException($"unsupported eviction signal {signal}");
+            throw new FormatException($"unsupported eviction signal {signal}: expected {string.Join(", ", Signals)}");
         }
 
         Quantity? amount = text.EndsWith('%') ? null : Quantity.Parse(text);

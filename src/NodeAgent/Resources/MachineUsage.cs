@@ -30,6 +30,17 @@ internal sealed record MachineUsage(DateTimeOffset StartedAt, TimeSpan CpuTime, 
     public static Dictionary<string, long> ReadMemory() => ReadNumbers("/proc/meminfo", static _ => true)
         .ToDictionary(static line => line.Key, static line => line.Value[0] * 1024);
 
+    /// <summary>Threads count as processes (kubernetes, pkg/kubelet/stats/pidlimit/pidlimit_linux.go).</summary>
+    public static (long Count, long Max) ReadProcesses()
+    {
+        static long Parse(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+        static long Limit(string name) => Parse(File.ReadAllText($"/proc/sys/kernel/{name}"));
+
+        // "0.20 0.18 0.12 1/80 11206": one of 80 is running.
+        long count = Parse(File.ReadAllText("/proc/loadavg").Split(' ', '/')[4]);
+        return (count, Math.Min(Limit("pid_max"), Limit("threads-max")));
+    }
+
     private static Dictionary<string, long[]> ReadNumbers(string path, Func<string, bool> isWanted) =>
         File.ReadLines(path).Select(static line => line.Split([':', ' '], StringSplitOptions.RemoveEmptyEntries))
             .Where(words => isWanted(words[0]))

@@ -13,17 +13,31 @@ internal sealed class NodeResources(AgentContext agent)
     public async Task<IReadOnlyList<ResourceSignal>> ReadSignalsAsync(CancellationToken cancellation)
     {
         string data = agent.Settings.DataDirectory;
-        List<ResourceSignal> signals = [ReadMemory(), ReadDisk(EvictionThreshold.NodeDisk, data)];
+        List<ResourceSignal> signals =
+        [
+            ReadMemory(), ReadProcesses(), ReadDisk(EvictionThreshold.NodeDisk, data),
+            ReadInodes(EvictionThreshold.NodeInodes, data),
+        ];
         if (await agent.Runtime.ImageFolderAsync(cancellation) is { Length: > 0 } images && Directory.Exists(images))
         {
             signals.Add(ReadDisk(EvictionThreshold.ImageDisk, images));
+            signals.Add(ReadInodes(EvictionThreshold.ImageInodes, images));
         }
 
-        return signals;
+        // btrfs has no fixed number of inodes, and reports none.
+        return signals.FindAll(static signal => signal.Capacity > 0);
     }
 
     public async Task<IReadOnlyList<PodUsage>> ReadPodsAsync(IEnumerable<Pod> pods, CancellationToken cancellation) =>
         [.. (await ReadContainersAsync(pods, cancellation)).Select(AddFiles)];
+
+    /// <summary>Without the files of volumes and logs, which may take long to measure.</summary>
+    public async Task<IReadOnlyList<PodUsage>> ReadProcessesAsync(
+        IEnumerable<Pod> pods, CancellationToken cancellation) =>
+    [
+        .. from usage in await ReadContainersAsync(pods, cancellation)
+           select usage with { Processes = agent.Cgroups.CountProcesses(usage.Pod) },
+    ];
 
     /// <summary>Without the files of volumes and logs.</summary>
     public async Task<IReadOnlyList<PodUsage>> ReadContainersAsync(
@@ -46,17 +60,31 @@ internal sealed class NodeResources(AgentContext agent)
         return new ResourceSignal(EvictionThreshold.Memory, lines["MemAvailable"], lines["MemTotal"]);
     }
 
+    private static ResourceSignal ReadInodes(string signal, string folder)
+    {
+        (long free, long all) = NativeFiles.InodesOf(folder);
+        return new ResourceSignal(signal, free, all);
+    }
+
+    private static ResourceSignal ReadProcesses()
+    {
+        (long count, long max) = MachineUsage.ReadProcesses();
+        return new ResourceSignal(EvictionThreshold.Processes, max - count, max);
+    }
+
     private PodUsage AddFiles(PodUsage usage)
     {
         var folder = new PodFolder(agent.Settings.DataDirectory, usage.Pod.Metadata.Uid);
         string logs = SandboxConfigs.LogFolderOf(usage.Pod, agent.Settings);
+        var volumes = (usage.Pod.Spec.Volumes ?? []).Where(static volume => volume.EmptyDir is { Medium: "" })
+            .ToDictionary(static volume => volume.Name, volume => DiskUsage.Of(folder.VolumeOf(volume.Name)));
+        var containers = ContainerRules.AllOf(usage.Pod.Spec).ToDictionary(
+            static container => container.Name, container => DiskUsage.Of(PathSegment.Of(container.Name).In(logs)));
         return usage with
         {
-            Volumes = (usage.Pod.Spec.Volumes ?? []).Where(static volume => volume.EmptyDir is { Medium: "" })
-                .ToDictionary(static volume => volume.Name, volume => DiskUsage.Of(folder.VolumeOf(volume.Name))),
-            Logs = ContainerRules.AllOf(usage.Pod.Spec)
-                .ToDictionary(static container => container.Name, container =>
-                    DiskUsage.Of(PathSegment.Of(container.Name).In(logs))),
+            Volumes = volumes.ToDictionary(static pair => pair.Key, static pair => pair.Value.Bytes),
+            Logs = containers.ToDictionary(static pair => pair.Key, static pair => pair.Value.Bytes),
+            FileInodes = volumes.Values.Concat(containers.Values).Sum(static used => used.Inodes),
         };
     }
 }

@@ -12,7 +12,16 @@ internal sealed record PodUsage(Pod Pod, IReadOnlyList<ContainerUsage> Container
     /// <summary>Bytes in the logs of each container.</summary>
     public IReadOnlyDictionary<string, long> Logs { get; init; } = new Dictionary<string, long>();
 
-    public long Of(string resource) => resource == "memory"
-        ? Containers.Sum(static usage => usage.Memory)
-        : Containers.Sum(static usage => usage.Disk) + Volumes.Values.Sum() + Logs.Values.Sum();
+    /// <summary>Of those volumes and logs.</summary>
+    public long FileInodes { get; init; }
+
+    public long Processes { get; init; }
+
+    public long Of(string resource) => resource switch
+    {
+        "memory" => Containers.Sum(static usage => usage.Memory),
+        "inodes" => Containers.Sum(static usage => usage.Inodes) + FileInodes,
+        "pids" => Processes,
+        _ => Containers.Sum(static usage => usage.Disk) + Volumes.Values.Sum() + Logs.Values.Sum(),
+    };
 }

@@ -8,12 +8,18 @@ internal static class PressureRules
 {
     public const string Memory = "MemoryPressure";
     public const string Disk = "DiskPressure";
+    public const string Processes = "PIDPressure";
 
     private static readonly Taint MemoryTaint =
         new() { Key = "node.kubernetes.io/memory-pressure", Effect = "NoSchedule" };
 
     /// <summary>The node's condition.</summary>
-    public static string ConditionOf(string signal) => signal == EvictionThreshold.Memory ? Memory : Disk;
+    public static string ConditionOf(string signal) => signal switch
+    {
+        EvictionThreshold.Memory => Memory,
+        EvictionThreshold.Processes => Processes,
+        _ => Disk,
+    };
 
     /// <summary>
     /// Why a node under pressure rejects a pod; null if it admits it (kubernetes,

@@ -9,6 +9,9 @@ public sealed record ContainerUsage(string PodUid, string Name, long Memory, lon
     /// <summary>The attempt that was measured.</summary>
     public string Id { get; init; } = "";
 
+    /// <summary>Of the files that it wrote outside of volumes.</summary>
+    public long Inodes { get; init; }
+
     /// <summary>Since it started.</summary>
     public TimeSpan CpuTime { get; init; }
 

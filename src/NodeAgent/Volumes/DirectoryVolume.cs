@@ -11,8 +11,8 @@ namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>
 /// A directory that the built-in provisioner has promised. It is found by the volume's name, so that the node's data
-/// may be moved, and is open to every user of a container, as those of kind and minikube are. It is created once:
-/// a database must never start on an empty directory because its own has vanished.
+/// may be moved, and is open to every user of a container, as those of kind and minikube are. It is created once: a
+/// database must never start on an empty directory because its own has vanished.
 /// </summary>
 internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
 {

@@ -101,6 +101,7 @@ internal sealed class ContainerStart(
             Handler = handler,
             Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },
             SeccompFolder = Path.Combine(agent.Settings.DataDirectory, "seccomp"),
+            HasDefaultSeccomp = agent.Settings.HasDefaultSeccomp,
         };
     }
 

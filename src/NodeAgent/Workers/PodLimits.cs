@@ -13,16 +13,17 @@ internal sealed class PodLimits(AgentContext agent)
 
     /// <summary>
     /// Applies the spec's limits to the cgroup if they differ. A failure is tolerated for a pod without pod-level
-    /// limits: each of its containers has its own.
+    /// limits or a limit of processes: each of its containers has its own.
     /// </summary>
     /// <exception cref="ConfigException">The pod has limits of its own, and they cannot be set.</exception>
     public async Task FollowAsync(Pod pod, CancellationToken cancellation)
     {
-        bool isNeeded = agent.Settings.KeepsFiles && pod.Spec.Resources?.Limits is { Count: > 0 };
+        bool hasLimits = pod.Spec.Resources?.Limits is { Count: > 0 };
+        bool isNeeded = agent.Settings.KeepsFiles && (hasLimits || agent.Settings.PodProcessesMax > 0);
         if (isNeeded && !agent.Cgroups.SetsLimits)
         {
-            throw new ConfigException("this node cannot enforce spec.resources: its agent does not manage control "
-                + "groups, which needs root");
+            throw new ConfigException($"this node cannot enforce {(hasLimits ? "spec.resources" : "its PID limit")}: "
+                + "its agent does not manage control groups, which needs root");
         }
 
         if (await TryFollowAsync(pod, cancellation) is { } error && isNeeded)

@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Keelson.Architecture.Rules;
 
 /// <summary>
-/// Checks the layering of folders: each may use only those on lower layers, none on its own, so that no two
-/// folders depend on each other.
+/// Checks the layering of folders: each may use only those on lower layers, none on its own, so that no two folders
+/// depend on each other.
 /// </summary>
 /// <remarks>
 /// A layer lists folders, and files in the namespace's root. For example, in Keelson.Store <c>Bytes.cs</c> is a root
@@ -63,7 +63,7 @@ internal static class LayerRules
             ["Addresses.cs", "IPFamily.cs", "PodAddresses.cs"], ["Rules"], ["Dns", "Routes"],
             ["Balancers", "Services"], ["Firewalls", "Policies"], [Layers.Top]),
         new("Keelson.NodeAgent",
-            ["CloudMembership.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
+            ["CloudMembership.cs", "CredentialProvider.cs", "MachineSupport.cs", "NodeCaller.cs", "NodeDescription.cs",
                 "NodeServerOptions.cs", "NodeSettings.cs", "Values"],
             ["Clocks", "Files", "Logging", "Runtime"], ["Credentials", "Csi", "Isolation", "Network", "Situation"],
             ["Configs", "Status"], ["Admission", "Planning", "Probes"], ["Context"], ["Inputs", "Logs", "Resources"],

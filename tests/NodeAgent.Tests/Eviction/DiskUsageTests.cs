@@ -16,7 +16,9 @@ public sealed class DiskUsageTests
         {
             // Some file systems allocate blocks only when they write them.
             await TestShell.RunAsync(folder, $"{script}; find . -type f -execdir sync {{}} +");
-            await TestShell.RunAsync(folder, $"test $(du -sxB1 . | cut -f1) = {DiskUsage.Of(folder)}");
+            (long bytes, long inodes) = DiskUsage.Of(folder);
+            await TestShell.RunAsync(folder, $"test $(du -sxB1 . | cut -f1) = {bytes}");
+            await TestShell.RunAsync(folder, $"test $(du -sx --inodes . | cut -f1) = {inodes}");
         }
         finally
         {

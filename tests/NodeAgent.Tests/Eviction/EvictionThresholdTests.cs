@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Eviction;
 using Keelson.NodeAgent.Resources;
 
 namespace Keelson.NodeAgent.Tests.Eviction;
@@ -23,7 +24,48 @@ public sealed class EvictionThresholdTests
     [TestCase("memory.available<0")]
     [TestCase("memory.available<all")]
     [TestCase("memory.available<1<2")]
-    [TestCase("pid.available<10%")]
+    [TestCase("pid.free<10%")]
     public void Mistake_IsRefused(string text) =>
         Assert.That(() => EvictionThreshold.ParseAll(text), Throws.TypeOf<FormatException>());
+
+    [TestCase("", "needs a grace period, such as memory.available=1m")]
+    [TestCase("nodefs.available=1m", "needs a grace period")]
+    [TestCase("memory.available=-1s", "is SIGNAL=DURATION")]
+    [TestCase("memory.available=1m,memory=1m", "is SIGNAL=DURATION")]
+    public void SoftThreshold_WithoutItsPeriod_IsRefused(string periods, string error) => Assert.That(
+        () => EvictionThreshold.ParseSoft("memory.available<1Gi", periods),
+        Throws.TypeOf<FormatException>().With.Message.Contains(error));
+
+    /// <param name="checks">One each minute; + where the threshold is met.</param>
+    [TestCase("++++", "--++")]
+    [TestCase("++-+++-", "-----+-")]
+    public void SoftThreshold_IsDue_AfterItsPeriodWithoutABreak(string checks, string expected)
+    {
+        EvictionThreshold[] soft = EvictionThreshold.ParseSoft("pid.available<10%", "pid.available=1m30s");
+        var history = new ThresholdHistory();
+        char Check(char sign, int minute)
+        {
+            DateTimeOffset now = TestPods.Start.AddMinutes(minute);
+            history.Observe(sign == '+' ? soft : [], now);
+            return history.IsDue(soft[0], now) ? '+' : '-';
+        }
+
+        Assert.That(string.Concat(checks.Select(Check)), Is.EqualTo(expected));
+    }
+
+    /// <summary>The pod itself asks for 30 seconds.</summary>
+    [TestCase(false, 20, 1)]
+    [TestCase(true, 20, 20)]
+    [TestCase(true, 60, 30)]
+    [TestCase(true, -1, 30)]
+    [TestCase(true, 0, 1)]
+    public void EvictedPod_GetsAGracePeriod_OnlyFromASoftThreshold(bool isSoft, int max, int expected)
+    {
+        const string Text = "memory.available<1Gi";
+        EvictionThreshold threshold =
+            (isSoft ? EvictionThreshold.ParseSoft(Text, "memory.available=0s") : EvictionThreshold.ParseAll(Text))[0];
+        Assert.That(
+            EvictionPlan.GraceOf(TestPods.Of("'containers':[]"), threshold, TimeSpan.FromSeconds(max)).TotalSeconds,
+            Is.EqualTo(expected));
+    }
 }

@@ -70,6 +70,25 @@ public sealed class PodIsolationTests
     }
 
     [Test]
+    public async Task Slices_OfAPodAndOfAllPods_GetTheirLimitsOfProcesses()
+    {
+        await using var systemd = new TestSystemd(_folder);
+        var groups = new PodCgroups(
+            "/kubepods", new() { HasUnifiedCgroups = true }, new(TimeProvider.System, systemd.Path), _folder)
+        {
+            PodProcessesMax = 50,
+        };
+        await groups.LimitAllAsync(ResourceLimits.OfNode(Quantity.Of(4), 1000), 9000, default);
+        await groups.LimitAsync(Burstable(), ResourceLimits.OfPod(Burstable().Spec), default);
+        Assert.That(
+            systemd.Calls.First(),
+            Is.EqualTo(
+                "StartTransientUnit kubepods.slice CPUWeight=157 CPUQuotaPerSecUSec=-1 MemoryMax=1000 TasksMax=9000"));
+        Assert.That(systemd.Calls.ElementAt(1), Does.Contain("poduid_sloop").And.EndWith(" TasksMax=50"));
+        Assert.That(await File.ReadAllTextAsync($"{_folder}{groups.NameOf(Burstable())}/pids.max"), Is.EqualTo("50"));
+    }
+
+    [Test]
     public async Task Slice_WithoutProcesses_IsFoundAndStopped()
     {
         await using var systemd = new TestSystemd(_folder);
