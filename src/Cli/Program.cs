@@ -48,11 +48,11 @@ internal static class Program
             return await RunApiServerAsync(args, isUpstream);
         }
 
-        int code = await RunAsync(args);
+        int code = await RunConfiguredAsync(args);
         while (StopSignals.TakeRestart() is { } reason)
         {
             await Console.Error.WriteLineAsync($"starting again: {reason}");
-            code = await RunAsync(MasterFlags.WithoutOneTimeFlags(args));
+            code = await RunConfiguredAsync(MasterFlags.WithoutOneTimeFlags(args));
         }
 
         return code;
@@ -64,9 +64,10 @@ internal static class Program
         {
             UpCommand.Create().InGroup(HelpGroup.Cluster),
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
+            KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
-            InstallCommand.Create(RunAsync).InGroup(HelpGroup.Cluster),
+            InstallCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
             EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
             TokenCommand.Create().InGroup(HelpGroup.Machines),
             JoinCommand.Create(RunAsync).InGroup(HelpGroup.Machines),
@@ -110,6 +111,21 @@ internal static class Program
             await Console.Error.WriteLineAsync(exception.Message);
             return ExitCode.Usage;
         }
+    }
+
+    private static async Task<int> RunConfiguredAsync(string[] args)
+    {
+        try
+        {
+            args = ConfigFile.Expand(args, CreateCommands);
+        }
+        catch (Exception exception) when (exception is FormatException or IOException)
+        {
+            await Console.Error.WriteLineAsync(exception.Message);
+            return exception is FormatException ? ExitCode.Usage : ExitCode.Failure;
+        }
+
+        return await RunAsync(args);
     }
 
     private static async Task<int> RunAsync(string[] args)

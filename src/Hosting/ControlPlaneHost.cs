@@ -204,6 +204,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         (Admin, Components, KeyValues) = (components.Admin, components, store);
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
+        _services.Push(new MasterChores(_options, components, _context));
     }
 
     private void ExplainWait()

@@ -387,8 +387,8 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     }
 
     /// <summary>
-    /// Less important pods that were nominated for the node may not fit beside this one, so they start over
-    /// (scheduler, framework/preemption: prepareCandidate).
+    /// Less important pods that were nominated for the node may not fit beside this one, so they start over (scheduler,
+    /// framework/preemption: prepareCandidate).
     /// </summary>
     private void Nominate(PodRow pod, TimeSpan now)
     {

@@ -1,5 +1,6 @@
 using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Manifests;
 using Keelson.Objects.CoreV1;
 using Keelson.Testing.Clocks;
 using Keelson.Testing.Manifests;
@@ -79,7 +80,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <exception cref="FormatException">The text is invalid; nothing was applied.</exception>
     /// <exception cref="ApiException">An object was refused; those before it stay.</exception>
     public async Task ApplyAsync(string manifests, CancellationToken cancellation = default) =>
-        await CreateApplier().ApplyAsync(ManifestObject.Parse(manifests, nameof(manifests)), cancellation);
+        await CreateApplier().ApplyAsync(
+            ManifestObject.Parse(manifests, nameof(manifests), "; ApplyFilesAsync takes paths"), cancellation);
 
     /// <summary>Applies a file, or the YAML and JSON files in a directory, like <see cref="ApplyAsync"/>.</summary>
     /// <inheritdoc cref="ApplyAsync" path="/exception"/>

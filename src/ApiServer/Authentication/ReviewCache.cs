@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>
-/// Caches expensive responses by the hash of the request, which may be a token. Concurrent requests with the same
-/// key share one lookup (apiserver, pkg/authentication/token/cache).
+/// Caches expensive responses by the hash of the request, which may be a token. Concurrent requests with the same key
+/// share one lookup (apiserver, pkg/authentication/token/cache).
 /// </summary>
 /// <param name="classify">Whether a response is positive, and how long it holds.</param>
 internal sealed class ReviewCache<T>(TimeProvider time, Func<T, (bool IsYes, TimeSpan Life)> classify)

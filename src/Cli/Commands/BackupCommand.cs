@@ -22,7 +22,7 @@ internal static class BackupCommand
         {
             string path = Path.GetFullPath(flags.GetRequiredValue(file));
             await new ClusterBackup(ProcessHost.Console, new DownloadProgress())
-                .RunAsync(Path.GetFullPath(flags.GetRequiredValue(directory)), path, stop);
+                .RunAsync(flags.FindDataDirectory(directory), path, stop);
             await Console.Out.WriteLineAsync($"""
                 saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}
                 It has the cluster's keys and secrets: keep it on another machine, where nobody else reads it.

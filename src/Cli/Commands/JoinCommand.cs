@@ -65,7 +65,7 @@ internal static class JoinCommand
     {
         var command = new Command("join", "Join this machine to a cluster as a node or master, and run it")
         {
-            Args, Token, Hash, AsMaster, Key, DataDirectory, OnlyPrepares, Without,
+            Args, Token, Hash, AsMaster, Key, DataDirectory, ConfigFile.CreateFlag(), OnlyPrepares, Without,
         };
         command.SetAction(async (flags, _) =>
         {

@@ -30,7 +30,7 @@ internal static class LeaveCommand
         };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
         {
-            string own = Path.GetFullPath(flags.GetRequiredValue(directory));
+            string own = flags.FindDataDirectory(directory, isRemoving: true);
             var removal = new MachineRemoval(ProcessHost.Console);
             return flags.GetValue(force)
                 ? removal.ClearAsync(own, flags.GetValue(name))

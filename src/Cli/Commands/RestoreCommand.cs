@@ -31,7 +31,7 @@ internal static class RestoreCommand
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(stop => RunAsync(
             Path.GetFullPath(flags.GetRequiredValue(file)),
-            Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory))),
+            flags.FindDataDirectory(directory, isRemoving: true),
             stop)));
         return command.WithExamples("""
             # Restore a backup, and print the command that starts the cluster

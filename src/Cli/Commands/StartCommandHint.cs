@@ -1,5 +1,4 @@
 using Keelson.Cli.Flags;
-using Keelson.Cli.Units;
 using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Commands;

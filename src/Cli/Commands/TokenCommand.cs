@@ -73,7 +73,7 @@ internal static class TokenCommand
     }
 
     private static LocalMaster Open(ParseResult flags, Option<string> directory) =>
-        LocalMaster.Open(Path.GetFullPath(flags.GetRequiredValue(directory)), TimeProvider.System);
+        LocalMaster.Open(flags.FindDataDirectory(directory), TimeProvider.System);
 
     private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan ttl)
     {

@@ -66,6 +66,7 @@ internal static class UpFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
+        command.AddFlags(HelpGroup.Common, ConfigFile.CreateFlag());
         command.AddFlags(HelpGroup.Network, Pods, Balancers, AddressTrackingFlag.JoinedDirectory);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
@@ -76,6 +77,7 @@ internal static class UpFlags
         MasterStoreFlags.AddTo(command);
         AutoscalerFlags.AddTo(command);
         MasterFlags.AddTo(command);
+        ChoreFlags.AddTo(command);
         RemoteStore.AddTo(command, HelpGroup.Store);
     }
 
@@ -109,7 +111,7 @@ internal static class UpFlags
             ClusterFlags = FlagInheritance.Read(flags),
         };
         bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags);
-        return options with
+        return options.WithChores(flags) with
         {
             AddressTracking = AddressTrackingFlag.Read(flags, directory, hasDefaultAddress),
             StartArguments =

@@ -2,9 +2,9 @@ using System.Text.RegularExpressions;
 using Keelson.Hosting.Nodes;
 using Keelson.StoreServer.Logging;
 
-namespace Keelson.Cli.Units;
+namespace Keelson.Cli.Flags;
 
-/// <summary>Makes the paths of a command line mean the same in a service, which starts in another directory.</summary>
+/// <summary>Makes the paths of a command line mean the same in another directory, such as a service's.</summary>
 internal static partial class AbsolutePaths
 {
     /// <param name="words">Flags as "--name value" or "--name=value"; the store's may have one dash.</param>

@@ -10,6 +10,8 @@ namespace Keelson.Cli.Flags;
 /// <summary>Declares flags and their checks.</summary>
 internal static class Define
 {
+    public const string DefaultDataDirectory = "./data";
+
     public static string MachineName => Environment.MachineName.ToLowerInvariant();
 
     public static Option<T> Flag<T>(string name, string description) => new(name) { Description = description };
@@ -20,7 +22,8 @@ internal static class Define
         return option;
     }
 
-    public static Option<string> DataDirectory() => Text("--data-dir", "./data", "Data directory of this machine.");
+    public static Option<string> DataDirectory() =>
+        Text("--data-dir", DefaultDataDirectory, "Data directory of this machine.");
 
     public static Option<string> NodeName() => Text("--hostname-override", MachineName, "Name of the node.");
 
@@ -79,6 +82,20 @@ internal static class Define
         return option;
     }
 
+    /// <summary>Why a text cannot be parsed; null if it can.</summary>
+    public static string? FindError<T>(Func<T> parse)
+    {
+        try
+        {
+            _ = parse();
+            return null;
+        }
+        catch (FormatException exception)
+        {
+            return exception.Message;
+        }
+    }
+
     /// <summary>Parses a value that <see cref="Duration"/> accepted.</summary>
     public static TimeSpan ReadDuration(this ParseResult result, Option<string> option)
     {
@@ -88,6 +105,7 @@ internal static class Define
     }
 
     /// <inheritdoc cref="DataDirectories.Choose"/>
-    public static string FindDataDirectory(this ParseResult flags, Option<string> option) =>
-        DataDirectories.Choose(flags.GetRequiredValue(option), flags.GetResult(option) is not { Implicit: false });
+    public static string FindDataDirectory(this ParseResult flags, Option<string> option, bool isRemoving = false) =>
+        DataDirectories.Choose(
+            flags.GetRequiredValue(option), flags.GetResult(option) is not { Implicit: false }, isRemoving);
 }

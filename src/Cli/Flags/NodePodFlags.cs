@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Keelson.Cli.Help;
 using Keelson.Hosting.Nodes;
-using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Flags;
 
@@ -23,7 +22,16 @@ internal sealed class NodePodFlags
     private readonly Option<string> _manifests =
         Define.Text("--pod-manifest-path", "", "Directory of static pod manifests.");
 
-    private readonly Option<string> _eviction;
+    private readonly Option<bool> _seccomp = Define.Flag<bool>(
+        "--seccomp-default", "Use the runtime's default seccomp profile for containers that name none.");
+
+    private readonly Option<string?> _providers = Define.Flag<string?>(
+        "--image-credential-provider-config", "CredentialProviderConfig file, or a directory of such files.");
+
+    private readonly Option<string?> _providerPrograms =
+        Define.Flag<string?>("--image-credential-provider-bin-dir", "Directory of the credential providers' programs.");
+
+    private readonly NodeResourceFlags _resources;
     private readonly Option<int> _images;
     private readonly Option<bool> _takesOver;
 
@@ -34,11 +42,8 @@ internal sealed class NodePodFlags
     /// <param name="takesOver">The default of <see cref="TakeOver"/>.</param>
     public NodePodFlags(Func<SymbolResult, bool> isServer, bool takesOver)
     {
-        _eviction = Define.Text(
-            "--eviction-hard", "", "Eviction thresholds, such as memory.available<100Mi. Empty disables eviction.")
-            .Accepting(NodePreflight.IsEvictionValid, "thresholds such as memory.available<100Mi,nodefs.available<10%");
-        _eviction.DefaultValueFactory =
-            flags => isServer(flags) ? "memory.available<100Mi,nodefs.available<10%,imagefs.available<15%" : "";
+        _resources = new NodeResourceFlags(isServer);
+        _providers.Validators.Add(ValidateProviders);
         _images = new Option<int>("--image-gc-high-threshold")
         {
             Description = "Disk usage in percent at which unused images are removed; 0 disables it.",
@@ -48,17 +53,39 @@ internal sealed class NodePodFlags
             .WithDefault(takesOver);
     }
 
-    public void AddTo(Command command) =>
-        command.AddFlags(HelpGroup.Node, _manifests, _eviction, _images, _logs, _resolver, _sysctls, _takesOver);
+    public void AddTo(Command command)
+    {
+        _resources.AddTo(command);
+        command.AddFlags(HelpGroup.Node, _manifests, _images, _providers, _providerPrograms);
+        command.AddFlags(HelpGroup.Node, _logs, _resolver, _sysctls, _seccomp, _takesOver);
+    }
 
-    public MachineNodeOptions Read(ParseResult flags, MachineNodeOptions options) => options with
+    public MachineNodeOptions Read(ParseResult flags, MachineNodeOptions options) => _resources.Read(flags, options with
     {
         LogDirectory = flags.GetRequiredValue(_logs),
         ResolverFile = flags.GetRequiredValue(_resolver),
-        AllowedUnsafeSysctls = flags.GetRequiredValue(_sysctls).Split(',', StringSplitOptions.RemoveEmptyEntries),
-        StaticPodDirectory = flags.GetRequiredValue(_manifests),
-        EvictionHard = flags.GetRequiredValue(_eviction),
-        ImageHighPercent = flags.GetRequiredValue(_images),
         TakesOverRuntime = flags.GetValue(_takesOver),
-    };
+        Settings = options.Settings with
+        {
+            AllowedUnsafeSysctls = flags.GetRequiredValue(_sysctls).Split(',', StringSplitOptions.RemoveEmptyEntries),
+            StaticPodDirectory = flags.GetRequiredValue(_manifests),
+            ImageHighPercent = flags.GetRequiredValue(_images),
+            HasDefaultSeccomp = flags.GetValue(_seccomp),
+            CredentialProviders = flags.GetValue(_providers) is { Length: > 0 } path
+                ? CredentialProviderFile.Read(path, flags.GetValue(_providerPrograms)!)
+                : [],
+        },
+    });
+
+    private void ValidateProviders(OptionResult result)
+    {
+        string? error = result.Tokens is not [.., { Value: { Length: > 0 } path }] ? null
+            : result.GetResult(_providerPrograms)?.Tokens is not [.., { Value: { Length: > 0 } programs }]
+                ? $"needs {_providerPrograms.Name}"
+            : Define.FindError(() => CredentialProviderFile.Read(path, programs));
+        if (error is not null)
+        {
+            result.AddError($"{_providers.Name} {error}");
+        }
+    }
 }

@@ -16,6 +16,8 @@ internal static class PathChecks
         ["--data-dir"] = ValidateDirectory,
         ["--cert-dir"] = ValidateDirectory,
         ["--assets-dir"] = ValidateDirectory,
+        ["--manifests-dir"] = ValidateDirectory,
+        ["--backup-dir"] = ValidateDirectory,
         ["--root-dir"] = ValidateDirectory,
         ["--pod-logs-dir"] = ValidateDirectory,
         ["--cni-conf-dir"] = ValidateDirectory,

@@ -83,7 +83,7 @@ internal sealed class UnitPlanner(Command root)
 
     private UnitPlan ReadOther(string role, string[] flags)
     {
-        ParseResult line = Parse([role, .. flags]);
+        ParseResult line = Parse(Configure([role, .. flags]));
         if (role is not ("up" or "apiserver") && Find(line, "--kubeconfig") is not { Implicit: false })
         {
             throw new FormatException(
@@ -106,23 +106,27 @@ internal sealed class UnitPlanner(Command root)
     /// <summary>The unit gets only the flags for running: the master, the token and the key are for joining.</summary>
     private UnitPlan ReadJoin(string[] flags)
     {
-        ParseResult join = Parse(["join", .. flags]);
+        ParseResult typed = Parse(["join", .. flags]);
+        ParseResult join = Parse(Configure(["join", .. flags]));
         string directory = Path.GetFullPath(join.GetRequiredValue<string>("--data-dir"));
-        string[] words = join.GetValue<string[]>("server-and-flags") ?? [];
-        words = words is [var server, .. var rest] && !server.StartsWith('-') ? rest : words;
+        string[] running = ConfigFile.RunningFlagsOf(join);
         // At boot the socket may come later than this service, and a master would then run without being a node.
-        string[] running = FlagLine.Merge(
-            ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1).Select(static path => $"{RuntimeFlag}={path}"),
-            words);
+        string[] runtime = FlagLine.Find(running, RuntimeFlag) is not null ? []
+            : [.. ContainerRuntimes.DefaultSockets.Where(Path.Exists).Take(1).Select(path => $"{RuntimeFlag}={path}")];
         bool isMaster = join.GetValue<bool>("--master") || MachineFile.Find(directory)?.IsMaster == true;
-        IEnumerable<string> dropped = (join.GetValue<string[]>(InheritedFlags.Without) ?? [])
+        IEnumerable<string> dropped = (typed.GetValue<string[]>(InheritedFlags.Without) ?? [])
             .Select(static names => $"{InheritedFlags.Without}={names}");
-        return new UnitPlan("join", [$"--data-dir={directory}", .. dropped, .. running])
+        string[] config = FlagLine.Find(flags, ConfigFile.Flag) is { } file ? [ConfigFile.Flag, file] : [];
+        string[] own = ConfigFile.RunningFlagsOf(typed);
+        return new("join", [$"--data-dir={directory}", .. config, .. dropped, .. runtime, .. own])
         {
             Directory = directory,
-            Runtime = FindRuntime(Parse([isMaster ? "up" : "node", .. running])),
+            Runtime = FindRuntime(Parse([isMaster ? "up" : "node", .. runtime, .. running])),
         };
     }
+
+    /// <summary>The file's flags are checked and planned for, but the unit leaves them in the file.</summary>
+    private string[] Configure(string[] words) => ConfigFile.Expand(words, () => root);
 
     private ParseResult Parse(string[] words)
     {

@@ -83,6 +83,12 @@ internal sealed record ControlPlaneOptions
     /// <summary>Otherwise it is on loopback with simulated nodes, as in tests.</summary>
     public bool IsRealMachine => Address is not null || Node is not null;
 
+    /// <summary>An absolute path, which need not exist; null to look for no manifests.</summary>
+    public string? ManifestDirectory { get; init; }
+
+    /// <summary>Null to make no backups.</summary>
+    public BackupSchedule? Backups { get; init; }
+
     public AddressTracking? AddressTracking { get; init; }
 
     public SharedFlags SharedFlags { get; init; } = new();

@@ -2,9 +2,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Keelson.Hosting.ControlPlane;
 
-/// <summary>What a master logs about the others. Templates hold no values: those follow as structured fields.</summary>
+/// <summary>What a master logs by itself. Templates hold no values: those follow as structured fields.</summary>
 internal static partial class MasterLogMessages
 {
     [LoggerMessage(1, LogLevel.Error, "masters answer by different rules")]
     public static partial void RulesDiffer(this ILogger logger, IReadOnlyList<string> differences, string advice);
+
+    [LoggerMessage(2, LogLevel.Error, "a manifest could not be applied; retrying")]
+    public static partial void ManifestNotApplied(this ILogger logger, string path, string reason);
+
+    [LoggerMessage(3, LogLevel.Error, "a scheduled backup failed; retrying")]
+    public static partial void BackupFailed(this ILogger logger, string path, string reason);
 }

@@ -79,11 +79,25 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
         },
     };
 
+    /// <summary>For the holder of a token.</summary>
+    public string KubeconfigFor(string server, string token) => Format(server, "bootstrap", [$"token: \"{token}\""]);
+
+    /// <summary>For an administrator, with a certificate and a key in PEM form.</summary>
+    public string KubeconfigFor(string server, string certificate, string key) =>
+        Format(server, "admin", [$"client-certificate-data: {Encode(certificate)}", $"client-key-data: {Encode(key)}"]);
+
+    private static string HashOf(X509Certificate2 certificate) =>
+        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
+
+    private static string Encode(string pem) => Convert.ToBase64String(Encoding.ASCII.GetBytes(pem));
+
+    [GeneratedRegex(@"certificate-authority-data: *(\S+)")]
+    private static partial Regex CAData();
+
     /// <summary>
-    /// For the holder of a token. Every API server's certificate has the name "kubernetes", so any address, name or
-    /// load balancer may lead to it.
+    /// Every API server's certificate has the name "kubernetes", so any address, name or load balancer may lead to it.
     /// </summary>
-    public string KubeconfigFor(string server, string token) => $"""
+    private string Format(string server, string user, string[] credentials) => $"""
         apiVersion: v1
         kind: Config
         clusters:
@@ -93,23 +107,15 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
             tls-server-name: {ServerName}
             certificate-authority-data: {Encode(ServingCA)}
         users:
-        - name: bootstrap
+        - name: {user}
           user:
-            token: "{token}"
+            {string.Join("\n    ", credentials)}
         contexts:
         - name: keelson
           context:
             cluster: keelson
-            user: bootstrap
+            user: {user}
         current-context: keelson
 
         """;
-
-    private static string HashOf(X509Certificate2 certificate) =>
-        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
-
-    private static string Encode(string pem) => Convert.ToBase64String(Encoding.ASCII.GetBytes(pem));
-
-    [GeneratedRegex(@"certificate-authority-data: *(\S+)")]
-    private static partial Regex CAData();
 }

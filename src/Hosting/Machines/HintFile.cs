@@ -22,6 +22,12 @@ internal sealed record HintFile(string Name)
     /// <summary>The shared flags of the last start, for backups: a single machine has no machine.json.</summary>
     public static HintFile Flags { get; } = new("flags");
 
+    /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
+    public static HintFile Applied { get; } = new("applied");
+
+    /// <summary>The folder of scheduled backups, the master's name, and the last error.</summary>
+    public static HintFile Backups { get; } = new("backed-up");
+
     public string PathIn(string directory) => Path.Combine(directory, Name);
 
     public string[] Read(string directory)

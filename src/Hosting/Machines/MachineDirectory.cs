@@ -58,7 +58,7 @@ internal static class MachineDirectory
         [
             .. Directory.GetFiles(directory, "*.kubeconfig*"), HintFile.Masters.PathIn(directory),
             HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), HintFile.Runtime.PathIn(directory),
-            SpareSpace.PathIn(directory),
+            SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         // Last, so that an attempt that was cut short can be repeated.

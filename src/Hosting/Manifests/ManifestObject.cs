@@ -1,11 +1,9 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Keelson.ApiServer.Serializers;
-using Keelson.Base.Codec;
-using Keelson.Objects.Json;
+using Keelson.Client;
+using Keelson.Hosting.Text;
 
-namespace Keelson.Testing.Manifests;
+namespace Keelson.Hosting.Manifests;
 
 /// <summary>One object of a YAML or JSON text.</summary>
 /// <param name="Source">Where its document begins, for messages.</param>
@@ -19,24 +17,27 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
 
     public string Namespace => TextAt("metadata", "namespace");
 
+    /// <summary>Other objects may need it.</summary>
+    public bool GoesFirst => Kind is "Namespace" or "CustomResourceDefinition";
+
     /// <summary>Reads a file, or those of a directory, as <c>kubectl apply -f</c> does.</summary>
     public static List<ManifestObject> Load(string path)
     {
-        IEnumerable<string> files = !Directory.Exists(path) ? [path] : Directory.EnumerateFiles(path)
-            .Where(static file => Path.GetExtension(file) is ".yaml" or ".yml" or ".json")
-            .Order(StringComparer.Ordinal);
+        IEnumerable<string> files = !Directory.Exists(path) ? [path] :
+            Directory.EnumerateFiles(path).Where(YamlDocument.HasExtension).Order(StringComparer.Ordinal);
         return [.. files.SelectMany(static file => Parse(File.ReadAllText(file), file))];
     }
 
+    /// <param name="adviceForText">Ends the error for a document that is only a text.</param>
     /// <exception cref="FormatException">A document is not YAML, or no object.</exception>
-    public static List<ManifestObject> Parse(string text, string file)
+    public static List<ManifestObject> Parse(string text, string file, string adviceForText = "")
     {
         List<ManifestObject> found = [];
         int line = 1;
         foreach (string document in DocumentStart().Split(text))
         {
             string source = $"{file}:{line}";
-            found.AddRange(new ManifestObject(source, ToJson(document, source)).Flatten());
+            found.AddRange(new ManifestObject(source, YamlDocument.ToJson(document, source)).Flatten(adviceForText));
             line += document.AsSpan().Count('\n');
         }
 
@@ -45,30 +46,11 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
 
     public override string ToString() => $"{Source}: {Kind} {new ObjectKey(Namespace, Name)}";
 
-    private static JsonElement ToJson(string yaml, string source)
-    {
-        var json = new PooledBuffer();
-        try
-        {
-            YamlReader.CopyTo(new JsonWriter(json), Encoding.UTF8.GetBytes(yaml));
-            // The reader has limited the depth, and schemas exceed the default.
-            return JsonElement.Parse(json.Written, new JsonDocumentOptions { MaxDepth = int.MaxValue });
-        }
-        catch (ObjectFormatException exception)
-        {
-            throw new FormatException($"the document at {source}: {exception.Message}", exception);
-        }
-        finally
-        {
-            json.Release();
-        }
-    }
-
     /// <summary>YAML allows no such line within a document, not even in a quoted text.</summary>
     [GeneratedRegex(@"^(?=---(?:\s|$))", RegexOptions.Multiline)]
     private static partial Regex DocumentStart();
 
-    private IEnumerable<ManifestObject> Flatten()
+    private IEnumerable<ManifestObject> Flatten(string adviceForText)
     {
         if (Json.ValueKind == JsonValueKind.Null)
         {
@@ -77,14 +59,14 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
 
         if (Kind.EndsWith("List", StringComparison.Ordinal) && At("items") is { ValueKind: JsonValueKind.Array } items)
         {
-            return items.EnumerateArray().SelectMany(item => new ManifestObject(Source, item).Flatten());
+            return items.EnumerateArray().SelectMany(item => new ManifestObject(Source, item).Flatten(adviceForText));
         }
 
         string? missing = ApiVersion.Length == 0 ? "apiVersion"
             : Kind.Length == 0 ? "kind"
             : Name.Length == 0 ? "metadata.name" : null;
         return missing is null ? [this] : throw new FormatException(Json.ValueKind == JsonValueKind.String
-            ? $"{Source}: expected an object, found the text \"{Json}\"; ApplyFilesAsync takes paths"
+            ? $"{Source}: expected an object, found the text \"{Json}\"{adviceForText}"
             : $"{Source}: expected an object with {missing}");
     }
 

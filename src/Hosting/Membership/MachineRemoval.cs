@@ -72,8 +72,14 @@ internal sealed class MachineRemoval(HostContext context)
         }
 
         await using FileStream held = MachineDirectory.Hold(directory);
+        BackupFolder? backups = BackupFolder.Find(directory)?.Folder;
         MachineDirectory.Forget(directory);
         await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
+        if (backups?.FindTimes("").Any() == true)
+        {
+            await context.Output.WriteLineAsync(
+                $"The backups in {backups.Folder} stay, and have the cluster's keys: delete those you do not need.");
+        }
     }
 
     /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>

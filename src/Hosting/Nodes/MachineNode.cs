@@ -8,6 +8,7 @@ using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Objects;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -60,7 +61,7 @@ internal sealed class MachineNode : IAsyncDisposable
                     node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
                 Runtime = node._runtime,
                 Prober = node._prober,
-                Node = MachineDescription.Read([address]) with { Cloud = options.Cloud },
+                Node = DescriptionOf(options, address),
                 Settings = SettingsOf(options, node._network?.NameServer),
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPText.Parse(address)),
@@ -108,6 +109,18 @@ internal sealed class MachineNode : IAsyncDisposable
         _runtime.Dispose();
     }
 
+    private static NodeDescription DescriptionOf(MachineNodeOptions options, string address)
+    {
+        NodeDescription machine = MachineDescription.Read([address]);
+        return machine with
+        {
+            Capacity = new Dictionary<string, Quantity>(machine.Capacity) { ["pods"] = Quantity.Of(options.PodsMax) },
+            Cloud = options.Cloud,
+            Labels = options.Labels,
+            Taints = options.Taints,
+        };
+    }
+
     private static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
     {
         string directory = options.DataDirectory.Length > 0
@@ -118,7 +131,7 @@ internal sealed class MachineNode : IAsyncDisposable
             : isRoot ? "/var/log/pods"
             : directory.Length > 0 ? Path.Combine(directory, "logs")
             : "";
-        return new NodeSettings
+        return options.Settings with
         {
             DataDirectory = directory,
             LogDirectory = logs,
@@ -127,11 +140,7 @@ internal sealed class MachineNode : IAsyncDisposable
             ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
             ClusterDns = nameServer is null ? options.Network.ClusterDns : [$"{nameServer}"],
             ClusterDomain = options.Network.ClusterDomain,
-            AllowedUnsafeSysctls = options.AllowedUnsafeSysctls,
-            StaticPodDirectory = options.StaticPodDirectory,
-            EvictionHard = options.EvictionHard,
-            ImageHighPercent = options.ImageHighPercent,
-            ImageLowPercent = Math.Min(options.ImageHighPercent, ImageLowPercent),
+            ImageLowPercent = Math.Min(options.Settings.ImageHighPercent, ImageLowPercent),
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.NodeAgent;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Nodes;
 
@@ -29,17 +30,16 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>The node's name servers; empty for the default file.</summary>
     public string ResolverFile { get; init; } = "";
 
-    /// <inheritdoc cref="NodeSettings.AllowedUnsafeSysctls"/>
-    public IReadOnlyList<string> AllowedUnsafeSysctls { get; init; } = [];
+    /// <summary>The node adds its directories and name servers.</summary>
+    public NodeSettings Settings { get; init; } = new();
 
-    /// <summary>For manifests of static pods; empty for none.</summary>
-    public string StaticPodDirectory { get; init; } = "";
+    /// <inheritdoc cref="NodeDescription.Labels"/>
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
-    /// <inheritdoc cref="NodeSettings.EvictionHard"/>
-    public string EvictionHard { get; init; } = "";
+    /// <inheritdoc cref="NodeDescription.Taints"/>
+    public IReadOnlyList<Taint> Taints { get; init; } = [];
 
-    /// <inheritdoc cref="NodeSettings.ImageHighPercent"/>
-    public int ImageHighPercent { get; init; }
+    public int PodsMax { get; init; } = MachineDescription.DefaultPodsMax;
 
     /// <summary>By the node's address: where the API server can ask for logs. Null if it cannot.</summary>
     public Func<IPAddress, NodeServerOptions>? Server { get; init; }

@@ -7,12 +7,13 @@ internal static class DataDirectories
     private const string Condition = "ConditionPathExists=";
 
     /// <summary>The given one; else the default if it exists, the installed one, or that of the only process.</summary>
-    public static string Choose(string path, bool isDefault)
+    /// <param name="isRemoving">For a command that removes data: the process may be just any cluster's.</param>
+    public static string Choose(string path, bool isDefault, bool isRemoving = false)
     {
         string named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         return !isDefault || Directory.Exists(Path.Combine(named, "pki"))
             ? named
-            : FindInstalled() ?? (ProcessSurvey.ListDirectories() is [var only] ? only : named);
+            : FindInstalled() ?? (!isRemoving && ProcessSurvey.ListDirectories() is [var only] ? only : named);
     }
 
     /// <summary>The directory of the service that <c>keelson install</c> made; null if there is none.</summary>

@@ -1,4 +1,5 @@
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Manifests;
 
 namespace Keelson.Hosting.Status;
 
@@ -47,6 +48,11 @@ internal sealed record MachineFacts
     public string? Unknown { get; init; }
 
     public IReadOnlyList<CertificateFacts> Certificates { get; init; } = [];
+
+    public IReadOnlyList<ManifestResult> Manifests { get; init; } = [];
+
+    /// <summary>Null if none are scheduled.</summary>
+    public BackupFacts? Backups { get; init; }
 
     public bool IsNode => Machine is { IsMaster: false };
 
@@ -111,6 +117,10 @@ internal sealed record MemberFacts(string Name, string? Error = null, bool IsLea
 {
     public ulong? Id { get; init; }
 }
+
+/// <param name="Last">Null if there is none.</param>
+/// <param name="Error">Why the last attempt failed; empty if it did not.</param>
+internal sealed record BackupFacts(string Folder, DateTimeOffset? Last, string Error);
 
 /// <param name="Work">"controllers" or "scheduler".</param>
 /// <param name="Holder">A machine's name; empty for none.</param>

@@ -4,6 +4,7 @@ using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoordinationV1;
@@ -41,6 +42,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 ? await ContainerRuntimes.FindErrorAsync(socket, timeout, time, CancellationToken.None)
                 : null,
             Certificates = CertificateSurvey.Read(directory, machine, flags),
+            Manifests = ManifestResult.ReadAll(directory),
+            Backups = BackupFolder.Find(directory) is var (folder, failure) ? ReadBackups(folder, failure) : null,
         };
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
@@ -142,6 +145,18 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsCordoned = node.Spec.Unschedulable,
             MissingVolumes = MissingVolume.ReportedBy(node),
         };
+    }
+
+    private BackupFacts ReadBackups(BackupFolder backups, string error)
+    {
+        try
+        {
+            return new(backups.Folder, backups.List(time.GetUtcNow()) is [var last, ..] ? last : null, error);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new(backups.Folder, null, exception.Message);
+        }
     }
 
     /// <summary>

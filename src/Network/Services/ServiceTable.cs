@@ -47,8 +47,8 @@ internal sealed class ServiceTable(RuleTable rules, ProxyNode node)
     }
 
     /// <summary>
-    /// The UDP destinations that changed since the last call, with the endpoints that still serve them. An active
-    /// flow sticks to the backend of its first packet, so flows to other backends have to be deleted.
+    /// The UDP destinations that changed since the last call, with the endpoints that still serve them. An active flow
+    /// sticks to the backend of its first packet, so flows to other backends have to be deleted.
     /// </summary>
     public Dictionary<Destination, HashSet<IPEndPoint>> TakeChangedUdp()
     {

@@ -38,28 +38,10 @@ internal static class FlagTable
 
     /// <summary>The flag that was probably meant: at most two edits away.</summary>
     public static Flag? FindSimilar(string name) => All
-        .Select(flag => (Flag: flag, Distance: Distance(name, flag.Name)))
+        .Select(flag => (Flag: flag, Distance: EditDistance.Between(name, flag.Name)))
         .Where(static each => each.Distance <= 2)
         .OrderBy(static each => each.Distance)
         .FirstOrDefault().Flag;
-
-    /// <summary>Levenshtein's distance, with one row of its table at a time.</summary>
-    private static int Distance(string left, string right)
-    {
-        int[] row = [.. Enumerable.Range(0, right.Length + 1)];
-        for (int i = 0; i < left.Length; i++)
-        {
-            int diagonal = row[0]++;
-            for (int j = 0; j < right.Length; j++)
-            {
-                int changed = left[i] == right[j] ? diagonal : diagonal + 1;
-                diagonal = row[j + 1];
-                row[j + 1] = Math.Min(changed, Math.Min(diagonal, row[j]) + 1);
-            }
-        }
-
-        return row[^1];
-    }
 
     /// <summary>The environment variables that set a flag; the older one is looked up last.</summary>
     public static IEnumerable<string> EnvironmentNames(Flag flag) =>

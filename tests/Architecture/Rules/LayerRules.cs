@@ -42,7 +42,7 @@ internal static class LayerRules
             ["Help", "Output"], ["Flags"], ["Migration", "Units"], ["Commands"], [Layers.Top]),
         new("Keelson.Hosting",
             ["Flags", "HostContext.cs", "Text"], ["Clients", "Cloud", "Machines", "Stores"], ["Nodes"],
-            ["ControlPlane", "Membership"], ["Backups", "Status"], [Layers.Top]),
+            ["ControlPlane", "Membership"], ["Manifests"], ["Backups", "Status"], [Layers.Top]),
         new("Keelson.Testing", ["Clocks", "Waits"], ["Manifests", "Running"], [Layers.Top]),
         new("Keelson.Operators",
             ["ReconcileResult.cs"], ["IFinalizer.cs", "IReconciler.cs", "OperatorOptions.cs"], ["Running"],

@@ -6,7 +6,7 @@ using Keelson.Objects.RbacV1;
 
 namespace Keelson.Cli.Tests.Nodes;
 
-/// <summary>Goal: collectors of metrics can ask the node of <c>keelson up</c> as they ask a kubelet.</summary>
+/// <summary>Goal: the node of <c>keelson up</c> takes a kubelet's flags, and answers collectors as one does.</summary>
 [NonParallelizable]
 [Category("Long")]
 internal sealed class UpNodeTests
@@ -27,7 +27,9 @@ internal sealed class UpNodeTests
         _directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
         _containerd = await TestContainerd.StartAsync();
         _server = KeelsonProcess.Start(
-            "up", "--data-dir", _directory, "--api-port", "0", "--container-runtime-endpoint", _containerd.Socket);
+            "up", "--data-dir", _directory, "--api-port", "0", "--container-runtime-endpoint", _containerd.Socket,
+            "--node-labels", "disk=ssd,node.kubernetes.io/pool=", "--register-with-taints", "gpu=true:NoSchedule",
+            "--max-pods", "7");
         await _server.WaitForLineAsync("ready");
         _client = ApiClient.FromKubeconfig(Path.Combine(_directory, "admin.kubeconfig"));
     }
@@ -63,6 +65,18 @@ internal sealed class UpNodeTests
         Assert.That((await AskAsync(token, "/pods")).Code, Is.EqualTo(403));
         Assert.That((await AskAsync("no.such.token", "/metrics/resource")).Code, Is.EqualTo(401));
         Assert.That((await AskAsync(null, "/metrics/resource")).Code, Is.EqualTo(401));
+    }
+
+    [Test]
+    public async Task Node_IsRegistered_AsItsFlagsSay()
+    {
+        Node node = await _client.GetAsync<Node>("", Environment.MachineName.ToLowerInvariant());
+        Assert.That(node.Metadata.Labels, Does.ContainKey("disk").WithValue("ssd"));
+        Assert.That(node.Metadata.Labels, Does.ContainKey("node.kubernetes.io/pool").WithValue(""));
+        Assert.That(
+            node.Spec.Taints!.Select(static taint => $"{taint.Key}={taint.Value}:{taint.Effect}"),
+            Does.Contain("gpu=true:NoSchedule"));
+        Assert.That(node.Status.Allocatable!["pods"].Value, Is.EqualTo(7));
     }
 
     /// <returns>A token of the account.</returns>

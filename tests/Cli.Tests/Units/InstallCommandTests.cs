@@ -52,6 +52,17 @@ internal sealed class InstallCommandTests : IDisposable
     public void Mistake_IsNamed(string line, string sentence) =>
         Assert.That(() => UnitOf(line.Split(' ')), Throws.TypeOf<FormatException>().With.Message.Contains(sentence));
 
+    [TestCase("up", " up --config @/config.yaml --keep-pods\n", "@/own/pki")]
+    [TestCase("join 10.0.0.1 --dns=false", " --data-dir=@/own --config @/config.yaml --dns=false\n", "crio")]
+    public void ConfigFile_IsPlannedFor_AndKeepsItsFlags(string line, params string[] parts)
+    {
+        string file = Path.Combine(_folder, "config.yaml");
+        File.WriteAllText(file, "data-dir: own\nmax-pods: 9\ncontainer-runtime-endpoint: /run/crio/crio.sock\n");
+        string unit = UnitOf([.. line.Split(' '), "--config", file]).Replace(_folder, "@", StringComparison.Ordinal);
+        Assert.That(parts.Where(part => !unit.Contains(part, StringComparison.Ordinal)), Is.Empty, unit);
+        Assert.That(unit, Does.Not.Contain("max-pods"));
+    }
+
     [Test]
     public void OddPath_IsQuotedAsEachSettingNeedsIt() => Assert.That(
         UnitOf("up", "--data-dir", """/a b/100%/$HOME/"x"\y;"""),

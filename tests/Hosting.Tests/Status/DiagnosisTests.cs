@@ -61,6 +61,16 @@ internal sealed class DiagnosisTests
             All is well.
             """));
 
+    [TestCase(null, "", "ok     backups       none yet in /b; the first follows a start within minutes")]
+    [TestCase(59, "", "ok     backups       the last is 59 minutes old, in /b; volumes are not in it")]
+    [TestCase(700, "", "ok     backups       the last is 11 hours old, in /b; volumes are not in it")]
+    [TestCase(5000, "no room", "WARN   backups       failed: no room; the last is 3 days old, in /b;")]
+    public void Backups_ShowTheirAge_AndTheirError(int? minutes, string error, string line)
+    {
+        MachineFacts facts = Well with { Backups = new("/b", Now - (minutes * TimeSpan.FromMinutes(1)), error) };
+        Assert.That(string.Join('\n', MachineDiagnosis.Of(facts)), Does.Contain($"\n{line}"));
+    }
+
     [Test]
     public void Volume_ThatHasVanished_IsAFault_WithMachineAndClaim()
     {

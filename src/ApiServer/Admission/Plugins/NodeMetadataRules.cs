@@ -62,7 +62,7 @@ internal static class NodeMetadataRules
                 || labels.ContainsKey(name) != before.ContainsKey(name))
             .Where(IsForbidden).Order(StringComparer.Ordinal);
 
-    private static bool IsForbidden(string label)
+    internal static bool IsForbidden(string label)
     {
         string ns = label.Split('/', 2) is [var prefix, _] ? prefix : "";
         return IsIn(ns, Reserved)

@@ -1,0 +1,35 @@
+using Keelson.Hosting.Text;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>Follows a backup's download, and ends it if the rest would leave too little of the disk.</summary>
+/// <param name="freeBytesMin">Null for the share below which a node evicts pods, within limits.</param>
+internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<ulong>
+{
+    private const double FreeShare = 0.15;
+    private const long SmallDiskFreeBytes = 1L << 30;
+    private const long LargeDiskFreeBytes = 20L << 30;
+
+    private long _bytes;
+
+    public bool WasLacking { get; private set; }
+
+    /// <param name="value">The bytes that are still to come.</param>
+    /// <exception cref="IOException">There is no room for them.</exception>
+    public void Report(ulong value)
+    {
+        var disk = new DriveInfo(folder);
+        _bytes = Math.Max(_bytes, (long)value);
+        // The archive is a second copy.
+        long needed = (long)value + _bytes;
+        long kept = freeBytesMin
+            ?? Math.Clamp((long)(disk.TotalSize * FreeShare), SmallDiskFreeBytes, LargeDiskFreeBytes);
+        WasLacking = disk.AvailableFreeSpace - needed < kept;
+        if (WasLacking)
+        {
+            throw new IOException(
+                $"the disk of {folder} has {HumanBytes.Format(disk.AvailableFreeSpace)} left; a backup needs "
+                + $"{HumanBytes.Format(2 * _bytes)} and leaves {HumanBytes.Format(kept)} free");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text;
+using Keelson.Client;
+using Keelson.Objects;
+using Keelson.Objects.MetaV1;
+
+namespace Keelson.Hosting.Manifests;
+
+/// <summary>Applies objects of any kind, as <c>kubectl apply --server-side --force-conflicts</c> does.</summary>
+internal sealed class ManifestClient(ApiClient client, string fieldManager)
+{
+    private IReadOnlyList<KindDescription> _kinds = [];
+
+    /// <exception cref="ApiException">The server refuses it; the message begins with its place.</exception>
+    public async Task ApplyAsync(ManifestObject manifest, CancellationToken cancellation)
+    {
+        KindDescription kind = await FindKindAsync(manifest, cancellation);
+        var request = new ApiRequest(ApiVerb.Patch, kind)
+        {
+            Namespace = !kind.IsNamespaced ? "" : manifest.Namespace.Length > 0 ? manifest.Namespace : "default",
+            Name = manifest.Name,
+            PatchType = PatchType.Apply,
+            Patch = Encoding.UTF8.GetBytes(manifest.Json.GetRawText()),
+            FieldManager = fieldManager,
+            Force = true,
+        };
+        try
+        {
+            await client.Connection.SendAsync(request, cancellation);
+        }
+        catch (ApiException refusal)
+        {
+            refusal.Status.Message = $"{manifest}: {refusal.Message}";
+            throw new ApiException(refusal.Status);
+        }
+    }
+
+    private async Task<KindDescription> FindKindAsync(ManifestObject manifest, CancellationToken cancellation)
+    {
+        int slash = manifest.ApiVersion.IndexOf('/', StringComparison.Ordinal);
+        var named = new GroupVersionKind
+        {
+            Group = manifest.ApiVersion[..Math.Max(slash, 0)],
+            Version = manifest.ApiVersion[(slash + 1)..],
+            Kind = manifest.Kind,
+        };
+        bool IsNamed(KindDescription kind) => kind.Group == named.Group && kind.Name == named.Kind;
+        _kinds = _kinds.Any(IsNamed) ? _kinds : await client.DiscoverAsync(cancellation);
+        return _kinds.FirstOrDefault(IsNamed) is { } found
+            ? PartialObjectMetadata.Describe(named, found.Plural, found.IsNamespaced, found.Verbs)
+            : throw new ApiException(new()
+            {
+                Code = 404,
+                Reason = "NotFound",
+                Message = $"{manifest}: {manifest.ApiVersion} has no such kind; apply its definition first",
+            });
+    }
+}

@@ -1,0 +1,48 @@
+using Keelson.Hosting.Manifests;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Diagnoses a master's manifests and scheduled backups.</summary>
+internal static class ChoreDiagnosis
+{
+    private const int ErrorsShownMax = 5;
+    private const int ErrorLengthMax = 500;
+
+    public static IEnumerable<Finding> Of(MachineFacts facts) =>
+        [.. OfManifests(facts), .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[]];
+
+    private static IEnumerable<Finding> OfManifests(MachineFacts facts)
+    {
+        const string Topic = "manifests";
+        ManifestResult[] failed = [.. facts.Manifests.Where(static result => result.Error.Length > 0)];
+        if (facts.Manifests.Count > 0)
+        {
+            int applied = facts.Manifests.Count - failed.Length;
+            yield return Finding.Ok(Topic, $"{applied} of {Finding.Count(facts.Manifests.Count, "file")} applied");
+        }
+
+        foreach (ManifestResult result in failed.Take(ErrorsShownMax))
+        {
+            yield return Finding.Warn(
+                Topic,
+                result.Error.Length > ErrorLengthMax ? $"{result.Error[..ErrorLengthMax]}…" : result.Error,
+                $"correct {result.File}, or add what it needs; it is then applied by itself");
+        }
+    }
+
+    private static Finding OfBackups(BackupFacts backups, DateTimeOffset now)
+    {
+        const string Topic = "backups";
+        string last = backups.Last is { } time
+            ? $"the last is {AgeOf(now - time)} old, in {backups.Folder}; volumes are not in it"
+            : $"none yet in {backups.Folder}";
+        return backups.Error.Length > 0
+            ? Finding.Warn(
+                Topic, $"failed: {backups.Error}; {last}", "fix that, or name another --backup-dir; it is tried again")
+            : Finding.Ok(Topic, backups.Last is null ? $"{last}; the first follows a start within minutes" : last);
+    }
+
+    private static string AgeOf(TimeSpan age) => age.TotalHours < 2 ? Finding.Count((int)age.TotalMinutes, "minute")
+        : age.TotalDays < 2 ? Finding.Count((int)age.TotalHours, "hour")
+        : Finding.Count((int)age.TotalDays, "day");
+}
