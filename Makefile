@@ -22,7 +22,7 @@ build: ## Build the native executable in out/keelson
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/build.sh
 
-package: ## Build the NuGet packages and the executable in out/package
+package: ## Build NuGet packages, a .deb and a tarball in out/package
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/package.sh
 

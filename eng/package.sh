@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NuGet packages of the libraries that are for other people, and the program as one file that needs no .NET.
+# NuGet packages of the libraries that are for other people, and the program, which needs no .NET, in archives.
 source "$(dirname "$0")/environment.sh"
 
 rid=$(runtime_identifier)
@@ -26,5 +26,6 @@ if [ -e "$(program_folder)/keelson.dll" ]; then
 else
     cp "$(program_folder)/keelson" "out/package/$rid/"
 fi
+eng/archives.sh "out/package/$rid/keelson" "$version" out/package
 ls -l out/package out/package/"$rid"/keelson
 say "packages are in out/package, with their dependencies"

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# Packs the program for machines: a tarball, a Debian package, and their checksums.
+# usage: eng/archives.sh PROGRAM VERSION FOLDER
+source "$(dirname "$0")/environment.sh"
+
+program=$1 version=$2 folder=$3
+[ "$(runtime_identifier)" = linux-x64 ] && architecture=amd64 || architecture=arm64
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+umask 022
+
+pack_tarball() {
+    install -D -m 755 "$program" "$work/tar/keelson"
+    install -m 644 LICENSE "$work/tar"
+    tar -C "$work/tar" --owner 0 --group 0 -czf "$folder/keelson-$version-linux-$architecture.tar.gz" keelson LICENSE
+}
+
+# Read from the file, because dpkg-shlibdeps knows neither another architecture nor OpenSSL, which is loaded later.
+list_libraries() {
+    local glibc
+    glibc=$(grep -aoE 'GLIBC_2\.[0-9]+' "$program" | sort -uV | tail -n 1)
+    printf 'libc6 (>= %s), libssl3t64 | libssl3' "${glibc#GLIBC_}"
+    ! grep -aq 'libstdc++\.so\.6' "$program" || printf ', libstdc++6'
+}
+
+pack_debian() {
+    local root=$work/deb
+    install -D -m 755 "$program" "$root/usr/bin/keelson"
+    install -D -m 644 LICENSE "$root/usr/share/doc/keelson/copyright"
+    install -D -m 755 -t "$root/DEBIAN" eng/package/debian/{postinst,prerm}
+    cat >"$root/DEBIAN/control" <<CONTROL
+Package: keelson
+Version: $version
+Architecture: $architecture
+Maintainer: The Keelson authors
+Section: admin
+Priority: optional
+Installed-Size: $(du -sk "$root/usr" | cut -f 1)
+Depends: $(list_libraries), ca-certificates, containerd, nftables
+Description: Kubernetes cluster and etcd-compatible store in one program
+ Runs a replicated key-value store, the Kubernetes API server, controllers,
+ the scheduler and a node. "keelson install" makes a systemd service of it.
+CONTROL
+    dpkg-deb --root-owner-group -Zgzip --build "$root" "$folder/keelson_${version}_$architecture.deb" >/dev/null
+}
+
+say "packing the program for machines"
+pack_tarball
+if command -v dpkg-deb >/dev/null; then
+    pack_debian
+else
+    warn "dpkg-deb is not installed, so there is no Debian package"
+fi
+(cd "$folder" && sha256sum keelson[-_]"$version"[-_]* >SHA256SUMS)
