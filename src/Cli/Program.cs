@@ -65,6 +65,7 @@ internal static class Program
             UpCommand.Create().InGroup(HelpGroup.Cluster),
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
+            CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
             InstallCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),

@@ -19,6 +19,9 @@ internal static class CertificateSurvey
     private const string Restart = "a master renews it while it runs, and at each start: restart this one (delete a "
         + "damaged certificate and its key first)";
 
+    private const string Rejoin = "the node gets a new one while it runs and reaches a master. If the old one is "
+        + "unusable, start it with a new join command from a master";
+
     private const string RestoreCA = "if it is damaged, copy it from another master or a backup; a cluster cannot "
         + "renew its CAs";
 
@@ -32,8 +35,7 @@ internal static class CertificateSurvey
             return
             [
                 Of(ClusterInfo.ServingCAFile, RestoreCA),
-                Of(OfNode, "the node gets a new one while it runs and reaches a master. If the old one is unusable, "
-                    + "start it with a new join command from a master"),
+                Of(OfNode, Rejoin) with { RenewsItself = true },
             ];
         }
 
@@ -45,7 +47,7 @@ internal static class CertificateSurvey
             .. from file in CertificateFiles.SharedFiles
                where file.EndsWith(".crt", StringComparison.Ordinal)
                select Of($"pki/{file}", RestoreCA),
-            .. own.Select(name => Of($"pki/{name}.crt", Restart)),
+            .. own.Select(name => Of($"pki/{name}.crt", Restart) with { RenewsItself = true }),
             .. from path in (string?[])[FlagLine.Find(flags, "--etcd-certfile")]
                where path is not null
                select Of(path, "put a new one from the store's CA in its place, on every master"),

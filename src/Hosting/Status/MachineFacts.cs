@@ -148,6 +148,9 @@ internal sealed record CertificateFacts(string Name, string Renewal)
 
     public DateTimeOffset End { get; init; }
 
+    /// <summary>While its machine runs.</summary>
+    public bool RenewsItself { get; init; }
+
     /// <summary>Why it cannot be read; null if it can.</summary>
     public string? Error { get; init; }
 }

@@ -94,7 +94,11 @@ internal sealed class ConfigFileTests : IDisposable
         await machines.ExpectStatusAsync(
             2, 1, "1 of 2 files applied", "b.yaml:1: Pood web: v1 has no such kind", "volumes are not in it");
 
-        (int code, string text) = await machines.RunAsync(2, "kubeconfig", $"--server={machines.AddressOf(1)}:26443");
+        (int code, string text) = await machines.RunAsync(2, "certificates");
+        Assert.That(code, Is.Zero, text);
+        Assert.That(text, Does.Match(@"pki/store-peer\.crt +\S+ +36\d +automatic"));
+
+        (code, text) = await machines.RunAsync(2, "kubeconfig", $"--server={machines.AddressOf(1)}:26443");
         Assert.That(code, Is.Zero, text);
         string kubeconfig = Path.Combine(_folder, "laptop");
         await File.WriteAllLinesAsync(kubeconfig, text.Split('\n').Where(static line => !line.StartsWith("Whoever")));
