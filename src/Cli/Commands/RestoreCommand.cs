@@ -4,6 +4,7 @@ using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
 using Keelson.Store;
@@ -29,10 +30,21 @@ internal static class RestoreCommand
         {
             file, directory,
         };
-        command.SetAction((flags, _) => ToolRunner.RunAsync(stop => RunAsync(
-            Path.GetFullPath(flags.GetRequiredValue(file)),
-            flags.FindDataDirectory(directory, isRemoving: true),
-            stop)));
+        command.SetAction((flags, _) => ToolRunner.RunAsync(async stop =>
+        {
+            // Never the installed directory unless it is named: a rehearsal must not replace the cluster.
+            string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
+            int code = await RunAsync(Path.GetFullPath(flags.GetRequiredValue(file)), target, stop);
+            if (flags.GetResult(directory) is { Implicit: true }
+                && DataDirectories.FindInstalled() is { } installed && installed != target)
+            {
+                await Console.Error.WriteLineAsync(
+                    "The installed service is as it was. To restore its cluster, add "
+                    + ShellLine.Of("--data-dir", installed));
+            }
+
+            return code;
+        }));
         return command.WithExamples("""
             # Restore a backup, and print the command that starts the cluster
             keelson restore cluster.tar --data-dir /var/lib/keelson

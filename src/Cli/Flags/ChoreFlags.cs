@@ -33,12 +33,19 @@ internal static class ChoreFlags
     {
         string Folder(Option<string?> option, string name) =>
             Path.GetFullPath(flags.GetValue(option) ?? Path.Combine(options.DataDirectory, name));
+        string manifests = Folder(Manifests, "manifests");
         return options with
         {
-            ManifestDirectory = Folder(Manifests, "manifests"),
+            ManifestDirectory =
+                flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
                 ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
                 : null,
         };
     }
+
+    /// <summary>kubeadm's name for that directory is "manifests" too, and each pod would run twice.</summary>
+    private static bool HasStaticPods(string folder, ControlPlaneOptions options) =>
+        options.Node?.Settings.StaticPodDirectory is { Length: > 0 } pods
+        && $"{Path.GetFullPath(pods)}/".StartsWith($"{folder}/", StringComparison.Ordinal);
 }
