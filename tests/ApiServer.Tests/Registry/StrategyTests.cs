@@ -151,7 +151,7 @@ public sealed class StrategyTests
             """{"metadata":{"name":"headless"},"spec":{"clusterIP":"None"}}""")!);
         Assert.That(value["spec"]!["clusterIPs"]!.ToJsonString(), Is.EqualTo("""["None"]"""));
         value = await SendAsync(HttpMethod.Put, Path, JsonNode.Parse(
-            """{"metadata":{"name":"headless"},"spec":{"selector":{"app":"web"}}}""")!);
+            """{"metadata":{"name":"headless"},"spec":{"ipFamilyPolicy":"SingleStack","selector":{"app":"web"}}}""")!);
         Assert.That((string?)value["spec"]!["clusterIP"], Is.EqualTo("None"));
         Assert.That(value["spec"]!["clusterIPs"]!.ToJsonString(), Is.EqualTo("""["None"]"""));
     }
