@@ -94,7 +94,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     }
 
     [Test]
-    [Follows(Running, "Everything in one process", "As a systemd service", "Shell completion")]
+    [Follows(Running, "Everything in one process", "As a systemd service", "From another machine", "Shell completion")]
     [Follows(Backups, "A Kubernetes cluster")]
     public void Machine_RunsByHand_ThenAsAService_AndIsBackedUp()
     {
@@ -106,6 +106,7 @@ internal sealed partial class ClusterPageTests : PageFixture
 
         machine.Follow(ManualPage.Read(Running).Section("As a systemd service"));
         machine.Run(AsAdministrator, "kubectl create configmap kept", "systemctl is-enabled keelson");
+        machine.Follow(ManualPage.Read(Running).Section("From another machine"));
         machine.Follow(ManualPage.Read(Backups).Section("A Kubernetes cluster"));
         machine.Run("! systemctl is-failed keelson", "ls /var/lib/keelson/replaced-*/store");
         machine.Start("keelson up --data-dir /var/lib/keelson", Ready);
