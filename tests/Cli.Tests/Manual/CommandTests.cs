@@ -48,6 +48,7 @@ public sealed class CommandTests
     }
 
     [TestCase("keelson up --api-port 1  # --nonsense", true)]
+    [TestCase("keelson kubeconfig > file", true)]
     [TestCase("keelson up --api-prot 1", false)]
     [TestCase("keelson up --api-port many", false)]
     [TestCase("keelson upp", false)]
@@ -90,7 +91,8 @@ public sealed class CommandTests
     /// <param name="isWhole">False if it may lack arguments and values.</param>
     private static string? Refusal(string line, bool isWhole)
     {
-        string[] words = line.Split(" #")[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..];
+        string[] words = line.Split([" #", " > "], StringSplitOptions.None)[0]
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..];
         return Refusals(words, isWhole && !line.Contains('…', StringComparison.Ordinal)).FirstOrDefault() is { } why
             ? $"{line}: {why}"
             : null;
