@@ -21,12 +21,8 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
     public bool GoesFirst => Kind is "Namespace" or "CustomResourceDefinition";
 
     /// <summary>Reads a file, or those of a directory, as <c>kubectl apply -f</c> does.</summary>
-    public static List<ManifestObject> Load(string path)
-    {
-        IEnumerable<string> files = !Directory.Exists(path) ? [path] :
-            Directory.EnumerateFiles(path).Where(YamlDocument.HasExtension).Order(StringComparer.Ordinal);
-        return [.. files.SelectMany(static file => Parse(File.ReadAllText(file), file))];
-    }
+    public static List<ManifestObject> Load(string path) =>
+        [.. YamlDocument.FilesAt(path).SelectMany(static file => Parse(File.ReadAllText(file), file))];
 
     /// <param name="adviceForText">Ends the error for a document that is only a text.</param>
     /// <exception cref="FormatException">A document is not YAML, or no object.</exception>

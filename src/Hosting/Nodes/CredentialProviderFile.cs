@@ -22,9 +22,7 @@ internal sealed record CredentialProviderFile(
     /// <exception cref="FormatException">A file is invalid, or names a program that is missing.</exception>
     public static CredentialProvider[] Read(string path, string programs)
     {
-        IEnumerable<string> files = !Directory.Exists(path) ? [path]
-            : Directory.EnumerateFiles(path).Where(YamlDocument.HasExtension).Order(StringComparer.Ordinal);
-        CredentialProvider[] all = [.. files.SelectMany(file => ReadFile(file, programs))];
+        CredentialProvider[] all = [.. YamlDocument.FilesAt(path).SelectMany(file => ReadFile(file, programs))];
         return all.Length == 0 ? throw new FormatException($"{path} names no provider")
             : all.CountBy(static each => each.Program).FirstOrDefault(static pair => pair.Value > 1).Key is { } twice
                 ? throw new FormatException($"{path} names {Path.GetFileName(twice)} twice")

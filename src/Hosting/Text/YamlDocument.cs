@@ -12,6 +12,11 @@ internal static class YamlDocument
     /// <summary>Whether kubectl would read this file of a directory.</summary>
     public static bool HasExtension(string path) => Path.GetExtension(path) is ".yaml" or ".yml" or ".json";
 
+    /// <summary>The file itself, or those of a directory in the order of their names.</summary>
+    public static IEnumerable<string> FilesAt(string path) => Directory.Exists(path)
+        ? Directory.EnumerateFiles(path).Where(HasExtension).Order(StringComparer.Ordinal)
+        : [path];
+
     /// <param name="source">Where the text is from, for errors.</param>
     /// <exception cref="FormatException">The text is not YAML.</exception>
     public static JsonElement ToJson(string yaml, string source)
