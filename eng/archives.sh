@@ -39,7 +39,7 @@ Installed-Size: $(du -sk "$root/usr" | cut -f 1)
 Depends: $(list_libraries), ca-certificates, containerd, nftables
 Description: Kubernetes cluster and etcd-compatible store in one program
  Runs a replicated key-value store, the Kubernetes API server, controllers,
- the scheduler and a node. "keelson install" makes a systemd service of it.
+ the scheduler and a node. "keelson setup" starts a cluster or joins one.
 CONTROL
     dpkg-deb --root-owner-group -Zgzip --build "$root" "$folder/keelson_${version}_$architecture.deb" >/dev/null
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Fetches the programs that tests measure us against into .peers/ (git-ignored): etcd, etcdctl, etcdutl, kubectl,
 # containerd and Prometheus of Debian 13, and clients of etcd and Kubernetes in Python and JavaScript for the system's
-# own python3 and node. Nothing is installed.
+# own python3 and node. With micromamba, also Traefik and SeaweedFS of conda-forge. Nothing is installed.
 #
 #   eng/peers.sh           everything; returns at once when it is there already
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
@@ -171,10 +171,19 @@ fetch_node_clients() {
         || die "npm cannot fetch the packages of tests/Compatibility/testdata/clients/package-lock.json"
 }
 
+# Debian has neither. Their tests are skipped on a system without micromamba.
+fetch_forge_programs() {
+    [ ! -x "$peers/forge/bin/weed" ] && command -v micromamba > /dev/null || return 0
+    rm -rf "$peers/forge"
+    micromamba create --quiet --yes --prefix "$peers/forge" --override-channels --channel conda-forge \
+        traefik=3.7.1 seaweedfs=4.18 > /dev/null || die "micromamba cannot fetch traefik and seaweedfs"
+}
+
 if [ "${1:-}" = --paths ]; then
     print_paths
     exit 0
 fi
+fetch_forge_programs
 if [ -f "$stamp" ]; then
     exit 0
 fi

@@ -27,6 +27,8 @@ internal sealed class ProcessHost : IDisposable
         LoggerOf = Logger.For,
         RequestRestart = StopSignals.Restart,
         IsRestarting = static () => StopSignals.IsRestarting,
+        IsMachineStopping = Systemd.IsMachineStoppingAsync,
+        ExtendStop = more => Logger.LogWarnings(Systemd.ExtendStop(more)),
     };
 
     public void NotifyReady() => Logger.LogWarnings(Systemd.NotifyReady());

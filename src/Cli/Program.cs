@@ -62,6 +62,7 @@ internal static class Program
     {
         var root = new RootCommand("Keelson runs a Kubernetes cluster and an etcd-compatible key-value store")
         {
+            SetupCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
             UpCommand.Create().InGroup(HelpGroup.Cluster),
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
@@ -69,6 +70,7 @@ internal static class Program
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
             InstallCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
+            UninstallCommand.Create().InGroup(HelpGroup.Cluster),
             EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
             TokenCommand.Create().InGroup(HelpGroup.Machines),
             JoinCommand.Create(RunAsync).InGroup(HelpGroup.Machines),

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using System.Text;
+using Keelson.Hosting.Installation;
 
 namespace Keelson.Cli;
 
@@ -13,7 +15,17 @@ internal static class Systemd
     public static bool IsService => Environment.GetEnvironmentVariable(SocketVariable) is { Length: > 0 };
 
     /// <summary>Reports that clients are served. Returns a warning on failure; does nothing without systemd.</summary>
-    public static IReadOnlyList<string> NotifyReady()
+    public static IReadOnlyList<string> NotifyReady() => Notify("READY=1", "that the server is ready");
+
+    /// <summary>Asks for time on top of the usual minute for a stop. Returns a warning on failure.</summary>
+    public static IReadOnlyList<string> ExtendStop(TimeSpan more) => Notify(
+        $"EXTEND_TIMEOUT_USEC={(long)(more + TimeSpan.FromMinutes(1)).TotalMicroseconds}", "to wait for the pods");
+
+    /// <inheritdoc cref="Hosting.HostContext.IsMachineStopping"/>
+    public static async Task<bool> IsMachineStoppingAsync() =>
+        IsService && (Uninstallation.IsUnderway || await new Systemctl(TimeProvider.System).IsStoppingAsync());
+
+    private static IReadOnlyList<string> Notify(string message, string meaning)
     {
         string path = Environment.GetEnvironmentVariable(SocketVariable) ?? "";
         if (path.Length == 0)
@@ -26,12 +38,12 @@ internal static class Systemd
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-            socket.SendTo("READY=1"u8, new UnixDomainSocketEndPoint(name));
+            socket.SendTo(Encoding.ASCII.GetBytes(message), new UnixDomainSocketEndPoint(name));
             return [];
         }
         catch (Exception exception) when (exception is SocketException or ArgumentException)
         {
-            return [$"systemd was not told that the server is ready: {SocketVariable}={path}: {exception.Message}"];
+            return [$"systemd was not told {meaning}: {SocketVariable}={path}: {exception.Message}"];
         }
     }
 }

@@ -179,7 +179,13 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         return _store;
     }
 
-    private ApiServerOptions ApiOptionsOf(CertificateFiles certificates) => _options.ConfigureApiServer(new()
+    private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
+    {
+        ApiServerOptions api = _options.ConfigureApiServer(WireApi(certificates));
+        return _options.VirtualAddress is { } address ? api with { ExtraNames = [.. api.ExtraNames, $"{address}"] } : api;
+    }
+
+    private ApiServerOptions WireApi(CertificateFiles certificates) => new()
     {
         Listen = _options.Listen,
         Certificates = certificates,
@@ -188,7 +194,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },
-    });
+    };
 
     private async Task StartServicesAsync(ApiServerOptions api, IKeyValueStore store)
     {

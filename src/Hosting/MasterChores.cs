@@ -7,7 +7,7 @@ using Keelson.Rpc.Server;
 
 namespace Keelson.Hosting;
 
-/// <summary>What each master does with its own files, whether it leads or not: manifests and backups.</summary>
+/// <summary>What each master does whether it leads or not: manifests, backups and the virtual IP.</summary>
 internal sealed class MasterChores : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -17,10 +17,21 @@ internal sealed class MasterChores : IAsyncDisposable
     {
         string directory = options.DataDirectory;
         var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
-        if (options.ManifestDirectory is { } folder)
+        if (options.ManifestDirectory is not null || options.HasIngressController)
         {
             ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
-            _running.Add(loops.RunAsync(new ManifestFolder(folder, directory, client, context).RunAsync));
+            var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
+            {
+                OtherFiles =
+                    options.HasIngressController ? [IngressManifest.Write(directory, context.Warnings.WriteLine)] : [],
+            };
+            _running.Add(loops.RunAsync(manifests.RunAsync));
+        }
+
+        if (options.VirtualAddress is { } address)
+        {
+            var api = new ApiAddress(address, components.Admin, context);
+            _running.AddRange(loops.RunAsync(api.CheckAsync), loops.RunAsync(api.HoldAsync));
         }
 
         if (options.Backups is { } schedule)

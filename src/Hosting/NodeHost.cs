@@ -47,7 +47,8 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         await using MachineNode node = await MachineNode.StartAsync(
             _node with { Network = features },
             new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
-            context);
+            context,
+            stop);
         ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
         session.Informers.Start();
         network.Start();

@@ -38,6 +38,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _stopPlugins = new();
     private NodeServer? _server;
+    private NodeReports? _reports;
     private Task _loops = Task.CompletedTask;
     private Task _plugins = Task.CompletedTask;
 
@@ -47,6 +48,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         var source = new EventSource { Component = "kubelet", Host = options.NodeName };
         _events = new EventRecorder(options.Client, source, options.Time, options.Logger);
         var logins = new ProviderLogins(options.Settings.CredentialProviders, options.Time, options.Logger);
+        var registries = new RegistryHosts(options.Settings.Registries);
         _agent = new AgentContext
         {
             NodeName = options.NodeName,
@@ -73,7 +75,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Services = options.Services,
             WaitForServices = options.WaitForServices,
             IsolatePod = options.IsolatePod,
-            FindLogins = logins.FindAsync,
+            FindLogins = async (image, cancellation) =>
+                [.. await logins.FindAsync(image, cancellation), .. registries.FindLogins(image)],
             RuntimeName = version.Name,
             Addresses = options.Node.Addresses,
         };
@@ -123,14 +126,15 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// </summary>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
-    public async Task EndPodsAsync()
+    public Task EndPodsAsync() => EndPodsAsync(NodeShutdown.GraceMax);
+
+    /// <summary>The same for a machine that goes down: the node says so first, and Services stop using its pods.</summary>
+    /// <param name="graceMax">Limits each pod's grace period.</param>
+    internal async Task ShutDownAsync(TimeSpan graceMax)
     {
         await StopWorkersAsync();
-        Pod[] pods = [.. _workers.List().Select(static worker => worker.Pod)];
-        await new NodeShutdown(_agent).RunAsync(pods);
-        await _agent.Drivers.Unstagings.StopAllAsync();
-        ReleasePods();
-        await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
+        await _reports!.ReportShutdownAsync();
+        await EndPodsAsync(graceMax);
     }
 
     /// <summary>
@@ -152,6 +156,16 @@ public sealed class NodeAgentHost : IAsyncDisposable
             new LogFiles(settings).Remove(uid);
             _agent.Cgroups.RemoveUnlessSlice(uid);
         }
+    }
+
+    private async Task EndPodsAsync(TimeSpan graceMax)
+    {
+        await StopWorkersAsync();
+        Pod[] pods = [.. _workers.List().Select(static worker => worker.Pod)];
+        await new NodeShutdown(_agent, graceMax).RunAsync(pods);
+        await _agent.Drivers.Unstagings.StopAllAsync();
+        ReleasePods();
+        await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
     }
 
     /// <summary>CSI drivers stay registered, for the pods that end afterwards.</summary>
@@ -195,12 +209,12 @@ public sealed class NodeAgentHost : IAsyncDisposable
         };
         var removals = new DirectoryRemovals(_agent);
         TimeProvider heartbeat = _agent.Time.Heartbeat();
-        var reports = new NodeReports(_agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) }, description)
+        _reports = new NodeReports(_agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) }, description)
         {
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
         };
-        await reports.RegisterAsync(cancellation);
+        await _reports.RegisterAsync(cancellation);
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();
         await _workers.AdoptAsync(cancellation);
@@ -212,7 +226,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _loops = Task.WhenAll(
             loops.RunAsync(images.RunAsync),
             loops.RunAsync(eviction.RunAsync),
-            loops.RunAsync(reports.RunAsync),
+            loops.RunAsync(_reports.RunAsync),
             loops.RunAsync(removals.RunAsync),
             loops.RunAsync(new DirectoryReports(_agent).RunAsync),
             loops.RunAsync(FollowRuntimeAsync),

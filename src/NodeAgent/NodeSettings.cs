@@ -86,6 +86,12 @@ public sealed record NodeSettings
     /// <summary>Their logins are tried after those of a pod's secrets.</summary>
     public IReadOnlyList<CredentialProvider> CredentialProviders { get; init; } = [];
 
+    /// <summary>Their logins are tried last.</summary>
+    public IReadOnlyList<Registry> Registries { get; init; } = [];
+
+    /// <summary>The names of images that are never removed, because they could not be pulled again.</summary>
+    public IReadOnlyList<string> KeptImages { get; init; } = [];
+
     /// <summary>How often the eviction thresholds are checked.</summary>
     public TimeSpan PressureCheckPeriod { get; init; } = TimeSpan.FromSeconds(10);
 

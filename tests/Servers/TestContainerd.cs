@@ -218,6 +218,8 @@ public sealed class TestContainerd : IAsyncDisposable
               [plugins."io.containerd.grpc.v1.cri".cni]
                 bin_dir = "{(_network is null ? "/usr/lib/cni" : $"{Folder}/plugins")}"
                 conf_dir = "{Folder}/cni"
+              [plugins."io.containerd.grpc.v1.cri".registry]
+                config_path = "{Folder}/hosts"
             [plugins."io.containerd.internal.v1.opt"]
               path = "{Folder}/opt"
             """);

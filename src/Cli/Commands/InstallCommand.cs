@@ -3,9 +3,6 @@ using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Cli.Units;
-using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Rpc.Certificates;
 
 namespace Keelson.Cli.Commands;
 
@@ -46,18 +43,8 @@ internal static class InstallCommand
         {
             Role, Args, OnlyPrints, Removes, Folder,
         };
-        command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
-        {
-            try
-            {
-                return await (flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run));
-            }
-            catch (FormatException exception)
-            {
-                await Console.Error.WriteLineAsync(exception.Message);
-                return ExitCode.Usage;
-            }
-        }));
+        command.SetAction((flags, _) =>
+            ToolRunner.RunWithUsageAsync(() => flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run)));
         return command.WithExamples("""
             # Install a master as a service
             keelson install up --data-dir /var/lib/keelson --bind-address 0.0.0.0
@@ -93,30 +80,21 @@ internal static class InstallCommand
         string[] words = flags.GetValue(Args) ?? [];
         var line = new UnitPlanner(flags.RootCommandResult.Command);
         UnitPlan plan = line.Read(role, words);
-        string text = UnitFile.Of(plan);
         if (flags.GetValue(OnlyPrints))
         {
-            await Console.Out.WriteAsync(text);
+            await Console.Out.WriteAsync(UnitFile.Of(plan));
             await NoteAsync(plan, line.Unusable);
             return ExitCode.Success;
         }
 
         UnitFolder folder = FolderOf(flags);
-        folder.RequireWritable(role);
-        RequireUsable(plan, line.Unusable);
-        if (role == "join" && NeedsJoining(plan, words)
-            && await run(["join", .. words, "--prepare-only"]) is not ExitCode.Success and var code)
+        bool wasThere = File.Exists(folder.PathOf(role));
+        int code = await new UnitInstaller(folder, run).InstallAsync(plan, words, line.Unusable);
+        if (code != ExitCode.Success)
         {
             return code;
         }
 
-        if (role == "up")
-        {
-            Array.ForEach([plan.Directory!, plan.Condition!], PrivateFiles.CreateDirectory);
-        }
-
-        bool wasThere = File.Exists(folder.PathOf(role));
-        folder.Write(role, text);
         string name = UnitPlan.NameOf(role);
         await Console.Out.WriteLineAsync($"""
             {(wasThere ? "replaced" : "wrote")} {folder.PathOf(role)}, which
@@ -127,25 +105,6 @@ internal static class InstallCommand
             """);
         await NoteAsync(plan, unusable: null);
         return ExitCode.Success;
-    }
-
-    /// <summary>A running machine has its directory locked, but still gets a new unit.</summary>
-    private static bool NeedsJoining(UnitPlan plan, string[] words) =>
-        MachineFile.Find(plan.Directory!) is not { HasJoined: true }
-        || words.Select(FlagLine.NameOf).Contains("--token")
-        || (words is [var first, ..] && !first.StartsWith('-'));
-
-    private static void RequireUsable(UnitPlan plan, string? unusable)
-    {
-        if (unusable is not null)
-        {
-            throw new IOException($"the service would not start: {unusable}");
-        }
-
-        if (plan.Role == "up" && MachineFile.Find(plan.Directory!) is { HasJoined: true })
-        {
-            throw new IOException($"{plan.Directory} has joined a cluster: `keelson install join` installs it");
-        }
     }
 
     private static async Task NoteAsync(UnitPlan plan, string? unusable)

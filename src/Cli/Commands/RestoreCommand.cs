@@ -3,6 +3,7 @@ using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Backups;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
@@ -32,8 +33,8 @@ internal static class RestoreCommand
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(async stop =>
         {
-            // Never the installed directory unless it is named: a rehearsal must not replace the cluster.
-            string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
+            string target = flags.GetResult(directory) is { Implicit: true } && FindSetUp() is { } own ? own
+                : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
             int code = await RunAsync(Path.GetFullPath(flags.GetRequiredValue(file)), target, stop);
             if (flags.GetResult(directory) is { Implicit: true }
                 && DataDirectories.FindInstalled() is { } installed && installed != target)
@@ -51,6 +52,18 @@ internal static class RestoreCommand
             """);
     }
 
+    /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>
+    private static string? FindSetUp() =>
+        DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
+
+    private static string DescribeStart(BackupManifest manifest, string directory)
+    {
+        string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
+        return FindSetUp() == directory
+            ? ShellLine.Of(["keelson", "setup", .. RestorePlan.LineOf(UpFlags.Shared, manifest, directory, null).Skip(2)])
+            : ShellLine.Of(RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime));
+    }
+
     private static string DescribeFiles(string directory, string? replaced) =>
         (replaced is null ? "" : $"The former store and keys are in {replaced}: delete that when all is well.\n")
         + (Directory.Exists(Path.Combine(directory, "node"))
@@ -61,13 +74,12 @@ internal static class RestoreCommand
     {
         (BackupManifest manifest, RestoreResult store, string? replaced) =
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
-        string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}
 
             This starts it with the cluster's flags:
-              {ShellLine.Of(RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime))}
+              {DescribeStart(manifest, directory)}
             """);
         await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
         if (StoreConnection.FindEndpoints(manifest.Flags) is { } endpoints)

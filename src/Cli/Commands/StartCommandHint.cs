@@ -9,7 +9,8 @@ internal static class StartCommandHint
     /// <param name="words">The command and its flags, without secrets.</param>
     public static string[] Of(string directory, string[] words)
     {
-        string[] flags = AbsolutePaths.Of(MasterFlags.WithoutOneTimeFlags(words[1..]), Environment.CurrentDirectory);
+        string[] flags = AbsolutePaths.Of(
+            RegistryFlags.WithoutLogins(MasterFlags.WithoutOneTimeFlags(words[1..])), Environment.CurrentDirectory);
         return [words[0], .. FlagLine.Merge([$"--data-dir={directory}"], flags)];
     }
 }

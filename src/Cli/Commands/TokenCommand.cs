@@ -14,7 +14,8 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson token</c>: the join commands for other machines.</summary>
 internal static class TokenCommand
 {
-    private static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
+    public static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
+
     private static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
 
     public static Command Create() =>

@@ -1,16 +1,29 @@
 using System.CommandLine;
+using System.Net;
 using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Flags;
 
-/// <summary>A master's manifests and scheduled backups. Each master has its own.</summary>
+/// <summary>What each master does beside serving: manifests, scheduled backups and the virtual IP.</summary>
 internal static class ChoreFlags
 {
     private const int BackupsKept = 5;
 
     private static readonly Option<string?> Manifests = Define.Flag<string?>(
         "--manifests-dir", "Directory of manifests to apply. Defaults to manifests in the data directory.");
+
+    private static readonly Option<string> Ingress = Define.Text(
+        "--ingress-controller", "none", "Ingress controller to run on ports 80 and 443 of every node: traefik or none.")
+        .Accepting(static name => name is "traefik" or "none", "traefik or none")
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option<string> VirtualAddress = Define.Flag<string>(
+        VirtualIP.Flag, "Unused address in the masters' network. One working master serves the API at it.")
+        .Accepting(ApiAddressFlags.IsAddress, "an IP address")
+        .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> Interval = Define.Duration(
         "--backup-interval",
@@ -26,6 +39,7 @@ internal static class ChoreFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, Manifests);
+        command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
         command.AddFlags(HelpGroup.Store, Interval, Kept, Backups);
     }
 
@@ -34,8 +48,11 @@ internal static class ChoreFlags
         string Folder(Option<string?> option, string name) =>
             Path.GetFullPath(flags.GetValue(option) ?? Path.Combine(options.DataDirectory, name));
         string manifests = Folder(Manifests, "manifests");
+        IPAddress? address = flags.GetValue(VirtualAddress) is { } text ? ApiAddressFlags.Parse(text) : null;
         return options with
         {
+            HasIngressController = flags.GetValue(Ingress) != "none",
+            VirtualAddress = address,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
@@ -43,6 +60,13 @@ internal static class ChoreFlags
                 : null,
         };
     }
+
+    /// <summary>Null unless the master could not serve at its virtual IP.</summary>
+    public static string? FindError(ControlPlaneOptions options) => options.VirtualAddress is not { } address ? null
+        : options.Listen.Address.GetAddressBytes().Any(static part => part != 0)
+            ? $"{VirtualIP.Flag} needs an API server that listens on all addresses: add --bind-address 0.0.0.0"
+        : address.Equals(options.Address) ? $"{VirtualIP.Flag} must be unused, and {address} is this master's own"
+        : null;
 
     /// <summary>kubeadm's name for that directory is "manifests" too, and each pod would run twice.</summary>
     private static bool HasStaticPods(string folder, ControlPlaneOptions options) =>

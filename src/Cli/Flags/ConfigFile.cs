@@ -29,7 +29,7 @@ internal static class ConfigFile
     /// <exception cref="FormatException">The file cannot be read, or is invalid; the message has the line.</exception>
     public static string[] Expand(string[] words, Func<Command> commands)
     {
-        string path = FlagLine.Find(words, Flag) ?? (Path.Exists(DefaultPath) ? DefaultPath : "");
+        string path = PathOf(words);
         if (words is not ["up" or "join", ..] || path.Length == 0 || words.Any(IsHelp))
         {
             return words;
@@ -55,9 +55,19 @@ internal static class ConfigFile
         return [.. words, .. added];
     }
 
+    /// <summary>The path that the file has for a flag; null if it has none.</summary>
+    /// <exception cref="FormatException">The file cannot be read.</exception>
+    public static string? Find(string[] words, string flag) => PathOf(words) is [_, ..] path
+        && Array.Find(ConfigSetting.ReadAll(Path.GetFullPath(path)), entry => entry.Flag == flag) is { } setting
+            ? FlagLine.Find([.. setting.ToWords(new Option<string>(flag))], flag)
+            : null;
+
     /// <summary>The flags that <c>keelson join</c> hands on to the command that runs the machine.</summary>
     public static string[] RunningFlagsOf(ParseResult join) =>
         [.. (join.GetValue<string[]>("server-and-flags") ?? []).SkipWhile(static word => !word.StartsWith('-'))];
+
+    private static string PathOf(string[] words) =>
+        FlagLine.Find(words, Flag) ?? (Path.Exists(DefaultPath) ? DefaultPath : "");
 
     private static bool IsHelp(string word) => word is "--help" or "-h" or "-?";
 

@@ -31,6 +31,15 @@ internal sealed class NodePodFlags
     private readonly Option<string?> _providerPrograms =
         Define.Flag<string?>("--image-credential-provider-bin-dir", "Directory of the credential providers' programs.");
 
+    private readonly Option<string?> _archives = Define.Flag<string?>(
+        "--images-dir", "Directory of image archives to import at the start. Defaults to images in the data directory.");
+
+    private readonly Option<string> _shutdown = Define.Duration(
+        "--shutdown-grace-period",
+        "1m",
+        "Longest grace period of a pod when systemd shuts the machine down; 0 leaves pods to systemd.");
+
+    private readonly RegistryFlags _registries = new();
     private readonly NodeResourceFlags _resources;
     private readonly Option<int> _images;
     private readonly Option<bool> _takesOver;
@@ -56,20 +65,24 @@ internal sealed class NodePodFlags
     public void AddTo(Command command)
     {
         _resources.AddTo(command);
-        command.AddFlags(HelpGroup.Node, _manifests, _images, _providers, _providerPrograms);
-        command.AddFlags(HelpGroup.Node, _logs, _resolver, _sysctls, _seccomp, _takesOver);
+        command.AddFlags(HelpGroup.Node, _manifests, _images, _providers, _providerPrograms, _archives);
+        _registries.AddTo(command);
+        command.AddFlags(HelpGroup.Node, _logs, _resolver, _sysctls, _seccomp, _shutdown, _takesOver);
     }
 
     public MachineNodeOptions Read(ParseResult flags, MachineNodeOptions options) => _resources.Read(flags, options with
     {
         LogDirectory = flags.GetRequiredValue(_logs),
         ResolverFile = flags.GetRequiredValue(_resolver),
+        ImageDirectory = flags.GetValue(_archives),
+        ShutdownGrace = flags.ReadDuration(_shutdown),
         TakesOverRuntime = flags.GetValue(_takesOver),
         Settings = options.Settings with
         {
             AllowedUnsafeSysctls = flags.GetRequiredValue(_sysctls).Split(',', StringSplitOptions.RemoveEmptyEntries),
             StaticPodDirectory = flags.GetRequiredValue(_manifests),
             ImageHighPercent = flags.GetRequiredValue(_images),
+            Registries = _registries.Read(flags),
             HasDefaultSeccomp = flags.GetValue(_seccomp),
             CredentialProviders = flags.GetValue(_providers) is { Length: > 0 } path
                 ? CredentialProviderFile.Read(path, flags.GetValue(_providerPrograms)!)

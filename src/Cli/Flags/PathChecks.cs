@@ -17,6 +17,7 @@ internal static class PathChecks
         ["--cert-dir"] = ValidateDirectory,
         ["--assets-dir"] = ValidateDirectory,
         ["--manifests-dir"] = ValidateDirectory,
+        ["--images-dir"] = ValidateDirectory,
         ["--backup-dir"] = ValidateDirectory,
         ["--root-dir"] = ValidateDirectory,
         ["--pod-logs-dir"] = ValidateDirectory,

@@ -5,6 +5,7 @@ using Keelson.ApiServer;
 using Keelson.ApiServer.Addresses;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Flags;
 
@@ -19,7 +20,7 @@ internal static class ServiceRangeFlags
 
     public static Option<string> Addresses { get; } = Define.Text(
         "--service-cluster-ip-range",
-        "10.96.0.0/16",
+        ClusterRanges.DefaultServices,
         "CIDR for Service cluster IPs, or one per IP family, comma-separated.")
         .Accepting(
             static text => Parse(text) is not null,

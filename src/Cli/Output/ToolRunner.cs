@@ -28,6 +28,20 @@ internal static class ToolRunner
     public static Task<int> RunAsync(Func<CancellationToken, Task<int>> tool) =>
         RunAsync(() => tool(new StopSignals().Token));
 
+    /// <summary>The same for a tool that checks a command line itself.</summary>
+    public static Task<int> RunWithUsageAsync(Func<Task<int>> tool) => RunAsync(async () =>
+    {
+        try
+        {
+            return await tool();
+        }
+        catch (FormatException exception)
+        {
+            await Console.Error.WriteLineAsync(exception.Message);
+            return ExitCode.Usage;
+        }
+    });
+
     /// <summary>Opens the directory of a stopped store.</summary>
     /// <inheritdoc cref="RequireStore"/>
     public static IOwnedDisk OpenDirectory(string directory)

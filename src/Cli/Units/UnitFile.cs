@@ -18,8 +18,7 @@ internal static class UnitFile
     public static string Of(UnitPlan plan)
     {
         RequireRunnable(plan);
-        IEnumerable<UnitValue> words = plan.Program.Append(plan.Role).Concat(plan.Flags)
-            .Select(static word => UnitValue.Word(word.Replace("$", "$$", StringComparison.Ordinal)));
+        IEnumerable<UnitValue> words = plan.Program.Append(plan.Role).Concat(plan.Flags).Select(ArgumentOf);
         string?[] lines =
         [
             Mark,
@@ -55,6 +54,9 @@ internal static class UnitFile
         return string.Concat(lines.OfType<string>().Select(static line => $"{line}\n"));
     }
 
+    /// <summary>A word of a command line, in which systemd would expand variables.</summary>
+    public static UnitValue ArgumentOf(string word) => UnitValue.Word(word.Replace("$", "$$", StringComparison.Ordinal));
+
     /// <summary>What the unit does, for people.</summary>
     public static IEnumerable<string> Explain(UnitPlan plan) =>
         ((string?[])
@@ -76,15 +78,17 @@ internal static class UnitFile
     private static string[] Order(UnitPlan plan)
     {
         // /var/run leads to /run.
-        string? known = ContainerRuntimes.DefaultSockets.Zip(Runtimes)
-            .FirstOrDefault(entry => plan.Runtime == entry.First || plan.Runtime == $"/var{entry.First}").Second;
+        string? known = plan.Runtime == OwnContainerd.Socket ? OwnContainerd.Unit
+            : ContainerRuntimes.DefaultSockets.Zip(Runtimes)
+                .FirstOrDefault(entry => plan.Runtime == entry.First || plan.Runtime == $"/var{entry.First}").Second;
         string[] wanted = known is null ? ["network-online.target"] : ["network-online.target", known];
         // After= alone has no effect for units that are not installed.
         string[] before = plan.Role switch
         {
             "apiserver" => ["keelson-store.service"],
             "controllers" or "scheduler" or "proxy" => ["keelson-apiserver.service"],
-            _ => known is null && plan.Runtime is not null ? Runtimes : [],
+            // At a shutdown, pods end before their network volumes are unmounted.
+            _ => plan.Runtime is null ? [] : [.. known is null ? Runtimes : [], "remote-fs.target"],
         };
         return [$"Wants={string.Join(' ', wanted)}", $"After={string.Join(' ', wanted.Concat(before))}"];
     }

@@ -30,6 +30,12 @@ internal sealed class UnitPlanner(Command root)
     public UnitPlan Read(string role, IReadOnlyList<string> given)
     {
         string[] flags = AbsolutePaths.Of(given, Environment.CurrentDirectory);
+        if (flags.Any(static word => FlagLine.NameOf(word) == RegistryFlags.Login))
+        {
+            throw new FormatException(
+                $"every user can read a unit: put {RegistryFlags.Login[2..]} into {ConfigFile.DefaultPath} instead");
+        }
+
         UnitPlan plan = role switch
         {
             "store" => ReadStore(flags),

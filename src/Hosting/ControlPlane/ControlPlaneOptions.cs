@@ -18,8 +18,7 @@ internal sealed record ControlPlaneOptions
 {
     public const int DefaultPeerPort = 2380;
 
-    /// <summary>What the manifests of most network plugins expect.</summary>
-    public static IPNetwork DefaultPodRange { get; } = IPText.ParseNetwork("10.244.0.0/16");
+    public static IPNetwork DefaultPodRange { get; } = IPText.ParseNetwork(ClusterRanges.DefaultPods);
 
     /// <summary>An absolute path.</summary>
     public required string DataDirectory { get; init; }
@@ -85,6 +84,12 @@ internal sealed record ControlPlaneOptions
 
     /// <summary>An absolute path, which need not exist; null to look for no manifests.</summary>
     public string? ManifestDirectory { get; init; }
+
+    /// <summary>Whether the manifest of the Ingress controller is applied with the others.</summary>
+    public bool HasIngressController { get; init; }
+
+    /// <summary>An address that one of the masters holds for the API; null for none.</summary>
+    public IPAddress? VirtualAddress { get; init; }
 
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }

@@ -28,7 +28,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         await retries.RunAsync("this machine's node", async () =>
         {
             await runtime.RunAsync(stop);
-            await StartOverAsync(_ownInformers ?? shared);
+            await StartOverAsync(_ownInformers ?? shared, stop);
         });
         if (options.Address is not null)
         {
@@ -50,7 +50,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         await (_ownInformers?.DisposeAsync() ?? default);
     }
 
-    private async Task StartOverAsync(SharedInformers informers)
+    private async Task StartOverAsync(SharedInformers informers, CancellationToken stop)
     {
         MachineNodeOptions machine = options.Node! with
         {
@@ -61,7 +61,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         var clients = new NodeClients(Client, informers.For<Pod>(), informers.For<Service>(), informers);
         try
         {
-            _node = await MachineNode.StartAsync(machine, clients, context);
+            _node = await MachineNode.StartAsync(machine, clients, context, stop);
             informers.Start();
         }
         catch

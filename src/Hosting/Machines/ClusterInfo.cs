@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -28,6 +29,10 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
     public const string NodeClientCAFile = "pki/node-ca.crt";
 
     private const string FlagsKey = "keelson-node-flags";
+    private const string RangesKey = "keelson-ranges";
+
+    /// <summary>See <see cref="ClusterRanges"/>; empty if an older master has written the ConfigMap.</summary>
+    public IReadOnlyList<IPNetwork> Ranges { get; init; } = [];
 
     /// <summary>As kubeadm writes it: of the public key, so that it outlasts a renewal of the certificate.</summary>
     public string Hash => HashOf(X509Certificate2.CreateFromPem(ServingCA));
@@ -53,7 +58,10 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
         return new ClusterInfo(
             pinned.ExportCertificatePem(),
             (all.Count > 0 ? all : [pinned]).ExportCertificatePems(),
-            (map.Data!.GetValueOrDefault(FlagsKey) ?? "").Split('\n'));
+            (map.Data!.GetValueOrDefault(FlagsKey) ?? "").Split('\n'))
+        {
+            Ranges = ClusterRanges.Parse(map.Data!.GetValueOrDefault(RangesKey) ?? ""),
+        };
     }
 
     /// <summary>
@@ -76,6 +84,7 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
 
                 """,
             [FlagsKey] = string.Join('\n', NodeFlags),
+            [RangesKey] = string.Join(',', Ranges),
         },
     };
 

@@ -28,6 +28,18 @@ internal sealed record HintFile(string Name)
     /// <summary>The folder of scheduled backups, the master's name, and the last error.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
+    /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
+    public static HintFile ImageErrors { get; } = new("image-errors");
+
+    /// <summary>Empty. It says that <c>keelson setup</c> has installed the machine.</summary>
+    public static HintFile SetUp { get; } = new("set-up");
+
+    /// <summary>Of those in the data directory itself.</summary>
+    public static IEnumerable<string> Names =>
+        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp]).Select(file => file.Name);
+
+    public bool IsIn(string directory) => File.Exists(PathIn(directory));
+
     public string PathIn(string directory) => Path.Combine(directory, Name);
 
     public string[] Read(string directory)

@@ -10,7 +10,7 @@ namespace Keelson.Hosting.Manifests;
 /// object, so that a file that is missing or broken does no harm.
 /// </summary>
 /// <param name="directory">The data directory, which gets the results.</param>
-internal sealed class ManifestFolder(string folder, string directory, ApiClient client, HostContext context)
+internal sealed class ManifestFolder(string? folder, string directory, ApiClient client, HostContext context)
 {
     public const string User = "system:keelson-manifests";
 
@@ -28,6 +28,9 @@ internal sealed class ManifestFolder(string folder, string directory, ApiClient 
     private readonly SortedDictionary<string, KnownFile> _files = new(StringComparer.Ordinal);
     private ManifestResult[] _recorded = ManifestResult.ReadAll(directory);
     private long _check;
+
+    /// <summary>Manifests outside the folder.</summary>
+    public IReadOnlyList<string> OtherFiles { get; init; } = [];
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -72,8 +75,8 @@ internal sealed class ManifestFolder(string folder, string directory, ApiClient 
     private void FindChanges()
     {
         string[] paths = Directory.Exists(folder)
-            ? [.. Directory.EnumerateFiles(folder, "*", Search).Where(YamlDocument.HasExtension)]
-            : [];
+            ? [.. OtherFiles, .. Directory.EnumerateFiles(folder, "*", Search).Where(YamlDocument.HasExtension)]
+            : [.. OtherFiles];
         Array.ForEach([.. _files.Keys.Except(paths)], path => _files.Remove(path));
         foreach (string path in paths)
         {

@@ -42,13 +42,19 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     public async Task<string> CreateJoinCommandAsync(SharedFlags shared, bool isForMaster, TimeSpan ttl)
     {
         var tokens = new JoinTokens(Admin);
-        ClusterInfo info = ClusterInfo.Read(Directory) with { NodeFlags = shared.ForNodes(Machine.Flags) };
-        await tokens.OpenClusterAsync(info.ToConfigMap(Machine.Servers[0]));
+        ClusterInfo info = ClusterInfo.Read(Directory) with
+        {
+            NodeFlags = shared.ForNodes(Machine.Flags),
+            Ranges = ClusterRanges.Of(Machine.Flags),
+        };
+        string server = VirtualIP.Choose(Machine.Servers[0], Machine.Flags);
+        await tokens.OpenClusterAsync(info.ToConfigMap(server));
         byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
         string token = await tokens.CreateAsync(
             ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl,
             isForMaster ? (await ReadSecretsAsync(shared)).Encrypt(key) : null);
-        return $"keelson join {Machine.Servers[0]} --token {token} --ca-hash {info.Hash}"
+        string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
+        return $"{command} {server} --token {token} --ca-hash {info.Hash}"
             + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : "");
     }
 

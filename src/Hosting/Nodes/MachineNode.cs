@@ -5,9 +5,11 @@ using Keelson.Client;
 using Keelson.Hosting.Machines;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Workers;
 using Keelson.Objects;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
@@ -23,15 +25,22 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly NetworkProber _prober;
     private readonly ILogger _logger;
     private readonly HostContext _context;
+    private readonly TimeSpan _shutdownGrace;
     private NodeNetwork? _network;
     private NodeAgentHost? _agent;
     private bool _hasEnded;
 
-    private MachineNode(string socket, HostContext context)
+    private MachineNode(MachineNodeOptions options, HostContext context)
     {
-        _context = context;
+        (_context, _shutdownGrace, EndsPods) = (context, options.ShutdownGrace, options.EndsPods);
         _logger = context.LoggerOf("Node");
-        _runtime = new CriRuntime(socket, context.Time);
+        string socket = ContainerRuntimes.PathOf(options.RuntimeEndpoint);
+        IReadOnlyList<Registry> registries = options.Settings.Registries;
+        _runtime = new CriRuntime(socket, context.Time)
+        {
+            SandboxLogins = registries.Count > 0 ? new RegistryHosts(registries).FindLogins : null,
+            SandboxImage = socket == OwnContainerd.Socket ? OwnContainerd.PauseImage : "",
+        };
         _prober = new NetworkProber(_runtime, context.Time);
     }
 
@@ -40,17 +49,15 @@ internal sealed class MachineNode : IAsyncDisposable
 
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     public static async Task<MachineNode> StartAsync(
-        MachineNodeOptions options, NodeClients clients, HostContext context)
+        MachineNodeOptions options, NodeClients clients, HostContext context, CancellationToken stop)
     {
-        var node = new MachineNode(ContainerRuntimes.PathOf(options.RuntimeEndpoint), context)
-        {
-            EndsPods = options.EndsPods,
-        };
+        var node = new MachineNode(options, context);
         string address = options.Address ?? AddressChoice.FindDefault();
         try
         {
+            IReadOnlyList<string> imported = await new NodeImages(options, node._runtime, context).PrepareAsync(stop);
             node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, clients) : null;
-            node._agent = await NodeAgentHost.StartAsync(new NodeAgentOptions
+            var agent = new NodeAgentOptions
             {
                 NodeName = options.Name,
                 Client = clients.Client,
@@ -62,12 +69,13 @@ internal sealed class MachineNode : IAsyncDisposable
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Node = DescriptionOf(options, address),
-                Settings = SettingsOf(options, node._network?.NameServer),
+                Settings = SettingsOf(options, node._network?.NameServer) with { KeptImages = imported },
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPText.Parse(address)),
                 Time = context.Time,
                 Logger = node._logger,
-            });
+            };
+            node._agent = await NodeAgentHost.StartAsync(agent, CancellationToken.None);
             return node;
         }
         catch
@@ -95,7 +103,9 @@ internal sealed class MachineNode : IAsyncDisposable
         _hasEnded = true;
         if (_agent is not null)
         {
-            await (EndsPods ? EndPodsAsync(_agent) : Task.CompletedTask);
+            bool isShutdown = _shutdownGrace > TimeSpan.Zero && await _context.IsMachineStopping();
+            EndsPods |= isShutdown;
+            await (EndsPods ? EndPodsAsync(_agent, isShutdown) : Task.CompletedTask);
             await _agent.DisposeAsync();
         }
 
@@ -121,7 +131,7 @@ internal sealed class MachineNode : IAsyncDisposable
         };
     }
 
-    private static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
+    internal static NodeSettings SettingsOf(MachineNodeOptions options, IPAddress? nameServer)
     {
         string directory = options.DataDirectory.Length > 0
             ? Path.GetFullPath(options.NodeDirectory) : "";
@@ -161,11 +171,12 @@ internal sealed class MachineNode : IAsyncDisposable
             options.Network,
             clients.Client);
 
-    private async Task EndPodsAsync(NodeAgentHost agent)
+    private async Task EndPodsAsync(NodeAgentHost agent, bool isShutdown)
     {
         try
         {
-            await agent.EndPodsAsync();
+            _context.ExtendStop(NodeShutdown.DurationMax(isShutdown ? _shutdownGrace : NodeShutdown.GraceMax));
+            await (isShutdown ? agent.ShutDownAsync(_shutdownGrace) : agent.EndPodsAsync());
         }
         catch (Exception exception) when (exception is RuntimeException or IOException)
         {

@@ -30,6 +30,12 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>The node's name servers; empty for the default file.</summary>
     public string ResolverFile { get; init; } = "";
 
+    /// <summary>Has image archives to import; null for the default directory.</summary>
+    public string? ImageDirectory { get; init; }
+
+    /// <summary>Limits the grace period of pods when the machine goes down; zero leaves them to systemd.</summary>
+    public TimeSpan ShutdownGrace { get; init; }
+
     /// <summary>The node adds its directories and name servers.</summary>
     public NodeSettings Settings { get; init; } = new();
 

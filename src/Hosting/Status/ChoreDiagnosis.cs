@@ -2,14 +2,19 @@ using Keelson.Hosting.Manifests;
 
 namespace Keelson.Hosting.Status;
 
-/// <summary>Diagnoses a master's manifests and scheduled backups.</summary>
+/// <summary>Diagnoses a node's images, and a master's manifests and scheduled backups.</summary>
 internal static class ChoreDiagnosis
 {
     private const int ErrorsShownMax = 5;
     private const int ErrorLengthMax = 500;
 
     public static IEnumerable<Finding> Of(MachineFacts facts) =>
-        [.. OfManifests(facts), .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[]];
+    [
+        .. facts.ImageErrors.Take(ErrorsShownMax)
+            .Select(static error => Finding.Warn("images", error, "correct that, and restart this machine's service")),
+        .. OfManifests(facts),
+        .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[],
+    ];
 
     private static IEnumerable<Finding> OfManifests(MachineFacts facts)
     {

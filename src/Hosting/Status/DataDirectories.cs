@@ -3,6 +3,9 @@ namespace Keelson.Hosting.Status;
 /// <summary>Finds this machine's data directory, which advice printed on another machine cannot name.</summary>
 internal static class DataDirectories
 {
+    /// <summary>The default of <c>keelson setup</c>.</summary>
+    public const string OfServers = "/var/lib/keelson";
+
     private const string Unit = "/etc/systemd/system/keelson.service";
     private const string Condition = "ConditionPathExists=";
 

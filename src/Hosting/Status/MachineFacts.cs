@@ -51,6 +51,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<ManifestResult> Manifests { get; init; } = [];
 
+    /// <inheritdoc cref="HintFile.ImageErrors"/>
+    public IReadOnlyList<string> ImageErrors { get; init; } = [];
+
     /// <summary>Null if none are scheduled.</summary>
     public BackupFacts? Backups { get; init; }
 

@@ -42,6 +42,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 ? await ContainerRuntimes.FindErrorAsync(socket, timeout, time, CancellationToken.None)
                 : null,
             Certificates = CertificateSurvey.Read(directory, machine, flags),
+            ImageErrors = HintFile.ImageErrors.Read(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = BackupFolder.Find(directory) is var (folder, failure) ? ReadBackups(folder, failure) : null,
         };

@@ -94,6 +94,11 @@ internal static class CriResponses
         return config.RootElement.TryGetProperty("sandboxImage", out JsonElement name) ? name.GetString() ?? "" : "";
     }
 
+    /// <summary>Where it looks for mirrors and CAs; empty if nowhere, and null if it does not say.</summary>
+    public static string? HostsFolderIn(IDictionary<string, string> info) =>
+        (info.TryGetValue("config", out string? text) ? JsonNode.Parse(text) : null)?["registry"]?["configPath"]
+        ?.ToString().Split(':')[0];
+
     /// <summary>containerd 1.6 to 2.1 report their CNI settings in the same format.</summary>
     public static CniFolders CniFoldersOf(StatusResponse status)
     {

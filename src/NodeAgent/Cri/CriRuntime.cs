@@ -41,6 +41,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         _images = new ImageService.ImageServiceClient(_channel);
     }
 
+    /// <summary>Finds the logins for the sandbox image, which the runtime itself would pull without any.</summary>
+    internal Func<string, IReadOnlyList<RegistryLogin>>? SandboxLogins { get; init; }
+
+    /// <summary>Its name, for a runtime that does not report it.</summary>
+    internal string SandboxImage { get; init; } = "";
+
     public async Task<RuntimeVersion> VersionAsync(CancellationToken cancellation)
     {
         VersionResponse response = await CallAsync(_runtime.VersionAsync, new VersionRequest(), cancellation);
@@ -80,8 +86,14 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriResponses.CniFoldersOf(
         await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
 
+    /// <inheritdoc cref="CriResponses.HostsFolderIn"/>
+    internal async Task<string?> ReadHostsFolderAsync(CancellationToken cancellation) =>
+        (await VersionAsync(cancellation)).Name != "containerd" ? "" : CriResponses.HostsFolderIn(
+            (await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation)).Info);
+
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
+        await (SandboxLogins is null ? Task.CompletedTask : PullSandboxImageAsync(SandboxLogins, cancellation));
         var request = new RunPodSandboxRequest
         {
             Config = SandboxMessages.Of(config),
@@ -260,7 +272,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         var request = new PullImageRequest
         {
             Image = new ImageSpec { Image = image },
-            Auth = login is null ? null : new AuthConfig { Username = login.User, Password = login.Password },
+            Auth = login is null ? null
+                : new AuthConfig { Username = login.User, Password = login.Password, ServerAddress = login.Server },
         };
         return CallAsync(_images.PullImageAsync, request, cancellation);
     }
@@ -269,7 +282,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         StatusResponse status = await CallAsync(
             _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
-        string sandbox = CriResponses.SandboxImageIn(status.Info);
+        string sandbox = SandboxImageIn(status);
         ListImagesResponse response = await CallAsync(_images.ListImagesAsync, new ListImagesRequest(), cancellation);
         return [.. response.Images.Select(image => CriResponses.Of(image, sandbox))];
     }
@@ -313,6 +326,32 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         if (podUid.Length > 0)
         {
             labels[ContainerLabels.PodUid] = podUid;
+        }
+    }
+
+    private string SandboxImageIn(StatusResponse status) =>
+        CriResponses.SandboxImageIn(status.Info) is [_, ..] reported ? reported : SandboxImage;
+
+    private async Task PullSandboxImageAsync(
+        Func<string, IReadOnlyList<RegistryLogin>> findLogins, CancellationToken cancellation)
+    {
+        string image = SandboxImageIn(
+            await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
+        foreach (RegistryLogin login in image.Length > 0 ? findLogins(image) : [])
+        {
+            try
+            {
+                if (await ImageStatusAsync(image, cancellation) is null)
+                {
+                    await PullImageAsync(image, login, cancellation);
+                }
+
+                return;
+            }
+            catch (RuntimeException)
+            {
+                // After the last login, the runtime's own pull gives the pod its error.
+            }
         }
     }
 

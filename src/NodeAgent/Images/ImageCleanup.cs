@@ -33,8 +33,11 @@ internal sealed class ImageCleanup(AgentContext agent)
         DateTimeOffset now = agent.Clock.Now;
         IReadOnlyList<RuntimeImage> images = await agent.Runtime.ListImagesAsync(cancellation);
         IReadOnlyList<RuntimeContainer> containers = await agent.Runtime.ListContainersAsync("", cancellation);
-        _ages = ImagePlan.Observe(
-            _ages, images, containers.Select(static container => container.ImageRef).ToHashSet(), now);
+        RuntimeImage?[] kept = await Task.WhenAll(
+            agent.Settings.KeptImages.Select(name => agent.Runtime.ImageStatusAsync(name, cancellation)));
+        HashSet<string> used =
+            [.. containers.Select(static container => container.ImageRef), .. kept.Select(image => image?.Id ?? "")];
+        _ages = ImagePlan.Observe(_ages, images, used, now);
         long freed = 0;
         foreach (RuntimeImage image in ImagePlan.Choose(images, _ages, agent.Settings.ImageAgeLeast, now)
             .TakeWhile(_ => freed < wanted))

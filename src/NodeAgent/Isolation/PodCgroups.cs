@@ -75,6 +75,17 @@ internal sealed class PodCgroups(
         await (isChanged ? SetClassWeightAsync(Burstable, cancellation) : Task.CompletedTask);
     }
 
+    /// <summary>Removes the group around all pods with all in it, unless one still has a process.</summary>
+    /// <exception cref="IOException">systemd does not respond.</exception>
+    public async Task RemoveRootAsync()
+    {
+        if (SetsLimits && GroupOf("") is var group && _files.Exists(group) && !_files.HasProcesses(group))
+        {
+            await (systemd?.StopAsync(Path.GetFileName(group), CancellationToken.None) ?? Task.CompletedTask);
+            _files.Remove(group);
+        }
+    }
+
     /// <summary>For callers that cannot wait for systemd. Its slices are left to the next agent.</summary>
     /// <exception cref="IOException">A process is still in it.</exception>
     public void RemoveUnlessSlice(string podUid) =>

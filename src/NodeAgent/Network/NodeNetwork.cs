@@ -146,7 +146,7 @@ public sealed class NodeNetwork : IAsyncDisposable
                 throw new IOException(overlap);
             }
 
-            LocalAddresses.Add(address);
+            LocalAddresses.Add(address, _options.DataDirectory);
             var names = new DnsServerOptions
             {
                 Listen = [new IPEndPoint(address, DnsPort)],

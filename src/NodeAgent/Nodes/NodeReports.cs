@@ -17,6 +17,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RecoveryPeriod = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ShutdownReportTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// A restart of the runtime must not take the node's pods out of their services (kubernetes,
@@ -88,6 +89,22 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
             }
 
             await WaitAsync(Period, cancellation);
+        }
+    }
+
+    /// <summary>In the kubelet's words (pkg/kubelet/nodeshutdown). The pods do not wait long for it.</summary>
+    public async Task ReportShutdownAsync()
+    {
+        using var timeout = new CancellationTokenSource(ShutdownReportTimeout, agent.Time);
+        try
+        {
+            Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, timeout.Token);
+            node.Metadata.ResourceVersion = "";
+            await ReportAsync(node, StatusOf(node, "node is shutting down"), timeout.Token);
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception) || timeout.IsCancellationRequested)
+        {
+            agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
         }
     }
 
@@ -163,6 +180,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         string error = await CheckRuntimeAsync(cancellation);
         _awaitsRuntime = error.Length > 0;
+        return StatusOf(node, error);
+    }
+
+    private NodeStatus StatusOf(Node node, string error)
+    {
         NodeStatus status = NodeObjects.StatusOf(
             node, description, error, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);

@@ -12,15 +12,21 @@ namespace Keelson.NodeAgent.Workers;
 /// Ends all pods of a node whose workers have stopped, as a deletion would: hooks, signals, grace periods and CSI
 /// calls. Their objects and files stay, so that the next agent starts them again.
 /// </summary>
-internal sealed class NodeShutdown(AgentContext agent)
+/// <param name="graceMax">Limits each pod's grace period.</param>
+internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
 {
+    private const int Ranks = 3;
+
     /// <summary>Some operators ask for hours, and a person waits for the stop.</summary>
-    private static readonly TimeSpan GraceMax = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan GraceMax = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan HintDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The next agent finds the records of what a driver has not released by then.</summary>
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>The longest that pods and drivers can delay a shutdown.</summary>
+    public static TimeSpan DurationMax(TimeSpan graceMax) => Ranks * (graceMax + (2 * ReleaseTimeout));
 
     /// <summary>Critical pods and drivers end last, because the others need them to end in order.</summary>
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
@@ -63,7 +69,7 @@ internal sealed class NodeShutdown(AgentContext agent)
         };
         var steps = new PodSteps(agent, static _ => { });
         var draft = new PlanDraft(now);
-        TerminationPlan.Add(draft, now.Grace < GraceMax ? now.Grace : GraceMax);
+        TerminationPlan.Add(draft, now.Grace < graceMax ? now.Grace : graceMax);
         await using ITimer hint = agent.Time.CreateTimer(
             _ => agent.Logger.PodAwaited(PodIdentity.Of(pod).ToString()), null, HintDelay, Timeout.InfiniteTimeSpan);
         try

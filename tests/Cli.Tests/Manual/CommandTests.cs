@@ -59,6 +59,7 @@ public sealed class CommandTests
     [TestCase("keelson store snapshot keep backup.db", false)]
     [TestCase("keelson install --print store --name a", true)]
     [TestCase("keelson install up --name a", false)]
+    [TestCase("keelson setup --name a", false)]
     [TestCase("keelson join a:1 --token … --node-ip 10.0.0.1", true)]
     [TestCase("keelson join a:1 --token … --etcd-servers a", false)]
     public void Command_Sample_IsJudged(string line, bool isAccepted) =>
@@ -112,6 +113,12 @@ public sealed class CommandTests
         {
             string role = parsed.GetRequiredValue<string>("command");
             return Refusals([role, .. parsed.GetValue<string[]>("flags") ?? []], isWhole);
+        }
+
+        if (command.Name == "setup" && parsed.Errors.Count == 0)
+        {
+            string[] line = parsed.GetValue<string[]>("flags") ?? [];
+            return Refusals(line is ["join", ..] ? line : ["up", .. line], isWhole);
         }
 
         // An unknown flag is no error where it can pass for an argument. `join` hands its arguments on.

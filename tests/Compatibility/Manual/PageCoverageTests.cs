@@ -5,9 +5,6 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: a command that is added to the manual needs a test that runs it.</summary>
 public sealed class PageCoverageTests
 {
-    /// <summary>It needs containers, which these machines cannot run. Cli.Tests runs all its commands.</summary>
-    private const string Tutorial = "docs/tutorial.md";
-
     [Test]
     public void Commands_OfAllPages_AreFollowedByATest()
     {
@@ -21,7 +18,7 @@ public sealed class PageCoverageTests
         ];
         Assert.That(
             ManualPage.All.SelectMany(static page => page.Commands.Select(command => (page.Name, command)))
-                .Where(pair => pair.Name != Tutorial && !followed.Contains(pair)),
+                .Where(pair => !followed.Contains(pair)),
             Is.Empty);
     }
 }

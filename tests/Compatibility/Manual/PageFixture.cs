@@ -44,13 +44,14 @@ internal abstract class PageFixture
     }
 
     /// <summary>Boots the next machine.</summary>
-    protected PageMachine Boot()
+    /// <param name="runsPods">Whether it gets the controllers of cgroups, which containers need.</param>
+    protected PageMachine Boot(bool runsPods = false)
     {
         int number = _machines.Count + 1;
         NetworkNamespace network = Keep(new NetworkNamespace());
         _switch.Ip($"link add m{number} up master lan type veth peer name eth0 netns {network.Path}");
         network.Ip($"address add 10.0.0.{number}/24 dev eth0", "link set eth0 up", $"route add default via {Gateway}");
-        _machines.Add(Keep(new PageMachine($"m{number}", network.Path)));
+        _machines.Add(Keep(new PageMachine($"m{number}", network.Path, runsPods)));
         _machines[^1].FinishBoot();
         return _machines[^1];
     }

@@ -17,17 +17,22 @@ internal sealed class PageMachine : IDisposable
     private readonly RunningCommand _supervisor;
 
     /// <param name="network">The file of its network namespace.</param>
-    public PageMachine(string name, string network)
+    public PageMachine(string name, string network, bool runsPods)
     {
         _name = name;
         string script = Path.Combine(PeerPrograms.Root, "tests/Compatibility/Manual/machine.sh");
         Directory.CreateDirectory(_folder + Home);
         _supervisor = RunningCommand.Start(
-            "nsenter", [$"--net={network}", "unshare", "--mount", script, _folder, name]);
+            "nsenter",
+            [$"--net={network}", "unshare", "--mount", script, _folder, name],
+            new Dictionary<string, string> { ["RUNS_PODS"] = runsPods ? "1" : "" });
     }
 
     /// <summary>What a page has, and what the reader types instead: a token, or this machine's address.</summary>
     public Dictionary<string, string> Replacements { get; } = [];
+
+    /// <summary>What the reader has typed earlier in the same terminal: variables and functions.</summary>
+    public string[] Profile { get; set; } = [];
 
     /// <summary>The commands that were run, before replacements.</summary>
     public List<string> History { get; } = [];
@@ -48,7 +53,10 @@ internal sealed class PageMachine : IDisposable
 
     /// <summary>Runs commands that may fail. The deadline is inside the machine, where it ends all of them.</summary>
     public CommandResult Try(params IEnumerable<string> commands) =>
-        RunningCommand.Run("nsenter", [.. Entry(), "timeout", "--verbose", "55", .. Shell("", [.. commands])]);
+        RunningCommand.Run(
+            "nsenter",
+            [.. Entry(), "timeout", "--verbose", "115", .. Shell("", [.. Profile, .. commands])],
+            deadline: TimeSpan.FromMinutes(2));
 
     /// <summary>Runs a section's commands, or these instead, and requires the output that the section shows.</summary>
     public void Follow(ManualPage section, IEnumerable<string>? commands = null) =>
@@ -83,10 +91,19 @@ internal sealed class PageMachine : IDisposable
             Try("tail -n 20 /var/log/services").Output,
         ]);
 
+    /// <summary>Kills all its processes at once.</summary>
+    public void PullPlug()
+    {
+        if (!_supervisor.HasEnded)
+        {
+            _supervisor.EndInput();
+            _supervisor.WaitForEnd();
+        }
+    }
+
     public void Dispose()
     {
-        _supervisor.EndInput();
-        _supervisor.WaitForEnd();
+        PullPlug();
         _supervisor.Dispose();
         _terminals.ForEach(static terminal => terminal.Dispose());
         Directory.Delete(_folder, recursive: true);

@@ -2,18 +2,45 @@
 # Boots a machine for the manual's commands: systemd as process 1 of new namespaces, without this system's units.
 # What it writes to /etc, /usr, /opt, /var and /run stays in FOLDER or in memory. It ends when standard input is closed.
 # usage: unshare --mount machine.sh FOLDER HOST-NAME     prints the host's ID for its process 1
+# RUNS_PODS=1: on a host with cgroups of version 1, it gets their controllers too.
 set -eu
 folder=$1 name=$2
+
+# The controllers of each hierarchy of version 1, and this process' group in it.
+list_legacy() { [ -z "${RUNS_PODS:-}" ] || awk -F : '$2 != "" { print $2, $3 }' /proc/self/cgroup; }
+
+list_legacy_groups() {
+    list_legacy | while read -r controllers own; do
+        echo "/sys/fs/cgroup/${controllers#name=}${own%/}/${folder##*/}"
+    done
+}
+
+mount_cgroups() {
+    [ -n "$(list_legacy)" ] || { mount -t cgroup2 none /sys/fs/cgroup; return; }
+    mount -t tmpfs none /sys/fs/cgroup
+    list_legacy | while read -r controllers _; do
+        mkdir "/sys/fs/cgroup/${controllers#name=}"
+        mount -t cgroup -o "$(echo "$controllers" | sed 's/^name=/none,&/')" none "/sys/fs/cgroup/${controllers#name=}"
+    done
+    mkdir /sys/fs/cgroup/unified
+    mount -t cgroup2 none /sys/fs/cgroup/unified
+}
 
 # A control group of its own keeps systemd away from the host's groups.
 supervise() {
     hierarchy=$(findmnt --first-only --noheadings --types cgroup2 --output TARGET) \
         || { echo "expected a mounted cgroup2 hierarchy, found none" >&2; exit 1; }
     group=$hierarchy/${folder##*/}
-    mkdir "$group"
-    trap 'find "$group" -type d -delete' EXIT
-    sh -c 'echo $$ >"$0/cgroup.procs" && exec unshare --cgroup --ipc --uts --pid --mount-proc --kill-child "$@"' \
-        "$group" "$0" "$folder" "$name" boot &
+    groups="$group $(list_legacy_groups)"
+    trap 'for each in $groups; do find "$each" -type d -delete; done' EXIT
+    for each in $groups; do
+        mkdir "$each"
+        for file in cpuset.cpus cpuset.mems; do
+            [ "$each" = "$group" ] || [ ! -e "$each/$file" ] || cat "$each/../$file" >"$each/$file"
+        done
+    done
+    sh -c 'for each in $0; do echo $$ >"$each/cgroup.procs" || exit; done
+        exec unshare --cgroup --ipc --uts --pid --mount-proc --kill-child "$@"' "$groups" "$0" "$folder" "$name" boot &
     # An interrupted test run closes standard input too, so the end below is the only one.
     trap '' HUP INT TERM
     until [ -e "$group/init.scope" ] && [ -S "/proc/$!/root/run/systemd/private" ]; do
@@ -46,7 +73,7 @@ mount_kernel() {
     cp -a /dev/null /dev/zero /dev/random /dev/urandom "$folder/dev"
     mount --move "$folder/dev" /dev
     mount -o remount,bind,ro /sys
-    mount -t cgroup2 none /sys/fs/cgroup
+    mount_cgroups
     mount --bind /proc/sys/net /proc/sys/net
     mount --rbind /proc/sys /proc/sys
     mount -o remount,bind,ro /proc/sys

@@ -27,6 +27,18 @@ internal static class PeerPrograms
     public static string? NewerKubectl =>
         File.Exists(Path.Combine(Root, ".peers/bin/kubectl-1.33")) ? "kubectl-1.33" : null;
 
+    /// <summary>Without micromamba, which fetches it, the test is ignored.</summary>
+    public static string FromCondaForge(string name)
+    {
+        string path = Path.Combine(Root, ".peers/forge/bin", name);
+        if (!File.Exists(path))
+        {
+            Assert.Ignore("eng/peers.sh needs micromamba for the programs of conda-forge");
+        }
+
+        return path;
+    }
+
     public static string Kubectl(string name) => Require($"bin/{name}");
 
     /// <summary>Debian's own Python, for which its etcd3 package is installed.</summary>

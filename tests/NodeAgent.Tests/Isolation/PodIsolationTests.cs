@@ -62,8 +62,10 @@ public sealed class PodIsolationTests
         Assert.That(groups.NameOf(pod), Is.EqualTo($"/kubepods.slice/kubepods-burstable.slice/{Slice}"));
         Assert.That(systemd.Calls, Is.EqualTo(new[]
         {
+            "StartTransientUnit kubepods.slice",
+            "StartTransientUnit kubepods-burstable.slice",
             $"StartTransientUnit {Slice} CPUWeight=59 CPUQuotaPerSecUSec=1500000 MemoryMax=-1",
-            "StartTransientUnit kubepods-burstable.slice CPUWeight=59",
+            "SetUnitProperties kubepods-burstable.slice CPUWeight=59",
             $"SetUnitProperties {Slice} CPUWeight=59 CPUQuotaPerSecUSec=20000 MemoryMax=9",
             "SetUnitProperties kubepods-burstable.slice CPUWeight=59",
         }));
@@ -84,7 +86,7 @@ public sealed class PodIsolationTests
             systemd.Calls.First(),
             Is.EqualTo(
                 "StartTransientUnit kubepods.slice CPUWeight=157 CPUQuotaPerSecUSec=-1 MemoryMax=1000 TasksMax=9000"));
-        Assert.That(systemd.Calls.ElementAt(1), Does.Contain("poduid_sloop").And.EndWith(" TasksMax=50"));
+        Assert.That(systemd.Calls.ElementAt(2), Does.Contain("poduid_sloop").And.EndWith(" TasksMax=50"));
         Assert.That(await File.ReadAllTextAsync($"{_folder}{groups.NameOf(Burstable())}/pids.max"), Is.EqualTo("50"));
     }
 

@@ -58,9 +58,8 @@ internal sealed class BalancerAnnouncer
         }
     }
 
-    private static bool IsFromPool(Service service) => AnnouncementPlan.AddressesOf(service).Any();
-
-    private static (Dictionary<int, Link> Links, LinkNetwork[] Networks) ReadMachine()
+    /// <summary>The Ethernet links that are up, by their index, and their networks.</summary>
+    public static (Dictionary<int, Link> Links, LinkNetwork[] Networks) ReadMachine()
     {
         using var kernel = new KernelNetwork();
         Dictionary<int, Link> links = kernel.Links.List()
@@ -73,6 +72,8 @@ internal sealed class BalancerAnnouncer
                 .Select(static address => new LinkNetwork(address.Link, address.Address, address.PrefixLength)),
         ]);
     }
+
+    private static bool IsFromPool(Service service) => AnnouncementPlan.AddressesOf(service).Any();
 
     private void WakeIfFromPool(Service? service)
     {

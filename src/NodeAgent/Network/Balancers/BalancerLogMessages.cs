@@ -14,4 +14,7 @@ internal static partial class BalancerLogMessages
     [LoggerMessage(4403, LogLevel.Warning, "this node cannot announce the addresses of load balancers, which needs "
         + "root; retrying. With the label node.kubernetes.io/exclude-from-external-load-balancers, others do")]
     public static partial void AddressesNotAnnounced(this ILogger logger, string reason);
+
+    [LoggerMessage(4404, LogLevel.Warning, "this master cannot hold the API's virtual IP, which needs root; retrying")]
+    public static partial void VirtualAddressNotHeld(this ILogger logger, string address, string reason);
 }

@@ -53,6 +53,17 @@ internal sealed class LinkResponder : IAsyncDisposable
     /// <summary>After its link was down, for example.</summary>
     public bool HasFailed => _answering.IsCompleted;
 
+    /// <summary>Called when it takes or releases an address.</summary>
+    public Action? Changed { get; init; }
+
+    public bool Holds(IPAddress address)
+    {
+        lock (_lock)
+        {
+            return _held.Contains(address);
+        }
+    }
+
     /// <param name="wanted">The addresses that the node may hold.</param>
     /// <param name="ownMacs">Of all links: two in one network must not take an address from each other.</param>
     /// <exception cref="SocketException">The kernel refused a group.</exception>
@@ -133,10 +144,12 @@ internal sealed class LinkResponder : IAsyncDisposable
         if (claim is { IsHeld: true } && _held.Add(address))
         {
             _logger.AddressTaken($"{address}", _link.Name);
+            Changed?.Invoke();
         }
         else if (claim is not { IsHeld: true } && _held.Remove(address))
         {
             _logger.AddressReleased($"{address}", _link.Name);
+            Changed?.Invoke();
         }
 
         if (claim?.DueAt < _wakeAt)

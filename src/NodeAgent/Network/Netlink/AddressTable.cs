@@ -25,14 +25,15 @@ internal sealed class AddressTable(NetlinkSocket socket)
     /// The same for an address that the kernel does not choose as a source: in IPv4 it has the scope of the host, in
     /// IPv6 it is deprecated.
     /// </summary>
-    public void AddPassive(LinkAddress address)
+    /// <param name="seconds">The kernel removes it after this time; by default never.</param>
+    public void AddPassive(LinkAddress address, uint seconds = uint.MaxValue)
     {
         const byte host = 254;
         const ushort lifetimes = 6;
         NetlinkRequest request = Addition(address, host);
-        if (NetlinkRequest.FamilyOf(address.Address) == NetlinkRequest.IPv6)
+        if (NetlinkRequest.FamilyOf(address.Address) == NetlinkRequest.IPv6 || seconds != uint.MaxValue)
         {
-            request.Add(lifetimes, MemoryMarshal.AsBytes<uint>([0, uint.MaxValue, 0, 0]));
+            request.Add(lifetimes, MemoryMarshal.AsBytes<uint>([0, seconds, 0, 0]));
         }
 
         socket.Request(request, $"add address {address.Address}");

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Codec;
 
 namespace Keelson.NodeAgent.Network.Netlink;
 
@@ -16,6 +17,42 @@ internal static class LocalAddresses
         new AddressTable(socket).AddPassive(LinkAddress.ForHost(Loopback, address));
     }
 
+    /// <summary>The same, with an empty file in a node's directory by which it is found without the agent.</summary>
+    public static void Add(IPAddress address, string directory)
+    {
+        Add(address);
+        try
+        {
+            File.WriteAllBytes(Path.Combine(Directory.CreateDirectory(FolderIn(directory)).FullName, $"{address}"), []);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // With a full disk the address is needed all the same.
+        }
+    }
+
+    /// <summary>Adds or renews an address that the kernel removes by itself after some whole seconds.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public static void Lease(IPAddress address, TimeSpan lifetime)
+    {
+        using var socket = NetlinkSocket.ForRouting();
+        new AddressTable(socket).AddPassive(LinkAddress.ForHost(Loopback, address), (uint)lifetime.TotalSeconds);
+    }
+
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public static void RemoveRecorded(string directory)
+    {
+        foreach (string path in Directory.Exists(FolderIn(directory)) ? Directory.GetFiles(FolderIn(directory)) : [])
+        {
+            if (IPText.TryParse(Path.GetFileName(path), out IPAddress? address))
+            {
+                Remove(address);
+            }
+
+            File.Delete(path);
+        }
+    }
+
     /// <summary>It may be gone already.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Remove(IPAddress address)
@@ -23,4 +60,6 @@ internal static class LocalAddresses
         using var socket = NetlinkSocket.ForRouting();
         new AddressTable(socket).Remove(LinkAddress.ForHost(Loopback, address));
     }
+
+    private static string FolderIn(string directory) => Path.Combine(directory, "addresses");
 }

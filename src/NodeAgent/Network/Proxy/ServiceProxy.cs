@@ -279,7 +279,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     {
         if (!IPAddress.IsLoopback(relay.Listen.Address))
         {
-            LocalAddresses.Add(relay.Listen.Address);
+            LocalAddresses.Add(relay.Listen.Address, _options.DataDirectory);
             _relayAddresses.Add(relay.Listen.Address);
         }
 

@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Network.Routes;
 internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
 {
     /// <summary>Marks our routes; iproute2 knows no other user of the number.</summary>
-    private const byte Protocol = 107;
+    public const byte Protocol = 107;
 
     /// <summary>Above the defaults of both families: a route that somebody has made by hand wins, and stays.</summary>
     private const int Metric = 2048;

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Keelson.Cli.Flags;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Installation;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary>The command that <c>keelson setup</c> installs: what was typed, and the defaults of a server.</summary>
+/// <param name="Role">"up" or "join".</param>
+/// <param name="Words">What follows the role.</param>
+/// <param name="Configured">The same with the flags of the configuration file.</param>
+internal sealed record SetupLine(string Role, string[] Words, string[] Configured)
+{
+    private const string DataFlag = "--data-dir";
+    private const string RuntimeFlag = "--container-runtime-endpoint";
+
+    public string Directory => Path.GetFullPath(FlagLine.Find(Configured, DataFlag)!);
+
+    public bool RunsContainerd =>
+        ContainerRuntimes.PathOf(FlagLine.Find(Configured, RuntimeFlag)!) == OwnContainerd.Socket;
+
+    public string NodeName => FlagLine.Find(Configured, "--hostname-override")
+        ?? (Role == "join" ? MachineFile.Find(Directory)?.Name : null) ?? Define.MachineName;
+
+    /// <exception cref="FormatException">The configuration file is invalid.</exception>
+    public static SetupLine Of(string[] typed, Command root)
+    {
+        (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
+        string[] Expand() => ConfigFile.Expand([role, .. words], () => root)[1..];
+        string[] Default(string flag, Func<string> value) =>
+            FlagLine.Find(Expand(), flag) is null ? [.. words, $"{flag}={value()}"] : words;
+
+        // The file's keys are checked against the role of the machine in the directory, so that comes first.
+        string? named = FlagLine.Find(words, DataFlag) ?? ConfigFile.Find(words, DataFlag);
+        string directory = named ?? DataDirectories.FindInstalled() ?? DataDirectories.OfServers;
+        words = named is null ? [.. words, $"{DataFlag}={directory}"] : words;
+        // A machine that has pods keeps their runtime.
+        words = Default(
+            RuntimeFlag, () => HintFile.Runtime.Read(directory) is [[_, ..] last] ? last : OwnContainerd.Socket);
+        words = role == "up" ? Default("--bind-address", static () => "0.0.0.0") : words;
+        return FlagLine.Find(Expand(), RuntimeFlag) is [_, ..] ? new SetupLine(role, words, Expand())
+            : throw new FormatException($"{RuntimeFlag} is empty: `keelson install` makes a service without a node");
+    }
+
+    /// <summary>Asks the cluster that the machine is going to join.</summary>
+    /// <exception cref="IOException">That cluster does not respond.</exception>
+    public async Task<MachineNeeds> FindNeedsAsync(Command root)
+    {
+        MachineFile? machine = MachineFile.Find(Directory);
+        ParseResult line = root.Parse([Role, .. Configured]);
+        if (Role == "up")
+        {
+            return new MachineNeeds(PortsOf(Configured), ClusterRanges.Of(Configured));
+        }
+
+        if (machine is not null || line.GetValue<string[]>("server-and-flags") is not [[not '-', ..] servers, ..]
+            || line.GetValue<string>("--ca-hash") is not { } hash)
+        {
+            return new MachineNeeds(machine is { IsMaster: true } ? PortsOf(machine.Flags) : PortsOf(null), []);
+        }
+
+        JoinConnection master = await JoinConnection.OpenAsync(ServerList.Parse(servers), hash, "", TimeProvider.System);
+        string[] ports = [$"--api-port={new Uri($"https://{master.Server}").Port}", .. Configured];
+        return new MachineNeeds(PortsOf(line.GetValue<bool>("--master") ? ports : null), master.Info.Ranges);
+    }
+
+    /// <param name="flags">Null for a node.</param>
+    private static int[] PortsOf(IReadOnlyList<string>? flags)
+    {
+        int Port(string flag, int usual) => int.TryParse(FlagLine.Find(flags, flag), out int port) ? port : usual;
+        return flags is null ? [KubeletEndpoint.DefaultPort] :
+        [
+            Port("--api-port", ApiFlags.DefaultPort), Port("--peer-port", ControlPlaneOptions.DefaultPeerPort),
+            KubeletEndpoint.DefaultPort,
+        ];
+    }
+}

@@ -1,0 +1,81 @@
+using System.CommandLine;
+using Keelson.Cli.Help;
+using Keelson.Hosting.Flags;
+using Keelson.NodeAgent;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>How a node reaches registries. Each flag may be repeated, and takes HOST=VALUE.</summary>
+internal sealed class RegistryFlags
+{
+    public const string Login = "--registry-login";
+
+    private readonly Option<string[]> _mirrors = Create(
+        "--registry-mirror",
+        "Mirror that is tried before a registry (HOST=URL).",
+        "HOST=URL, such as docker.io=https://mirror.example.com",
+        static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
+            && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" });
+
+    private readonly Option<string[]> _cas = Create(
+        "--registry-ca",
+        "CA of a registry or mirror (HOST=FILE).",
+        "HOST=FILE with the absolute path of an existing file",
+        static path => Path.IsPathRooted(path) && File.Exists(path));
+
+    private readonly Option<string[]> _logins = Create(
+        Login,
+        "Login for a registry or mirror (HOST=USER:PASSWORD). Set it in the configuration file.",
+        "HOST=USER:PASSWORD",
+        static text => text.Split(':', 2) is [[_, ..], [_, ..]]);
+
+    /// <summary>The words without logins, for places where others may read them.</summary>
+    public static string[] WithoutLogins(IEnumerable<string> words) =>
+    [
+        .. from pair in words.Zip(words.Prepend(""))
+           where FlagLine.NameOf(pair.First) != Login && pair.Second != Login
+           select pair.First,
+    ];
+
+    public void AddTo(Command command) => command.AddFlags(HelpGroup.Node, _mirrors, _cas, _logins);
+
+    public IReadOnlyList<Registry> Read(ParseResult flags)
+    {
+        ILookup<string, string> ValuesOf(Option<string[]> option) => (flags.GetValue(option) ?? [])
+            .Where(static item => item.Length > 0).Select(static item => item.Split('=', 2))
+            .ToLookup(static pair => pair[0], static pair => pair[1]);
+        var (mirrors, cas, logins) = (ValuesOf(_mirrors), ValuesOf(_cas), ValuesOf(_logins));
+        return
+        [
+            .. from host in mirrors.Concat(cas).Concat(logins).Select(static values => values.Key).Distinct()
+               select new Registry(host)
+               {
+                   Mirrors = [.. mirrors[host].Select(static url => new Uri(url)).Distinct()],
+                   CAFile = cas[host].LastOrDefault(""),
+                   Login = logins[host].LastOrDefault()?.Split(':', 2) is [var user, var password]
+                       ? new RegistryLogin(user, password)
+                       : null,
+               },
+        ];
+    }
+
+    private static bool IsHost(string text) => Uri.TryCreate($"tcp://{text}", UriKind.Absolute, out Uri? url)
+        && url.Authority == text && url.HostNameType is not (UriHostNameType.Basic or UriHostNameType.Unknown);
+
+    private static Option<string[]> Create(string name, string description, string expected, Predicate<string> isValid)
+    {
+        var option = Define.Flag<string[]>(name, $"{description} May be repeated.");
+        option.Validators.Add(result =>
+        {
+            foreach (string item in result.Tokens.Select(static token => token.Value))
+            {
+                if (item.Length > 0 && !(item.Split('=', 2) is [var host, var value] && IsHost(host) && isValid(value)))
+                {
+                    result.AddError($"{name} takes {expected}" + (name == Login ? "" : $", not \"{item}\""));
+                }
+            }
+        });
+        return option;
+    }
+}

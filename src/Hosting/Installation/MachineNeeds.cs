@@ -1,0 +1,14 @@
+using System.Net;
+
+namespace Keelson.Hosting.Installation;
+
+/// <summary>What a service is going to need of its machine.</summary>
+/// <param name="Ports">The TCP ports at which other machines reach it.</param>
+/// <param name="Ranges">The addresses of pods and Services.</param>
+internal sealed record MachineNeeds(IReadOnlyList<int> Ports, IReadOnlyList<IPNetwork> Ranges)
+{
+    public bool RunsContainerd { get; init; }
+
+    /// <summary>Then the ports, and the routes into the ranges, are its own.</summary>
+    public bool IsRunning { get; init; }
+}

@@ -1,0 +1,66 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Keelson.Hosting.Status;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Network.Netlink;
+using Keelson.NodeAgent.Network.Routes;
+
+namespace Keelson.Hosting.Installation;
+
+/// <summary>Reads what <see cref="PreflightRules"/> judges. It changes nothing.</summary>
+internal sealed class Preflight(TimeProvider time)
+{
+    private const string Cgroups = "/sys/fs/cgroup";
+
+    public static bool HasUnifiedCgroups => File.Exists($"{Cgroups}/cgroup.controllers");
+
+    public async Task<IReadOnlyList<Finding>> RunAsync(MachineNeeds needs)
+    {
+        string[] programs = needs.RunsContainerd ? ["containerd", "ctr", "runc", "nft"] : ["nft"];
+        return
+        [
+            PreflightRules.OfKernel((await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim()),
+            PreflightRules.OfCgroups(HasUnifiedCgroups, ReadControllers()),
+            PreflightRules.OfPrograms(programs, name => new Tool(name, time).Find() is not null),
+            PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
+            PreflightRules.OfRanges(needs.Ranges, needs.IsRunning ? [] : ReadRoutes()),
+            await CheckFirewallAsync(needs.Ports),
+        ];
+    }
+
+    private static string[] ReadControllers() => HasUnifiedCgroups
+        ? File.ReadAllText($"{Cgroups}/cgroup.controllers").Trim().Split(' ')
+        : [.. (Directory.Exists(Cgroups) ? Directory.GetDirectories(Cgroups) : []).Select(Path.GetFileName)!];
+
+    private static int[] ReadPorts() =>
+        [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static each => each.Port)];
+
+    /// <summary>Without those that an earlier start has left.</summary>
+    private static (IPNetwork Network, string Link, bool IsLocal)[] ReadRoutes()
+    {
+        using var kernel = new KernelNetwork();
+        Dictionary<int, string> links = kernel.Links.List().ToDictionary(link => link.Index, link => link.Name);
+        return
+        [
+            .. from route in kernel.Routes.List()
+               let link = links.GetValueOrDefault(route.Link)
+               where link is not null && route.Protocol != RouteWriter.Protocol && !PodInterfaces.IsName(link)
+               select (route.Destination, link, route.Gateway is null),
+        ];
+    }
+
+    private async Task<Finding> CheckFirewallAsync(IReadOnlyList<int> ports)
+    {
+        try
+        {
+            return PreflightRules.OfFirewall(
+                await new Tool("nft", time).RunAsync(["--terse", "list", "ruleset"], CancellationToken.None), ports);
+        }
+        catch (IOException exception)
+        {
+            return Finding.Error(
+                "firewall", $"nftables does not work: {exception.Message}", "install it, and load the module nf_tables");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.Hosting.Machines;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Hosting.Installation;
+
+/// <summary>Starts the machine's service, now and at every boot, and waits until its node is ready.</summary>
+internal sealed class ServiceStart(string directory, HostContext context)
+{
+    public const string Unit = "keelson.service";
+
+    /// <summary>One failure may be a master that was not ready yet.</summary>
+    private const int RestartsMax = 3;
+
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Systemctl _systemd = new(context.Time);
+
+    /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
+    public async Task RunAsync(string nodeName, TimeSpan timeout)
+    {
+        await _systemd.RunAsync("daemon-reload");
+        await _systemd.RunAsync("enable", Unit);
+        // Not "restart": without waiting for that, the old process would pass for the new one.
+        await _systemd.RunAsync("stop", Unit);
+        await _systemd.RunAsync("start", "--no-block", Unit);
+        long started = context.Time.GetTimestamp();
+        for (TimeSpan next = default; await FindAwaitedAsync(nodeName) is { } awaited;)
+        {
+            TimeSpan elapsed = context.Time.GetElapsedTime(started);
+            if (elapsed > timeout)
+            {
+                throw await FailureOfAsync($"still waiting for {awaited}; the service goes on trying");
+            }
+
+            if (elapsed >= next)
+            {
+                await context.Output.WriteLineAsync($"{elapsed.TotalSeconds,4:0} s  waiting for {awaited}");
+                next = elapsed + ProgressPeriod;
+            }
+
+            await Task.Delay(RetryDelays.UntilOthersAct, context.Time);
+        }
+    }
+
+    /// <summary>Null once all is ready.</summary>
+    private async Task<string?> FindAwaitedAsync(string nodeName)
+    {
+        string state = await _systemd.ShowAsync(Unit, "ActiveState");
+        if (state == "failed"
+            || (int.TryParse(await _systemd.ShowAsync(Unit, "NRestarts"), out int count) && count >= RestartsMax))
+        {
+            throw await FailureOfAsync("the service does not start");
+        }
+
+        return state != "active" ? "the service to start"
+            : await FindNodeErrorAsync(nodeName) is { } error ? $"the node {nodeName}: {error}"
+            : null;
+    }
+
+    private async Task<string?> FindNodeErrorAsync(string name)
+    {
+        string kubeconfig = Path.Combine(
+            directory, MachineFile.Find(directory) is { IsMaster: false } ? "node.kubeconfig" : "admin.kubeconfig");
+        try
+        {
+            using var timeout = new CancellationTokenSource(RequestTimeout, context.Time);
+            Node? node = File.Exists(kubeconfig)
+                ? await ApiClient.FromKubeconfig(kubeconfig).FindAsync<Node>("", name, timeout.Token)
+                : null;
+            NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
+            return ready is { Status: "True" } ? null : ready?.Message ?? "it is not registered yet";
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception)
+            || exception is OperationCanceledException)
+        {
+            return exception.Message;
+        }
+    }
+
+    private async Task<IOException> FailureOfAsync(string what) => new(
+        $"{what}\n{await _systemd.ReadLogAsync(Unit)}`keelson status` and `journalctl -u keelson` say more. "
+        + "Remove the cause, and repeat this command");
+}

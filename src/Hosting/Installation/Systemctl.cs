@@ -1,0 +1,54 @@
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.Hosting.Installation;
+
+/// <summary>The machine's service manager.</summary>
+internal sealed class Systemctl(TimeProvider time)
+{
+    /// <summary>A service takes this long at most to end its pods.</summary>
+    private static readonly TimeSpan JobTimeout = TimeSpan.FromMinutes(20);
+
+    /// <summary>As sd_booted(3) finds out.</summary>
+    public static bool IsRunning => Directory.Exists("/run/systemd/system");
+
+    /// <exception cref="IOException">It failed.</exception>
+    public Task<string> RunAsync(params string[] arguments) =>
+        new Tool("systemctl", time) { Timeout = JobTimeout }.RunAsync(arguments, CancellationToken.None);
+
+    /// <summary>A property of a unit, which need not exist.</summary>
+    public async Task<string> ShowAsync(string unit, string property) =>
+        (await RunAsync("show", "--value", "--property", property, unit)).Trim();
+
+    public async Task<bool> IsInstalledAsync(string unit) => await ShowAsync(unit, "LoadState") == "loaded";
+
+    /// <summary>Waits for the end of a unit, which need not exist.</summary>
+    public async Task StopAsync(string unit) =>
+        await (await IsInstalledAsync(unit) ? RunAsync("stop", unit) : Task.CompletedTask);
+
+    /// <summary>Whether the machine is powering off or rebooting. False if systemd does not say.</summary>
+    public async Task<bool> IsStoppingAsync()
+    {
+        try
+        {
+            return (await RunAsync("show", "--value", "--property", "SystemState")).Trim() == "stopping";
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A unit's last lines; empty if there is no journal.</summary>
+    public async Task<string> ReadLogAsync(string unit)
+    {
+        try
+        {
+            return await new Tool("journalctl", time).RunAsync(
+                ["--unit", unit, "--lines", "8", "--output", "cat", "--quiet", "--no-pager"], CancellationToken.None);
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+}

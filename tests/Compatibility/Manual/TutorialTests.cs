@@ -1,0 +1,194 @@
+using System.Formats.Tar;
+using System.Text.RegularExpressions;
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>
+/// Goal: the tutorial works as it is written, from the package, with real containers and a real Traefik. The machines
+/// have no internet, so their images come from the images folder.
+/// </summary>
+internal sealed partial class TutorialTests : PageFixture
+{
+    private const string Tutorial = "docs/tutorial.md";
+    private const string Running = "docs/operations/running.md";
+    private const string Data = "/var/lib/keelson";
+    private const string VirtualIP = "10.0.0.100";
+
+    /// <summary>Debian's nginx would make the image a hundred times larger, so busybox serves its folder.</summary>
+    private const string NginxStandIn = "busybox mkdir -p /usr/share/nginx/html; cd /usr/share/nginx/html; "
+        + "echo '<title>Welcome to nginx!</title>' >index.html; trap exit TERM; httpd -f -vv & wait";
+
+    /// <summary>All that a machine may have more of while Keelson is installed.</summary>
+    private static readonly string[] Survey =
+    [
+        "ip -4 -brief address", "ip route", "nft list ruleset", "findmnt --noheadings --raw --output TARGET",
+        "ps -e -o comm= | grep -E 'keelson|containerd|traefik|httpd|sleep' || true",
+        "find /etc/systemd /etc/cni /opt/cni /var/log/pods /var/log/containers /run/keelson -type f,l || true",
+        "find /sys/fs/cgroup -name 'kubepods*'",
+    ];
+
+    private string _files = null!;
+
+    [SetUp]
+    public void WriteImages()
+    {
+        _files = Directory.CreateTempSubdirectory("keelson-tutorial-").FullName;
+        if (!File.Exists("/usr/bin/busybox") || !File.Exists("/usr/bin/containerd"))
+        {
+            Assert.Ignore("needs containerd and busybox-static");
+        }
+
+        Directory.CreateDirectory($"{_files}/images");
+        TestImage.Write($"{_files}/images/pause.tar", "registry.k8s.io/pause:3.10", "/bin/sleep", "1000000");
+        TestImage.Write($"{_files}/images/nginx.tar", "docker.io/library/nginx:1.28", "/bin/sh", "-c", NginxStandIn);
+    }
+
+    [TearDown]
+    public void DeleteImages() => Directory.Delete(_files, recursive: true);
+
+    [Test]
+    [Follows(Tutorial)]
+    public void Commands_OnThreeMachines_PrintWhatThePageShows()
+    {
+        ManualPage page = ManualPage.Read(Tutorial);
+        TestImage.Write($"{_files}/traefik.tar", "docker.io/library/traefik:v3.7.1", ReadTraefik(), ["/traefik"]);
+        PageMachine[] machines = [BootOffline(), BootOffline(), BootOffline()];
+        PageMachine first = machines[0];
+        string[] install = [.. page.Section("Install").Commands];
+        UsePackage(machines, install[0]);
+        string[] before = Array.ConvertAll(machines, static machine => machine.Run(Survey));
+        first.Run(
+            $"ln -s {_files}/traefik.tar {Data}/images",
+            $"mkdir /etc/keelson && echo 'api-virtual-ip: {VirtualIP}' >/etc/keelson/config.yaml");
+        Assert.That(first.Run(install[1]), Does.Contain($"keelson setup join {VirtualIP}:6443 --token"));
+        first.Profile = [install[2], page.Commands.Single(static line => line.StartsWith("fetch(", default))];
+        Follow(first, page, "Deploy", "Reach it by name", "Keep data");
+
+        string[] join = [.. page.Section("Add machines").Commands];
+        string invitation = first.Run(join[0]).Trim();
+        foreach (PageMachine machine in machines[1..])
+        {
+            machine.Replacements[join[1]] = invitation;
+            Assert.That(machine.Run(join[1]), Does.Match("The master m. is ready"));
+        }
+
+        RequireVirtualIPToMove(first, machines[1]);
+        machines[2].PullPlug();
+        Follow(first, page, "Lose one");
+        string[] restore = [.. page.Section("Restore").Commands];
+        first.Run(restore[..2]);
+        machines[1].Run(restore[2]);
+        first.Follow(page.Section("Restore"), restore[2..]);
+
+        // This one's pods have outlived their service.
+        machines[1].Run(page.Section("Clean up").Commands);
+        Follow(first, page, "Clean up");
+        Assert.That(first.Run(Survey), Is.EqualTo(before[0]));
+        Assert.That(machines[1].Run(Survey), Is.EqualTo(before[1]));
+        first.Run($"test ! -e {Data}");
+    }
+
+    [Test]
+    [Follows(Running, "One command")]
+    public void Node_EndsItsPodsAtShutdown_AndComesBackWithItsData()
+    {
+        (PageMachine master, PageMachine node) = (BootOffline(), BootOffline());
+        string[] commands = [.. ManualPage.Read(Running).Section("One command").Commands];
+        node.Run("ip route add 10.244.7.0/24 dev eth0");
+        node.Replacements[commands[1]] = JoinLine().Match(master.Run(commands[0])).Value;
+        master.Profile = [$"export KUBECONFIG={Data}/admin.kubeconfig"];
+
+        CommandResult refused = node.Try(commands[1], $"ls {Data}");
+        Assert.That(refused.Output, Does.Contain("FAULT  addresses     10.244.0.0/16 overlaps 10.244.7.0/24 on eth0"));
+        node.Run("ip route del 10.244.7.0/24", commands[1]);
+        node.Run(commands[1]);
+        master.Run(
+            """
+            kubectl run db --image nginx:1.28 --overrides '{"spec": {"nodeName": "m2",
+              "volumes": [{"name": "v", "hostPath": {"path": "/var/tmp"}}],
+              "containers": [{"name": "db", "image": "nginx:1.28", "volumeMounts": [{"name": "v", "mountPath": "/v"}],
+                "command": ["sh", "-c", "trap \"echo term >>/v/db; exit\" TERM; sleep 999 & wait"],
+                "lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "echo hook >>/v/db"]}}}}]}}'
+            """,
+            "kubectl wait pod/db --for condition=Ready --timeout 50s");
+
+        node.Run(": >/var/log/services", "systemctl restart keelson", "test ! -e /var/tmp/db");
+        node.Await("grep 'is registered' /var/log/services");
+        node.Run("systemctl start shutdown.target");
+        Assert.That(node.Run("cat /var/tmp/db"), Is.EqualTo("hook\nterm\n"));
+        Assert.That(master.Run("kubectl describe node m2"), Does.Contain("node is shutting down"));
+
+        Assert.That(node.Run(commands[2]), Does.Contain("`keelson setup join` goes on from it"));
+        node.Run("keelson setup join");
+        master.Run("kubectl wait pod/db --for condition=Ready --timeout 50s");
+        Array.ForEach([node, master], machine => machine.Run(commands[2]));
+    }
+
+    private static void Follow(PageMachine machine, ManualPage page, params string[] sections) =>
+        Array.ForEach(sections, heading => machine.Follow(page.Section(heading)));
+
+    /// <summary>It needs the system's loader and C library.</summary>
+    private static byte[] ReadTraefik()
+    {
+        string program = PeerPrograms.FromCondaForge("traefik");
+        using var layer = new MemoryStream();
+        using (var tar = new TarWriter(layer, TarEntryFormat.Gnu, leaveOpen: true))
+        {
+            string libraries = RunningCommand.Run("ldd", ["/bin/sh"]).RequireSuccess();
+            string libc = Library().Matches(libraries).First(static path => path.Value.Contains("/libc.")).Value;
+            IEnumerable<string> paths = Library().Matches(libraries).Select(static match => match.Value).Concat(
+                ((string[])["libpthread.so.0", "libdl.so.2", "libresolv.so.2"])
+                    .Select(name => Path.Combine(Path.GetDirectoryName(libc)!, name)));
+            foreach ((string path, string name) in paths.Select(static path => (path, path[1..]))
+                .Append((program, "traefik")))
+            {
+                using FileStream content = File.OpenRead(path);
+                tar.WriteEntry(
+                    new GnuTarEntry(TarEntryType.RegularFile, name) { DataStream = content, Mode = (UnixFileMode)493 });
+            }
+        }
+
+        return layer.ToArray();
+    }
+
+    /// <summary>The first master has held it. A process that is killed releases nothing.</summary>
+    private static void RequireVirtualIPToMove(PageMachine holder, PageMachine other)
+    {
+        const string Holds = $"ip address show lo | grep {VirtualIP}";
+        other.Run("keelson kubeconfig >config", $"grep {VirtualIP} config", $"! {Holds}");
+        holder.Run(Holds, "systemctl kill --kill-who main --signal STOP keelson");
+        holder.Await($"! {Holds}");
+        other.Await("kubectl --kubeconfig config --request-timeout 2s get nodes");
+        holder.Run("systemctl kill --kill-who main --signal CONT keelson");
+        holder.Await("kubectl --request-timeout 2s get nodes");
+    }
+
+    [GeneratedRegex(@"/\S+")]
+    private static partial Regex Library();
+
+    [GeneratedRegex("keelson setup join .*")]
+    private static partial Regex JoinLine();
+
+    private PageMachine BootOffline()
+    {
+        PageMachine machine = Boot(runsPods: true);
+        machine.Run($"mkdir -p {Data}/images", $"ln -s {_files}/images/* {Data}/images");
+        return machine;
+    }
+
+    /// <summary>Only a native program can be packed. These machines have no package lists, so dpkg installs it.</summary>
+    private void UsePackage(PageMachine[] machines, string command)
+    {
+        bool isNative = PeerPrograms.Keelson() is [var program]
+            && RunningCommand.Run($"{PeerPrograms.Root}/eng/archives.sh", [program, "0.0.0", _files])
+                .RequireSuccess() is not null;
+        foreach (PageMachine machine in machines)
+        {
+            machine.Replacements[command] = !isNative ? "true"
+                : "rm /usr/local/bin/keelson && mkdir -p /var/lib/dpkg && touch /var/lib/dpkg/status && "
+                    + $"dpkg --force-depends --install {_files}/keelson_*.deb";
+            machine.Run(command);
+        }
+    }
+}
