@@ -58,6 +58,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     public WatchCache.Cacher Cacher => _storage.Cacher;
 
+    public System.Diagnostics.Metrics.Meter Meter => _context.Meter;
+
     public ObjectWriter Writer => _admission.Writer;
 
     /// <summary>Handles requests, whichever way they come.</summary>

@@ -44,7 +44,11 @@ public sealed class ApiServerNode : IAsyncDisposable
             _keys.LoadServing([_address, .. options.ServiceRanges.Select(FirstAddressOf)], options.ExtraNames);
         _server = new HttpServer(new HttpServerOptions
         {
-            Listen = [ListenAddress.Tcp(options.Listen, () => Tls(serving(), options))],
+            Listen =
+            [
+                .. from port in options.ComponentPorts.Keys.Prepend(options.Listen.Port)
+                   select ListenAddress.Tcp(new(options.Listen.Address, port), () => Tls(serving(), options)),
+            ],
             IdleTimeout = IdleTimeout,
             StreamsPerConnectionMax = StreamsPerConnectionMax,
             ResponseHeaderEncoding = Encoding.UTF8,
@@ -70,6 +74,9 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     /// <summary>The served kinds; they can change while the server runs.</summary>
     internal KindCatalog Kinds => _core!.Kinds;
+
+    /// <summary>Of its page /metrics.</summary>
+    internal System.Diagnostics.Metrics.Meter Meter => _core!.Meter;
 
     internal WatchCache.Cacher Cacher => _core!.Cacher;
 

@@ -40,6 +40,10 @@ public sealed record ApiServerOptions
     /// </summary>
     public required CertificateFiles? Certificates { get; init; }
 
+    /// <summary>Further ports, at which the server authorizes and serves the metrics of others in its process.</summary>
+    public IReadOnlyDictionary<int, Rpc.Metrics.ComponentMetrics> ComponentPorts { get; init; } =
+        new Dictionary<int, Rpc.Metrics.ComponentMetrics>();
+
     public KeyFileOptions KeyFiles { get; init; } = new();
 
     /// <summary>The versions of TLS that clients may use; by default those of the platform.</summary>

@@ -237,7 +237,10 @@ public sealed class ControllerHost : IAsyncDisposable
     private ControllerLoop[] Create()
     {
         var services = new ControllerServices(
-            _options.Informers, _options.ClientOf, _options.Time, _options.Logger, _kinds);
+            _options.Informers, _options.ClientOf, _options.Time, _options.Logger, _kinds)
+        {
+            Meter = _options.Meter,
+        };
         return
         [
             .. _options.Controllers.Select(static name => All[name])

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Cryptography;
 using Keelson.Client.Caches;
@@ -59,6 +60,9 @@ public sealed record ControllerHostOptions
 
     /// <summary>For dual stack: the same in the other family than that of <see cref="ClusterCidr"/>.</summary>
     public IPNetwork? SecondaryClusterCidr { get; init; }
+
+    /// <summary>Gets the metrics of the work queues, under the names of their accounts; null for none.</summary>
+    public Meter? Meter { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

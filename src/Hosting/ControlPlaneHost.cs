@@ -26,6 +26,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private readonly HostContext _context;
     private readonly MachineFile? _machine;
     private readonly RuntimeCheck? _runtime;
+    private readonly MasterMetrics? _metrics;
 
     // Both end in the reverse order of their start: the services before the store, the resources after it.
     private readonly DisposalStack _services = new();
@@ -38,6 +39,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         (_options, _context) = (options, context);
         _machine = MachineFile.Find(Directory);
         _runtime = options.Node is null ? null : new RuntimeCheck(options.Node, context.Time);
+        _metrics = _resources.Push(options.ComponentPorts is { } ports ? new MasterMetrics(ports) : null);
     }
 
     public ApiServerNode Server { get; private set; } = null!;
@@ -189,6 +191,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     {
         Listen = _options.Listen,
         Certificates = certificates,
+        ComponentPorts = _metrics?.ByPort ?? [],
         DataDirectory = Directory,
         Time = _context.Time.Steady(),
         ChecksPolicyTypes = _options.HasControllers,
@@ -203,7 +206,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
         var url = new Uri(Server.Address);
         SaveMachineFile(url);
-        ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _context));
+        ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _metrics, _context));
         RuleComparison? rules = _options.HoldsElections
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.ClusterFlags, _context.Time))
             : null;

@@ -7,7 +7,7 @@ using Keelson.Rpc.Server;
 
 namespace Keelson.Hosting;
 
-/// <summary>What each master does whether it leads or not: manifests, backups and the virtual IP.</summary>
+/// <summary>What each master does whether it leads or not: manifests, backups and so on.</summary>
 internal sealed class MasterChores : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -32,6 +32,11 @@ internal sealed class MasterChores : IAsyncDisposable
         {
             var api = new ApiAddress(address, components.Admin, context);
             _running.AddRange(loops.RunAsync(api.CheckAsync), loops.RunAsync(api.HoldAsync));
+        }
+
+        if (options.ComponentPorts is { } ports)
+        {
+            _running.Add(loops.RunAsync(new ComponentServices(ports, components.Admin, context).RunAsync));
         }
 
         if (options.Backups is { } schedule)

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Failover;
@@ -57,7 +58,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] loops =
         [
-            StayConnectedAsync(session.Client, reader, linked.Token),
+            StayConnectedAsync(session.Client, reader, node.Meter, linked.Token),
             node.StopWhenRemovedAsync(session.Client, _node.Name, linked.Token),
         ];
         Task first = await Task.WhenAny(loops);
@@ -68,10 +69,11 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
     }
 
     /// <summary>Follows the masters and renews the certificate, until it is cancelled.</summary>
-    private async Task StayConnectedAsync(ApiClient client, ApiClient watcher, CancellationToken stop)
+    private async Task StayConnectedAsync(ApiClient client, ApiClient watcher, Meter meter, CancellationToken stop)
     {
         var follower = new ServerFollower(_access, client) { Watcher = watcher, Changed = SaveMasters };
         NodeCredentials? credentials = options.RotatesCertificates ? CreateCredentials() : null;
+        credentials?.AddTo(meter);
         await await Task.WhenAny(
             follower.RunAsync(stop),
             credentials?.RenewAsync(client, stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, context.Time, stop));

@@ -69,6 +69,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             UserNamespaces = new UserNamespaces(options.Settings),
             Logger = options.Logger,
             Events = new PodEvents(_events, options.RecordsOnlyWarnings),
+            Metrics = options.Metrics is { } page ? new NodeMetrics(page.Meter) : null,
             Pressure = new NodePressure(options.Settings.PressureHold),
             Settings = options.Settings,
             Allocatable = options.Node.Allocatable,
@@ -196,7 +197,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         system.ContainerRuntimeVersion = version.ToString();
         if (_options.Server is { } serving)
         {
-            _server = new NodeServer(_agent, _workers, serving);
+            _server = new NodeServer(_agent, _workers, serving) { Metrics = _options.Metrics };
             await _server.StartAsync(cancellation);
         }
 

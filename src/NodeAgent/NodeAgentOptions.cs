@@ -2,6 +2,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Rpc.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent;
@@ -45,6 +46,9 @@ public sealed record NodeAgentOptions
 
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }
+
+    /// <summary>The page /metrics, to which the agent adds its own; null for none.</summary>
+    public ComponentMetrics? Metrics { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

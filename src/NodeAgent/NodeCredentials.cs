@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.Client;
 using Keelson.NodeAgent.Credentials;
 using Keelson.NodeAgent.Logging;
@@ -17,9 +18,24 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     private readonly CredentialFiles _files = new(
         options.Kubeconfig ?? throw new ArgumentException("expected the path of a kubeconfig", nameof(options)));
 
+    private DateTimeOffset? _end;
+    private long _failures;
+
     private string User => $"system:node:{node}";
 
     private DateTimeOffset Now => options.Time.GetUtcNow();
+
+    /// <summary>Adds the kubelet's metrics about its client certificate.</summary>
+    internal void AddTo(Meter meter)
+    {
+        meter.CreateObservableGauge(
+            "kubelet_certificate_manager_client_ttl_seconds",
+            () => _end is { } end ? [new Measurement<double>((end - Now).TotalSeconds)] : (Measurement<double>[])[],
+            null,
+            "Time until the node's client certificate expires.");
+        meter.CreateObservableCounter(
+            "kubelet_certificate_manager_client_expiration_renew_errors", () => _failures, null, "Failed renewals.");
+    }
 
     /// <summary>Returns when the kubeconfig is usable. Waits while no API server responds.</summary>
     /// <exception cref="IOException">No certificate is to be had; the message says what to do.</exception>
@@ -63,6 +79,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
             catch (Exception exception) when (exception is IOException or FormatException or ApiException
                 or UnauthorizedAccessException)
             {
+                _failures++;
                 options.Logger.CertificateNotRenewed(exception.Message);
             }
 
@@ -78,6 +95,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
             return CheckPeriod;
         }
 
+        _end = present.End;
         if (present.Renewal - Now is { Ticks: > 0 } left)
         {
             return left < CheckPeriod ? left : CheckPeriod;

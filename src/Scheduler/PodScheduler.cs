@@ -16,11 +16,13 @@ public sealed class PodScheduler
     private readonly SchedulerOptions _options;
     private readonly ClusterChanges _changes = new();
     private readonly SchedulerCore _core;
+    private readonly SchedulerMetrics? _metrics;
     private readonly long _startedAt;
 
     public PodScheduler(SchedulerOptions options)
     {
         _options = options;
+        _metrics = options.Meter is null ? null : new SchedulerMetrics(options.Meter, options.Name);
         _startedAt = options.Time.GetTimestamp();
         SharedInformers informers = options.Informers;
         ILister<PodDisruptionBudget> budgets = informers.For<PodDisruptionBudget>().Lister;
@@ -76,9 +78,10 @@ public sealed class PodScheduler
         try
         {
             _changes.ApplyTo(_core, (key, failure) => _options.Logger.ChangeFailed(failure, key));
-            if (_core.Next(Now) is { } decision)
+            TimeSpan start = Now;
+            if (_core.Next(start) is { } decision)
             {
-                await writer.StartAsync(decision, Fail, cancellation);
+                await writer.StartAsync(decision, Measure(decision, start), cancellation);
             }
             else
             {
@@ -90,6 +93,30 @@ public sealed class PodScheduler
             _options.Logger.SchedulingFailed(failure);
             await Task.Delay(RetryDelays.AfterFailure, _options.Time, cancellation);
         }
+    }
+
+    /// <summary>Returns what is told whether the decision was written.</summary>
+    private Action<bool> Measure(Decision decision, TimeSpan start)
+    {
+        _metrics?.Searched(Now - start);
+        (TimeSpan added, int failures) = (_metrics is null ? null : _core.FindHistory(decision.Pod)) ?? (start, 0);
+        return isWritten =>
+        {
+            if (!isWritten)
+            {
+                Fail(decision);
+                _metrics?.Attempted("error", Now - start);
+            }
+            else if (decision is Decision.Bind)
+            {
+                _metrics?.Attempted("scheduled", Now - start);
+                _metrics?.Scheduled(failures + 1, Now - added);
+            }
+            else if (decision is not Decision.Reserve)
+            {
+                _metrics?.Attempted("unschedulable", Now - start);
+            }
+        };
     }
 
     /// <summary>The decision could not be written.</summary>

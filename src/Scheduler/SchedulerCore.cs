@@ -208,6 +208,10 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         return queued is null ? null : Decide(queued, now);
     }
 
+    /// <summary>When a pod that is not bound yet was queued, and how often it has failed since.</summary>
+    public (TimeSpan Added, int Failures)? FindHistory(Pod pod) =>
+        _queue.Find(pod.Metadata.Uid) is { } queued ? (queued.Added, queued.Attempts) : null;
+
     /// <summary>How long until <see cref="Next"/> may find a pod without further changes; null for never.</summary>
     public TimeSpan? NextIn(TimeSpan now)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.Base.Seams;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -23,6 +24,9 @@ public sealed record SchedulerOptions
 
     /// <summary>How many decisions are written concurrently.</summary>
     public int WritesMax { get; init; } = 100;
+
+    /// <summary>Gets kube-scheduler's metrics; null for none.</summary>
+    public Meter? Meter { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

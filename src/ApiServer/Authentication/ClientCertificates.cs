@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Formats.Asn1;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
@@ -5,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Rpc.Certificates;
+using Keelson.Rpc.Metrics;
 
 namespace Keelson.ApiServer.Authentication;
 
@@ -12,7 +14,7 @@ namespace Keelson.ApiServer.Authentication;
 /// Identifies users by certificates that a client CA signed for client authentication. The result is cached
 /// with the certificate, which lasts as long as the connection.
 /// </summary>
-internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time)
+internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, Meter meter)
 {
     /// <summary>
     /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
@@ -21,11 +23,23 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time)
 
     private readonly ConditionalWeakTable<X509Certificate2, Verification> _known = [];
 
+    private readonly Histogram<double> _lifetimes = meter.CreateBucketed(
+        "apiserver_client_certificate_expiration_seconds",
+        "The time left of the certificates that authenticate requests.",
+        [0, 1800, 3600, 7200, 21600, 43200, 86400, 172800, 345600, 604800, 2592000, 7776000, 15552000, 31104000]);
+
     /// <summary>Null if the certificate is not valid here, or has expired.</summary>
     public UserInfo? Identify(X509Certificate2 certificate)
     {
         Verification verdict = _known.GetValue(certificate, Verify);
-        return verdict.User is not null && time.GetUtcNow() < verdict.Expiry ? verdict.User : null;
+        if (verdict.User is null)
+        {
+            return null;
+        }
+
+        TimeSpan left = verdict.Expiry - time.GetUtcNow();
+        _lifetimes.Record(left.TotalSeconds);
+        return left > TimeSpan.Zero ? verdict.User : null;
     }
 
     private Verification Verify(X509Certificate2 certificate)

@@ -87,6 +87,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             IsDryRun = dryRun.Length > 0,
             Options = RequestOptions.Read(this, dryRun),
             Warnings = new ResponseWarnings(Http),
+            Features = Http.Features,
             Audit = AuditNotes.Of(Http),
             // An eviction changes its pod without a field manager.
             Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)

@@ -202,7 +202,11 @@ internal sealed class ApiApplication(
         }
         finally
         {
-            series?.End(code, Stopwatch.GetElapsedTime(started));
+            series?.End(code, Stopwatch.GetElapsedTime(started), WebhookTime.Of(context.Features));
+            if (retryAfter > 0 || code == StatusErrors.TimedOut.Code)
+            {
+                series?.Terminate(code);
+            }
         }
     }
 
@@ -221,9 +225,9 @@ internal sealed class ApiApplication(
     private async ValueTask<Response> FindResponseAsync(Arrival arrival, CancellationToken cancellation)
     {
         (HttpContext context, RequestInfo info, UserInfo user, _) = arrival;
-        if (info is { Path: ServerMetrics.Path, Verb: "get" })
+        if (Metrics.FindPage(context, info) is { } page)
         {
-            return Metrics.Describe();
+            return page;
         }
 
         HttpRequest request = context.Request;

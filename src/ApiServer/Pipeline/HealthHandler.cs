@@ -19,6 +19,11 @@ internal sealed class HealthHandler(ObjectStorage storage)
     /// <summary>Null if the path is no health check.</summary>
     public async ValueTask<Response?> HandleAsync(ApiCall call)
     {
+        if (call.Info.Path == Metrics.ServerMetrics.ChecksPath)
+        {
+            return await DescribeChecksAsync(call.Cancellation);
+        }
+
         string[] parts = HealthPaths.IsProbe(call.Info.Path) ? call.Info.Path.Trim('/').Split('/') : [];
         return parts switch
         {
@@ -69,6 +74,21 @@ internal sealed class HealthHandler(ObjectStorage storage)
         return !isHealthy ? Fail($"{text}{root} check failed\n")
             : call.Http.Request.Query.ContainsKey("verbose") ? DocumentResponse.OfText($"{text}{root} check passed\n")
             : DocumentResponse.OfText("ok");
+    }
+
+    private async ValueTask<Response> DescribeChecksAsync(CancellationToken cancellation)
+    {
+        List<(string, string, bool)> results = [];
+        foreach (string check in ChecksOf("readyz"))
+        {
+            bool isHealthy = await IsHealthyAsync(check, cancellation);
+            results.AddRange(
+                from root in (string[])["healthz", "livez", "readyz"]
+                where ChecksOf(root).Contains(check)
+                select (root, check, isHealthy));
+        }
+
+        return Metrics.ServerMetrics.ResponseOf(Rpc.Metrics.ComponentMetrics.RenderChecks(results));
     }
 
     private async ValueTask<bool> IsHealthyAsync(string check, CancellationToken cancellation)

@@ -25,6 +25,10 @@ internal static class ChoreFlags
         .Accepting(ApiAddressFlags.IsAddress, "an IP address")
         .Shared(FlagSharing.Masters);
 
+    private static readonly Option<bool> Metrics = Define.Flag<bool>(
+        "--component-metrics", "Serve the metrics of controllers and scheduler on ports 10257 and 10259.")
+        .Shared(FlagSharing.Masters);
+
     private static readonly Option<string> Interval = Define.Duration(
         "--backup-interval",
         Systemd.IsService ? "12h" : "0",
@@ -40,6 +44,7 @@ internal static class ChoreFlags
     {
         command.AddFlags(HelpGroup.Common, Manifests);
         command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
+        command.AddFlags(HelpGroup.Controllers, Metrics);
         command.AddFlags(HelpGroup.Store, Interval, Kept, Backups);
     }
 
@@ -53,6 +58,7 @@ internal static class ChoreFlags
         {
             HasIngressController = flags.GetValue(Ingress) != "none",
             VirtualAddress = address,
+            ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval

@@ -1,3 +1,5 @@
+using Keelson.Client.Metrics;
+
 namespace Keelson.Client.Queues;
 
 /// <summary>
@@ -41,11 +43,19 @@ public sealed class Workqueue<TKey> : IDisposable
         }
     }
 
+    internal QueueMetrics<TKey>? Metrics { get; init; }
+
     public void Add(TKey key)
     {
         lock (_lock)
         {
-            if (!_isShutDown && _dirty.Add(key) && !_processing.Contains(key))
+            if (_isShutDown || !_dirty.Add(key))
+            {
+                return;
+            }
+
+            Metrics?.Added(key);
+            if (!_processing.Contains(key))
             {
                 Enqueue(key);
             }
@@ -66,7 +76,11 @@ public sealed class Workqueue<TKey> : IDisposable
     }
 
     /// <summary>Adds a key after a failure, with a delay that grows with each consecutive failure.</summary>
-    public void AddRateLimited(TKey key) => AddAfter(key, _retries.Next(key));
+    public void AddRateLimited(TKey key)
+    {
+        Metrics?.Retried();
+        AddAfter(key, _retries.Next(key));
+    }
 
     /// <summary>Resets the key's failure count, so that the next delay is short again.</summary>
     public void Forget(TKey key) => _retries.Forget(key);
@@ -118,6 +132,7 @@ public sealed class Workqueue<TKey> : IDisposable
     {
         lock (_lock)
         {
+            Metrics?.Done(key);
             if (_processing.Remove(key) && _dirty.Contains(key))
             {
                 Enqueue(key);
@@ -131,6 +146,7 @@ public sealed class Workqueue<TKey> : IDisposable
         lock (_lock)
         {
             _isShutDown = true;
+            Metrics?.ShutDown();
             foreach (Waiter<TKey> worker in _workers)
             {
                 worker.TrySetCanceled();
@@ -146,6 +162,7 @@ public sealed class Workqueue<TKey> : IDisposable
     {
         _dirty.Remove(key);
         _processing.Add(key);
+        Metrics?.Taken(key);
     }
 
     /// <summary>Gives a key to the worker that has waited longest, if there is one who has not given up.</summary>

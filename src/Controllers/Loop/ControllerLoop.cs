@@ -42,7 +42,10 @@ internal sealed class ControllerLoop : IAsyncDisposable
     {
         _name = name;
         _services = services;
-        _queue = new Workqueue<ObjectKey>(services.Time);
+        _queue = new Workqueue<ObjectKey>(services.Time)
+        {
+            Metrics = services.Meter is null ? null : new(services.Meter, name, services.Time),
+        };
         _watches = new Watches(services.Informers, _queue, services.Kinds);
         _ownWrites = new OwnWrites(_watches);
         _controller = create(_watches);

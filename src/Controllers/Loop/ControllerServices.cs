@@ -12,4 +12,8 @@ internal sealed record ControllerServices(
     Func<string, ApiClient> ClientOf,
     TimeProvider Time,
     ILogger Logger,
-    KnownKinds Kinds);
+    KnownKinds Kinds)
+{
+    /// <summary>Gets the metrics of the work queues; null for none.</summary>
+    public System.Diagnostics.Metrics.Meter? Meter { get; init; }
+}

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
@@ -5,6 +6,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;
 using Keelson.Client.Elections;
+using Keelson.Client.Metrics;
 using Keelson.Controllers;
 using Keelson.Controllers.Certificates;
 using Keelson.Hosting.Clients;
@@ -28,6 +30,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     public const string AdminUser = "system:apiserver";
 
     private readonly ApiServerNode _server;
+    private readonly MasterMetrics? _metrics;
     private readonly HostContext _context;
 
     // They log under the same names as the standalone commands.
@@ -40,14 +43,14 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     private readonly List<IAsyncDisposable> _nodes = [];
     private Task _starting = Task.CompletedTask;
 
-    public ControlPlaneComponents(ApiServerNode server, HostContext context)
+    public ControlPlaneComponents(ApiServerNode server, MasterMetrics? metrics, HostContext context)
     {
-        (_server, _context) = (server, context);
+        (_server, _metrics, _context) = (server, metrics, context);
         _controllersLogger = context.LoggerOf("Controllers");
         _schedulerLogger = context.LoggerOf("Scheduler");
         _nodeLogger = context.LoggerOf("Node");
         // The shared caches use the admin client, because no controller's account may read every kind.
-        _informers = Components.CreateInformers(Admin, Time, context.LoggerOf("Caches"));
+        _informers = Components.CreateInformers(Measure(Admin, server.Meter), Time, context.LoggerOf("Caches"));
     }
 
     public ApiClient Admin => ClientOf(AdminUser, "system:masters");
@@ -100,7 +103,10 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         X509Certificate2? clients = _server.Issuer?.Clients.Certificate;
         var controllers = new ControllerHostOptions
         {
-            ClientOf = name => WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
+            ClientOf = name => Measure(
+                WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
+                _metrics?.Controllers.Meter),
+            Meter = _metrics?.Controllers.Meter,
             Informers = _informers,
             Controllers = options.ControllerNames,
             RootCertificates = _server.RootCertificates,
@@ -129,7 +135,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         LeaderElector? elector = ElectorOf(Elections.SchedulerLease, options, _schedulerLogger);
         var scheduler = new PodScheduler(new SchedulerOptions
         {
-            Client = WriterOf("system:kube-scheduler", Components.Scheduler, elector),
+            Client =
+                Measure(WriterOf("system:kube-scheduler", Components.Scheduler, elector), _metrics?.Scheduler.Meter),
+            Meter = _metrics?.Scheduler.Meter,
             Informers = _informers,
             Random = new SystemRandom(),
             Time = Time,
@@ -137,6 +145,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         });
         Start(elector, scheduler.RunAsync, _schedulerLogger);
     }
+
+    private ApiClient Measure(ApiClient client, Meter? meter) =>
+        meter is null ? client : new RequestMetrics(meter, new Uri(_server.Address).Authority, Time).Measure(client);
 
     private ApiClient WriterOf(string user, string manager, LeaderElector? elector) =>
         (elector is null ? ClientOf(user) : ClientOf(user).Of(elector)).WithFieldManager(manager);

@@ -91,6 +91,9 @@ internal sealed record ControlPlaneOptions
     /// <summary>An address that one of the masters holds for the API; null for none.</summary>
     public IPAddress? VirtualAddress { get; init; }
 
+    /// <summary>Null to keep no metrics of the controllers and the scheduler.</summary>
+    public ComponentPorts? ComponentPorts { get; init; }
+
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }
 

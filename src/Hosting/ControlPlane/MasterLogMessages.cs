@@ -13,4 +13,7 @@ internal static partial class MasterLogMessages
 
     [LoggerMessage(3, LogLevel.Error, "a scheduled backup failed; retrying")]
     public static partial void BackupFailed(this ILogger logger, string path, string reason);
+
+    [LoggerMessage(4, LogLevel.Warning, "the Services of the scheduler and the controllers are not current; retrying")]
+    public static partial void ComponentsNotPublished(this ILogger logger, string reason);
 }

@@ -1,7 +1,9 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.Client.Metrics;
 using Keelson.Hosting.Machines;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
@@ -11,6 +13,7 @@ using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
 using Keelson.Objects;
+using Keelson.Rpc.Metrics;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +24,7 @@ internal sealed class MachineNode : IAsyncDisposable
 {
     private const int ImageLowPercent = 80;
 
+    private readonly ComponentMetrics _metrics = new(new Meter("Keelson.Node"), NodeAgentHost.Version);
     private readonly CriRuntime _runtime;
     private readonly NetworkProber _prober;
     private readonly ILogger _logger;
@@ -38,6 +42,7 @@ internal sealed class MachineNode : IAsyncDisposable
         IReadOnlyList<Registry> registries = options.Settings.Registries;
         _runtime = new CriRuntime(socket, context.Time)
         {
+            Metrics = new RuntimeMetrics(_metrics.Meter),
             SandboxLogins = registries.Count > 0 ? new RegistryHosts(registries).FindLogins : null,
             SandboxImage = socket == OwnContainerd.Socket ? OwnContainerd.PauseImage : "",
         };
@@ -46,6 +51,9 @@ internal sealed class MachineNode : IAsyncDisposable
 
     /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
     public bool EndsPods { get => field && !_context.IsRestarting(); private set; }
+
+    /// <summary>Of its page /metrics.</summary>
+    public Meter Meter => _metrics.Meter;
 
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     public static async Task<MachineNode> StartAsync(
@@ -60,7 +68,8 @@ internal sealed class MachineNode : IAsyncDisposable
             var agent = new NodeAgentOptions
             {
                 NodeName = options.Name,
-                Client = clients.Client,
+                Client = new RequestMetrics(node.Meter, ClusterInfo.ServerName, context.Time).Measure(clients.Client),
+                Metrics = node._metrics,
                 Pods = new NodePods(clients.Pods),
                 Services = clients.Services.Lister,
                 WaitForServices = cancellation => clients.Services.WaitForVersionAsync(0, cancellation),
@@ -117,6 +126,7 @@ internal sealed class MachineNode : IAsyncDisposable
 
         _prober.Dispose();
         _runtime.Dispose();
+        _metrics.Dispose();
     }
 
     private static NodeDescription DescriptionOf(MachineNodeOptions options, string address)

@@ -60,6 +60,9 @@ internal sealed record AgentContext
 
     public required PodEvents Events { get; init; }
 
+    /// <summary>Null if nobody can read them.</summary>
+    public NodeMetrics? Metrics { get; init; }
+
     public CsiDrivers Drivers { get; } = new();
 
     /// <summary>The UIDs of the pods that the agent found at its start and that the API server did not know.</summary>

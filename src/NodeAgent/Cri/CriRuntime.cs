@@ -41,6 +41,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         _images = new ImageService.ImageServiceClient(_channel);
     }
 
+    internal RuntimeMetrics? Metrics { get; init; }
+
     /// <summary>Finds the logins for the sandbox image, which the runtime itself would pull without any.</summary>
     internal Func<string, IReadOnlyList<RegistryLogin>>? SandboxLogins { get; init; }
 
@@ -252,7 +254,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
         catch (RpcException exception) when (exception.StatusCode == StatusCode.Unimplemented)
         {
-            await new Relist(this, _time).RunAsync(changed, cancellation);
+            await new Relist(this, _time) { Metrics = Metrics }.RunAsync(changed, cancellation);
         }
         catch (RpcException exception)
         {
@@ -360,12 +362,16 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         using var timeout = new CancellationTokenSource(TimeoutOf(request), _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        long start = _time.GetTimestamp();
         try
         {
-            return await method(request, new CallOptions(cancellationToken: either.Token));
+            TResponse response = await method(request, new CallOptions(cancellationToken: either.Token));
+            Metrics?.Count(request, _time.GetElapsedTime(start), hasFailed: false);
+            return response;
         }
         catch (RpcException exception)
         {
+            Metrics?.Count(request, _time.GetElapsedTime(start), hasFailed: true);
             throw timeout.IsCancellationRequested
                 ? new RuntimeException("context deadline exceeded", exception) : ErrorOf(exception, cancellation);
         }

@@ -1,3 +1,4 @@
+using Keelson.Client.Metrics;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Cri;
@@ -10,12 +11,15 @@ internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
+    public RuntimeMetrics? Metrics { get; init; }
+
     public async Task RunAsync(Action<string> changed, CancellationToken cancellation)
     {
         HashSet<ListedState> containers = [];
         HashSet<ListedState> sandboxes = [];
         for (long round = 0; ; round++)
         {
+            long start = time.GetTimestamp();
             HashSet<string> pods = [];
             containers = Compare(containers, pods, (await runtime.ListContainersAsync("", cancellation))
                 .Select(static container => new ListedState(container.Id, container.PodUid, container.State)));
@@ -30,7 +34,9 @@ internal sealed class Relist(IContainerRuntime runtime, TimeProvider time)
                 changed(pod);
             }
 
+            Metrics?.Relists.Record(time.GetElapsedTime(start));
             await Task.Delay(Period, time, cancellation);
+            Metrics?.RelistIntervals.Record(time.GetElapsedTime(start));
         }
     }
 

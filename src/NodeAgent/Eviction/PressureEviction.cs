@@ -63,6 +63,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             if (StorageLimits.FindExcess(usage) is { } message)
             {
                 agent.Events.Warning(usage.Pod, "", "Evicted", message);
+                agent.Metrics?.Evictions["ephemeralpodfs.limit"].Add(1);
                 worker.FreeDisk();
                 worker.Terminate(new PodTermination("Evicted", message) { Grace = EvictionPlan.ImmediateGrace });
             }
@@ -152,6 +153,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             TimeSpan grace = EvictionPlan.GraceOf(chosen.Pod, threshold, agent.Settings.EvictionPodGraceMax);
             _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout + (grace - EvictionPlan.ImmediateGrace);
             agent.Events.Warning(chosen.Pod, "", "Evicted", message);
+            agent.Metrics?.Evictions[signal.Name].Add(1);
             if (EvictionPlan.IsOnDisk(resource))
             {
                 _evicting.FreeDisk();

@@ -57,6 +57,9 @@ internal sealed class PodCgroups(
             ? SetAsync(GroupOf(""), _files.WeightOf(limits.CpuShares), limits, processesMax, cancellation)
             : Task.CompletedTask;
 
+    /// <summary>Null if the pod has no group of its own.</summary>
+    public CgroupUsage? UsageOf(Pod pod) => SetsLimits ? new(mount, machine.HasUnifiedCgroups, NameOf(pod)) : null;
+
     /// <summary>With their threads. Zero if the pod has no group of its own.</summary>
     public long CountProcesses(Pod pod) => SetsLimits ? _files.CountProcesses(NameOf(pod)) : 0;
 

@@ -8,6 +8,7 @@ using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Stats;
 using Keelson.NodeAgent.Workers;
 using Keelson.Objects.Json;
+using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -26,7 +27,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private readonly PodStreams _streams;
     private readonly PodWorkers _workers;
     private readonly UsageMeter _usage;
-    private readonly TimeProvider _time;
+    private readonly PodMetrics _pods;
+    private readonly AgentContext _agent;
     private readonly CallerAuthorization? _access;
     private readonly HttpServer _server;
 
@@ -36,10 +38,14 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         _logs = new PodLogs(agent, workers.Find);
         _workers = workers;
         _usage = new UsageMeter(agent, workers);
-        _time = agent.Time;
+        _pods = new PodMetrics(agent, workers);
+        _agent = agent;
         _access = options.Identify is { } identify ? new CallerAuthorization(agent, identify) : null;
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
     }
+
+    /// <summary>What is counted rather than read at a scrape; null for nothing.</summary>
+    public ComponentMetrics? Metrics { get; init; }
 
     /// <summary>Where it listens, once it does.</summary>
     public int Port => ((IPEndPoint)_server.EndPoints[0]).Port;
@@ -70,7 +76,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
                 ["healthz"] => context.Response.WriteAsync("ok", linked.Token),
                 ["pods"] => ListPodsAsync(context, linked.Token),
                 ["stats", "summary"] => WriteSummaryAsync(context, linked.Token),
-                ["metrics", "resource"] => WriteMetricsAsync(context, linked.Token),
+                ["metrics", .. var page] when page is [] or ["resource" or "cadvisor" or "probes" or "slis"] =>
+                    WriteMetricsAsync(context, page.FirstOrDefault(), linked.Token),
                 ["containerLogs", var ns, var pod, var container] =>
                     CopyLogAsync(context, new PodIdentity(ns, pod, ""), container, linked.Token),
                 ["exec" or "attach", _, _, _] or ["portForward", _, _] =>
@@ -129,17 +136,25 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         await context.Response.WriteAsync(summary.ToJson(), cancellation);
     }
 
-    private async Task WriteMetricsAsync(HttpContext context, CancellationToken cancellation)
+    private async Task WriteMetricsAsync(HttpContext context, string? name, CancellationToken cancellation)
     {
-        string page = ResourceMetrics.Of(await _usage.ReadAsync(withFiles: false, cancellation));
-        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        string page = name switch
+        {
+            "resource" => ResourceMetrics.Of(await _usage.ReadAsync(withFiles: false, cancellation)),
+            "cadvisor" => await new ContainerMetrics(_agent)
+                .RenderAsync(_workers.List().Select(static worker => worker.Pod), cancellation),
+            "probes" => _pods.RenderProbes(),
+            "slis" => ComponentMetrics.RenderChecks(("healthz", "ping", true)),
+            _ => await _pods.RenderAsync(cancellation) + Metrics?.Render(),
+        };
+        context.Response.ContentType = PrometheusExporter.ContentType;
         await context.Response.WriteAsync(page, cancellation);
     }
 
     private async Task CopyLogAsync(
         HttpContext context, PodIdentity pod, string container, CancellationToken cancellation)
     {
-        LogSelection options = LogSelection.Of(name => context.Request.Query[name].ToString(), _time.GetUtcNow());
+        LogSelection options = LogSelection.Of(name => context.Request.Query[name].ToString(), _agent.Time.GetUtcNow());
         context.Response.ContentType = "text/plain";
         await _logs.CopyAsync(pod, container, options, context.Response.BodyWriter, cancellation);
     }

@@ -43,10 +43,13 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     private IEnumerable<Volume> Listings =>
         ClaimName is { } claim ? Pod.Spec.Volumes!.Where(volume => ClaimNameOf(volume) == claim) : [Source];
 
+    /// <inheritdoc cref="ClaimName"/>
+    public static string? ClaimNameOf(Pod pod, Volume source) =>
+        source.Ephemeral is null ? source.PersistentVolumeClaim?.ClaimName : $"{pod.Metadata.Name}-{source.Name}";
+
     /// <summary>Where a type mounts it.</summary>
     /// <param name="type">The name of the type's folder, which has a tilde as no name of a volume does.</param>
     public string MountPathIn(string type) => PathSegment.Of(Name).In(Folder.VolumeOf(type));
 
-    private string? ClaimNameOf(Volume source) =>
-        source.Ephemeral is null ? source.PersistentVolumeClaim?.ClaimName : $"{Pod.Metadata.Name}-{source.Name}";
+    private string? ClaimNameOf(Volume source) => ClaimNameOf(Pod, source);
 }

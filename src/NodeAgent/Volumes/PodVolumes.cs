@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Client.Metrics;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -37,8 +38,12 @@ internal sealed class PodVolumes(
         foreach (Volume source in volumes)
         {
             var volume = new PodVolume(now.Pod, source, FolderOf(now.Pod), inputs) { IsInUse = isInUse };
+            long start = agent.Time.GetTimestamp();
             VolumeRoot? root = await TryResolveAsync(volume, cancellation) is { } resolved
                 ? await TryPrepareAsync(resolved, cancellation) : null;
+            agent.Metrics?.VolumeOperations[
+                "volume_mount", root is null ? "fail-unknown" : "success", NodeMetrics.PluginOf(source)]
+                .Record(agent.Time.GetElapsedTime(start));
             roots = root is null ? roots : roots.SetItem(source.Name, root);
             hasFailed |= root is null;
         }

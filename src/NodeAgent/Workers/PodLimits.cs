@@ -1,3 +1,4 @@
+using Keelson.Client.Metrics;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
@@ -56,8 +57,10 @@ internal sealed class PodLimits(AgentContext agent)
         (long, long, long) wanted = (limits.CpuShares, limits.CpuQuota, limits.MemoryLimit);
         if (_written != wanted)
         {
+            (string operation, long start) = (_written is null ? "create" : "update", agent.Time.GetTimestamp());
             Forget();
             await agent.Cgroups.LimitAsync(pod, limits, cancellation);
+            agent.Metrics?.CgroupWrites[operation].Record(agent.Time.GetElapsedTime(start));
             _written = wanted;
         }
     }

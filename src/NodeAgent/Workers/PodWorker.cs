@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Client.Metrics;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -74,6 +75,10 @@ internal sealed class PodWorker
 
     /// <summary>The node has decided to terminate the pod, which may still be running.</summary>
     public bool IsTerminatedByNode => Volatile.Read(ref _state).Termination is not null;
+
+    /// <inheritdoc cref="VolumeWorkerState.Roots"/>
+    public IReadOnlyDictionary<string, VolumeRoot> VolumeRoots =>
+        Volatile.Read(ref _state).Volumes?.Roots ?? ImmutableDictionary<string, VolumeRoot>.Empty;
 
     public void Wake() => _wake.Set();
 
@@ -172,6 +177,7 @@ internal sealed class PodWorker
         if (plan.IsOver)
         {
             await _reporter.EndAsync(now.Pod, cancellation);
+            _agent.Metrics?.Probes.TryRemove(now.Pod.Metadata.Uid, out _);
             return true;
         }
 
@@ -291,7 +297,10 @@ internal sealed class PodWorker
 
         try
         {
+            long start = _agent.Time.GetTimestamp();
             await _steps.RunAsync(now, plan.Steps, acting.Token);
+            _agent.Metrics?.PodSyncs[now.IsTerminating ? "kill" : now.Runtime.IsEmpty ? "create" : "sync"]
+                .Record(_agent.Time.GetElapsedTime(start));
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -345,6 +354,11 @@ internal sealed class PodWorker
     private async Task<bool> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
         Pod? reported = await _reporter.ReportAsync(pod, status, cancellation);
+        if (reported is not null && (pod.Status.Phase, status.Phase) is (PodPhases.Pending, PodPhases.Running))
+        {
+            _agent.Metrics?.PodStarts.Record(_agent.Time.GetUtcNow() - _seenAt);
+        }
+
         lock (_gate)
         {
             // A static pod has no version.

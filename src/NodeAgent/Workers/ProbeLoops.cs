@@ -82,6 +82,8 @@ internal sealed class ProbeLoops(AgentContext agent, Action<Func<PodWorkerState,
 
     private void RecordEvent(Pod pod, string container, ProbeKind kind, ProbeAnswer result)
     {
+        agent.Metrics?.CountProbe(pod.Metadata.Uid, new(
+            container, $"{kind}", result.IsUnknown ? "unknown" : result.IsSuccess ? "successful" : "failed"));
         if (!result.IsSuccess)
         {
             string outcome = result.IsUnknown ? "errored and resulted in unknown state" : "failed";

@@ -22,9 +22,9 @@ internal sealed class DecisionWriter : IAsyncDisposable
     }
 
     /// <summary>Waits for a free write slot, then returns while the decision is being written.</summary>
-    /// <param name="failed">Called if it could not be.</param>
+    /// <param name="ended">Told whether it was written.</param>
     /// <param name="cancellation">Cancels the wait, but not the write.</param>
-    public async Task StartAsync(Decision decision, Action<Decision> failed, CancellationToken cancellation)
+    public async Task StartAsync(Decision decision, Action<bool> ended, CancellationToken cancellation)
     {
         try
         {
@@ -33,11 +33,11 @@ internal sealed class DecisionWriter : IAsyncDisposable
         catch (OperationCanceledException)
         {
             // The next leader term reuses this term's state, so undo the decision.
-            failed(decision);
+            ended(false);
             throw;
         }
 
-        _ = ExecuteAsync(decision, failed);
+        _ = ExecuteAsync(decision, ended);
     }
 
     /// <summary>Waits for what has begun.</summary>
@@ -52,7 +52,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         _slots.Dispose();
     }
 
-    private async Task ExecuteAsync(Decision decision, Action<Decision> failed)
+    private async Task ExecuteAsync(Decision decision, Action<bool> ended)
     {
         Pod pod = decision.Pod;
         try
@@ -83,6 +83,8 @@ internal sealed class DecisionWriter : IAsyncDisposable
                     await SendAsync(PodStatusPatch.Waiting(pod, wait.Reason, wait.Node, _options.Time));
                     break;
             }
+
+            ended(true);
         }
         catch (Exception exception)
         {
@@ -91,7 +93,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
                 _options.Logger.DecisionFailed(pod.Metadata.Namespace, pod.Metadata.Name, exception.Message);
             }
 
-            failed(decision);
+            ended(false);
         }
         finally
         {

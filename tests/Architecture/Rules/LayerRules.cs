@@ -92,7 +92,7 @@ internal static class LayerRules
                 "HttpServerOptions.cs", "IConnectionObserver.cs", "ListenAddress.cs", "UnixSocket.cs"],
             ["Connections", "Headers"], ["Http2"], [Layers.Top]),
         new("Keelson.Scheduler",
-            ["SchedulerLogMessages.cs", "SchedulerOptions.cs", "Siblings.cs"], ["Pods", "Volumes"], ["Cluster"],
+            ["SchedulerLogMessages.cs", "SchedulerMetrics.cs", "SchedulerOptions.cs", "Siblings.cs"], ["Pods", "Volumes"], ["Cluster"],
             ["Filters", "Queue"], ["Scores"], ["Decisions"], ["Writes"], [Layers.Top]),
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],

@@ -46,7 +46,10 @@ internal sealed class PageMachine : IDisposable
         Run($"mkdir /opt/keelson; mount --bind '{build}' /opt/keelson; ln -sf /opt/keelson/keelson /usr/local/bin");
     }
 
-    public void Write(string file, string text) => File.WriteAllText(Path.Combine(_folder + Home, file), text);
+    /// <summary>Where the test reaches a file of the machine's home directory.</summary>
+    public string PathOf(string file) => Path.Combine(_folder + Home, file);
+
+    public void Write(string file, string text) => File.WriteAllText(PathOf(file), text);
 
     /// <summary>Runs commands in one shell, requires that all succeed, and returns their output.</summary>
     public string Run(params IEnumerable<string> commands) => Try(commands).RequireSuccess();

@@ -79,7 +79,9 @@ internal sealed class WebhookCalls(
             verdict = verdict with { Denial = await FailAsync(hook, attributes, failure) };
         }
 
-        Count(hook, attributes.Operation, verdict, services.Time.GetElapsedTime(start));
+        TimeSpan took = services.Time.GetElapsedTime(start);
+        Count(hook, attributes.Operation, verdict, took);
+        WebhookTime.Add(attributes.Write.Features, took);
         return verdict with { Failure = null };
     }
 

@@ -18,7 +18,9 @@ internal sealed class RequestSeries
 
     private readonly Meter _meter;
     private readonly KeyValuePair<string, object?>[] _labels;
+    private readonly KeyValuePair<string, object?>[] _common;
     private readonly Histogram<double> _seconds;
+    private readonly Histogram<double> _ownSeconds;
     private readonly UpDownCounter<long>? _running;
     private readonly ConcurrentDictionary<int, Counter<long>> _responses = new();
 
@@ -31,7 +33,12 @@ internal sealed class RequestSeries
             new("scope", labels.Scope), new("subresource", labels.Subresource), new("verb", labels.Verb),
             new("version", labels.Version),
         ];
-        _labels = [.. common, new("dry_run", labels.DryRun)];
+        (_common, _labels) = (common, [.. common, new("dry_run", labels.DryRun)]);
+        _ownSeconds = meter.CreateBucketed(
+            "apiserver_request_sli_duration_seconds",
+            "Response latency in seconds, without the time in webhooks and in the queues of priority and fairness.",
+            Bounds[2..],
+            common);
         _seconds = meter.CreateBucketed(
             "apiserver_request_duration_seconds",
             "Response latency distribution in seconds for each verb, dry run value, group, version, resource, "
@@ -50,12 +57,21 @@ internal sealed class RequestSeries
 
     /// <param name="code">The response's status code; 0 if the client had gone.</param>
     /// <param name="elapsed">Since the request arrived.</param>
-    public void End(int code, TimeSpan elapsed)
+    /// <param name="inWebhooks">The part of that time.</param>
+    public void End(int code, TimeSpan elapsed, TimeSpan inWebhooks)
     {
+        _ownSeconds.Record(Math.Max(0, (elapsed - inWebhooks).TotalSeconds));
         _running?.Add(-1);
         _seconds.Record(elapsed.TotalSeconds);
         _responses.GetOrAdd(code, static (code, series) => series.CreateCounter(code), this).Add(1);
     }
+
+    /// <summary>The server has refused the request for overload, or has given up on it.</summary>
+    public void Terminate(int code) => _meter.CreateCounter<long>(
+        "apiserver_request_terminations_total",
+        null,
+        "Requests that the server ended to protect itself.",
+        Labels.Of([.. _common, new("code", code)])).Add(1);
 
     private Counter<long> CreateCounter(int code) => _meter.CreateCounter<long>(
         "apiserver_request_total",

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text;
 using Keelson.ApiServer.FlowControl;
+using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Handlers.Reviews;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -15,20 +16,23 @@ namespace Keelson.ApiServer.Pipeline.Metrics;
 internal sealed class ServerMetrics : IDisposable
 {
     public const string Path = "/metrics";
+    public const string ChecksPath = "/metrics/slis";
 
     private readonly Meter _meter;
     private readonly KindCatalog _kinds;
     private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
-    private readonly PrometheusExporter _exporter;
+    private readonly ComponentMetrics _page;
 
     public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
     {
         (_meter, _kinds) = (meter, kinds);
-        _exporter = new PrometheusExporter(meter);
-        ProcessMetrics.AddTo(meter);
+        _page = new ComponentMetrics(meter, ServedApi.Version);
         AddSlots("readOnly", limits.Reads);
         AddSlots("mutating", limits.Writes);
     }
+
+    /// <inheritdoc cref="ApiServerOptions.ComponentPorts"/>
+    public IReadOnlyDictionary<int, ComponentMetrics> Components { get; init; } = new Dictionary<int, ComponentMetrics>();
 
     /// <summary>
     /// The metrics for a request; null for unknown paths, because clients could create any number of series with them.
@@ -41,13 +45,20 @@ internal sealed class ServerMetrics : IDisposable
             : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), _meter);
     }
 
-    /// <summary>Renders all metrics.</summary>
-    public Response Describe() => new DocumentResponse(Encoding.UTF8.GetBytes(_exporter.Render()))
-    {
-        ContentType = PrometheusExporter.ContentType,
-    };
+    public static Response ResponseOf(string page) =>
+        new DocumentResponse(Encoding.UTF8.GetBytes(page)) { ContentType = PrometheusExporter.ContentType };
 
-    public void Dispose() => _exporter.Dispose();
+    /// <summary>Null if the request is for something else. A component's port serves no part of the API.</summary>
+    public Response? FindPage(HttpContext context, RequestInfo info) =>
+        (Components.Count > 0 ? Components.GetValueOrDefault(context.Connection.LocalPort) : null, info) switch
+        {
+            (var component, { Path: Path, Verb: "get" }) => ResponseOf((component ?? _page).Render()),
+            (null, _) or (_, { Path: "/healthz" }) => null,
+            (_, { Path: ChecksPath }) => ResponseOf(ComponentMetrics.RenderChecks(("healthz", HealthPaths.Ping, true))),
+            _ => DocumentResponse.OfText("404 page not found\n", StatusCodes.Status404NotFound),
+        };
+
+    public void Dispose() => _page.Dispose();
 
     private bool IsServed(RequestInfo info) => !info.IsResource
         ? info.Path is "/healthz" or "/livez" or "/readyz" or Path

@@ -33,7 +33,7 @@ internal sealed class FilterStage : IAsyncDisposable
         };
         Limits = CreateLimits(options);
         // The exporter must listen before the other parts record.
-        Metrics = new ServerMetrics(context.Meter, storage.Kinds, Limits);
+        Metrics = new ServerMetrics(context.Meter, storage.Kinds, Limits) { Components = options.ComponentPorts };
         long seats = (long)options.ReadsInFlightMax + options.WritesInFlightMax;
         Flows = new FlowObjects(storage.Objects, storage.BuiltIn, time, logger)
         {
@@ -92,7 +92,7 @@ internal sealed class FilterStage : IAsyncDisposable
             new ServiceAccountAuthenticator(storage.Objects, Signer, time),
             .. sources.Tokens is { } webhook ? new[] { webhook } : [],
         ];
-        return new(new ClientCertificates(context.Keys.Users, time), sources, tokens)
+        return new(new ClientCertificates(context.Keys.Users, time, context.Meter), sources, tokens)
         {
             Audiences = Signer.Options.Audiences,
         };

@@ -22,6 +22,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Connect = options.ProxyConnect,
         };
         Aggregator = new Aggregator(aggregation, context.Names);
+        Aggregator.Registered.Changed += new AvailabilityMetrics(Aggregator.Registered, context.Meter).Update;
         admission.Writer.AddObservers(Aggregator);
         Nodes = new NodeClient(context.Keys.NodeClientTls())
         {

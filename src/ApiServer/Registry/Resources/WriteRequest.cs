@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.ApiServer.Registry.Resources;
 
@@ -47,6 +48,9 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
 
     /// <summary>Takes warnings for the client; null if there is none.</summary>
     public ResponseWarnings? Warnings { get; init; }
+
+    /// <summary>Of the client's request; null if there is none.</summary>
+    public IFeatureCollection? Features { get; init; }
 
     /// <summary>Takes annotations for the audit log; null if the request is not recorded.</summary>
     public AuditNotes? Audit { get; init; }

@@ -19,6 +19,7 @@ internal sealed class ProxyMetrics : IDisposable
     public ProxyMetrics()
     {
         _exporter = new PrometheusExporter(_meter);
+        ProcessMetrics.AddTo(_meter);
         _durations = _meter.CreateBucketed(
             "kubeproxy_sync_proxy_rules_duration_seconds",
             "Latency of rule syncs in seconds.",
