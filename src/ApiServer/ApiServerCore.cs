@@ -97,6 +97,15 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <inheritdoc cref="ApiServerNode.AddNode"/>
     public void AddNode(string name, Func<byte[]> summarize) => _handlers.Nodes.Summaries[name] = summarize;
 
+    /// <inheritdoc cref="ApiServerNode.ReloadKeysAsync"/>
+    public async Task ReloadKeysAsync()
+    {
+        _storage.Encryption.ReloadOwn();
+        _context.Options.Certificates?.Reload();
+        _filters.Signer.Use(_context.Keys.LoadTokenKeys());
+        await _filters.Trust.WriteAsync(_stop.Token);
+    }
+
     /// <summary>Makes this server an endpoint of the service "kubernetes", once it is known where it listens.</summary>
     public Task AnnounceAsync(System.Net.IPEndPoint own) =>
         _admission.Addresses.AnnounceAsync(own, Writer, () => _filters.Gate.IsOpen);

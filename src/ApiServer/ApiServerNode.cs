@@ -61,7 +61,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     public string Address => $"https://{EndPoint}";
 
     /// <summary>The CA certificates, in PEM form, by which clients verify the server.</summary>
-    public string RootCertificates { get; }
+    public string RootCertificates { get => Issuer?.ServerCAs.Pem ?? field; }
 
     /// <summary>The version of Kubernetes that is served, as /version has it.</summary>
     public static string Version => ServedApi.Version;
@@ -115,6 +115,10 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <param name="groups">"system:authenticated" and a service account's groups are added.</param>
     public HttpMessageHandler CreateHandler(string user, params string[] groups) =>
         new InProcessHandler(_core!.Application, KnownUser.Of(user, groups));
+
+    /// <summary>Uses the CAs, token keys and encryption keys that the files have now.</summary>
+    /// <exception cref="IOException">They cannot be used.</exception>
+    internal Task ReloadKeysAsync() => _core!.ReloadKeysAsync();
 
     /// <summary>The key that signs the tokens of service accounts; the caller owns it.</summary>
     public AsymmetricAlgorithm LoadTokenKey() => _keys.LoadTokenKey();

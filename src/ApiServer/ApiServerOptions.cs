@@ -40,7 +40,9 @@ public sealed record ApiServerOptions
     /// </summary>
     public required CertificateFiles? Certificates { get; init; }
 
-    /// <summary>Further ports, at which the server authorizes and serves the metrics of others in its process.</summary>
+    /// <summary>
+    /// Further ports, at which the server authorizes and serves the metrics of others in its process.
+    /// </summary>
     public IReadOnlyDictionary<int, Rpc.Metrics.ComponentMetrics> ComponentPorts { get; init; } =
         new Dictionary<int, Rpc.Metrics.ComponentMetrics>();
 

@@ -8,15 +8,15 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.ApiServer.Certificates;
 
 /// <summary>
-/// The certificates of a data directory, in <c>pki</c>: CAs for servers, clients and clients of the store, and
-/// the certificates that they signed. Created at the first start; the signed ones are renewed.
+/// The certificates of a data directory, in <c>pki</c>: CAs for servers, clients and clients of the store, and the
+/// certificates that they signed. Created at the first start; the signed ones are renewed.
 /// </summary>
 public sealed class CertificateFiles : IDisposable
 {
     /// <summary>The name in the certificate by which aggregated servers recognise the API server.</summary>
     internal const string FrontProxyName = "front-proxy-client";
 
-    private const int TokenKeyBits = 2048;
+    internal const int TokenKeyBits = 2048;
 
     internal static readonly TimeSpan Validity = TimeSpan.FromDays(365);
 
@@ -27,23 +27,27 @@ public sealed class CertificateFiles : IDisposable
     private readonly Dictionary<string, RotatingCertificate> _rotating = [];
     private readonly string _folder;
     private readonly TimeProvider _time;
+    private volatile Dictionary<string, AuthorityBundle> _authorities;
+    private volatile int _version;
 
     public CertificateFiles(string dataDirectory, TimeProvider time)
     {
         _folder = Path.Combine(dataDirectory, "pki");
         _time = time;
         PrivateFiles.CreateDirectory(_folder);
-        Servers = LoadOrCreate("serving-ca", "keelson-serving-ca");
-        Clients = LoadOrCreate("client-ca", "keelson-client-ca");
-        StoreClients = LoadOrCreate("store-ca", "keelson-store-ca");
-        NodeClients = LoadOrCreate("node-ca", "keelson-node-ca");
-        FrontProxies = LoadOrCreate("front-proxy-ca", "keelson-front-proxy-ca");
+        _authorities = LoadAuthorities();
     }
+
+    /// <summary>Raised when the CAs and the token keys have been read again.</summary>
+    internal event Action? Reloaded;
+
+    internal static IReadOnlyList<string> AuthorityNames { get; } =
+        ["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"];
 
     /// <summary>The files in <c>pki</c> that all API servers of a cluster have in common.</summary>
     public static IReadOnlyList<string> SharedFiles { get; } =
     [
-        .. from ca in (string[])["serving-ca", "client-ca", "store-ca", "node-ca", "front-proxy-ca"]
+        .. from ca in AuthorityNames
            from extension in (string[])["crt", "key"]
            select $"{ca}.{extension}",
         "service-accounts.key",
@@ -52,11 +56,13 @@ public sealed class CertificateFiles : IDisposable
     /// <summary>Signs the tokens of service accounts. RSA, because every client library can verify that.</summary>
     public RSA LoadTokenKey()
     {
-        string path = PathOf("service-accounts", "key");
+        string path = TokenKeyFile;
         var key = RSA.Create(TokenKeyBits);
         if (File.Exists(path))
         {
-            key.ImportFromPem(File.ReadAllText(path));
+            // During a rotation, the others are only accepted.
+            string text = File.ReadAllText(path);
+            key.ImportFromPem(AuthorityBundle.Split(text).FirstOrDefault(text));
         }
         else
         {
@@ -67,23 +73,32 @@ public sealed class CertificateFiles : IDisposable
     }
 
     /// <summary>Signs the server's certificate; clients trust it.</summary>
-    public Authority Servers { get; }
+    public Authority Servers => ServerCAs.Signer;
 
     /// <summary>Signs client certificates; the server trusts it.</summary>
-    public Authority Clients { get; }
+    public Authority Clients => ClientCAs.Signer;
+
+    internal AuthorityBundle ServerCAs => _authorities["serving-ca"];
+
+    internal AuthorityBundle ClientCAs => _authorities["client-ca"];
+
+    /// <summary>Counts the reloads.</summary>
+    internal int Version => _version;
+
+    internal string TokenKeyFile => PathOf("service-accounts", "key");
 
     /// <summary>
     /// Signs certificates for clients of the store. Whoever can write to the store controls the cluster.
     /// </summary>
-    private Authority StoreClients { get; }
+    private AuthorityBundle StoreClients => _authorities["store-ca"];
 
     /// <summary>Signs the certificate by which nodes recognise the API server.</summary>
-    internal Authority NodeClients { get; }
+    internal AuthorityBundle NodeClients => _authorities["node-ca"];
 
     /// <summary>
     /// Signs the front proxy certificate, whose holder may name the requesting user to aggregated servers.
     /// </summary>
-    internal Authority FrontProxies { get; }
+    internal AuthorityBundle FrontProxies => _authorities["front-proxy-ca"];
 
     internal TimeProvider Time => _time;
 
@@ -123,7 +138,7 @@ public sealed class CertificateFiles : IDisposable
     /// </summary>
     public Func<SslServerAuthenticationOptions> ServeStore()
     {
-        Track("store-client", () => StoreClients.Sign(
+        Track("store-client", () => StoreClients.Signer.Sign(
             new X500DistinguishedName("CN=keelson-store-client"), Authority.ClientAuthentication, null, Now, Validity));
         RotatingCertificate serving = ServingTls.Load(this, "store-serving", []);
         return () => new SslServerAuthenticationOptions
@@ -132,7 +147,7 @@ public sealed class CertificateFiles : IDisposable
             ClientCertificateRequired = true,
             CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
-                && StoreClients.HasSigned(presented, Authority.ClientAuthentication, Now),
+                && StoreClients.HasSignedClient(presented, Now),
         };
     }
 
@@ -143,7 +158,7 @@ public sealed class CertificateFiles : IDisposable
         names.AddIpAddress(address);
         Track(
             "store-peer",
-            () => StoreClients.Sign(
+            () => StoreClients.Signer.Sign(
                 new X500DistinguishedName("CN=keelson-store-peer"), "", names.Build(), Now, Validity),
             kept => kept.MatchesHostname($"{address}"));
         return (PathOf("store-peer", "crt"), PathOf("store-peer", "key"), PathOf("store-ca", "crt"));
@@ -159,7 +174,7 @@ public sealed class CertificateFiles : IDisposable
             ClientCertificateRequired = true,
             CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is X509Certificate2 presented
-                && NodeClients.HasSigned(presented, Authority.ClientAuthentication, Now),
+                && NodeClients.HasSignedClient(presented, Now),
         };
     }
 
@@ -176,15 +191,28 @@ public sealed class CertificateFiles : IDisposable
         {
             LocalCertificateSelectionCallback = Track(
                 "node-client",
-                () => NodeClients.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
+                () => NodeClients.Signer.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
                 kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ClientSelector(),
-            CertificateChainPolicy = ChainPolicies.Rooted([Servers.Certificate]),
+            CertificateChainPolicy = ChainPolicies.Rooted(ServerCAs.Trusted),
         };
     }
 
     /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
-    internal RotatingCertificate LoadFrontProxy() => Track(FrontProxyName, () => FrontProxies.Sign(
+    internal RotatingCertificate LoadFrontProxy() => Track(FrontProxyName, () => FrontProxies.Signer.Sign(
         new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Validity));
+
+    /// <summary>Reads the CAs again, and replaces the certificates of those that no longer sign.</summary>
+    /// <exception cref="IOException">A certificate cannot be replaced.</exception>
+    internal void Reload()
+    {
+        _authorities = LoadAuthorities();
+        lock (_lock)
+        {
+            _rotating.Values.ToList().ForEach(static kept => kept.Reload());
+            Reloaded?.Invoke();
+            _version++;
+        }
+    }
 
     /// <summary>Replaces those of the certificates in use that expire soon.</summary>
     /// <returns>What could not be done.</returns>
@@ -214,29 +242,24 @@ public sealed class CertificateFiles : IDisposable
         return errors;
     }
 
-    public void Dispose()
-    {
-        FrontProxies.Dispose();
-        NodeClients.Dispose();
-        StoreClients.Dispose();
-        Servers.Dispose();
-        Clients.Dispose();
-    }
+    public void Dispose() => _authorities.Values.ToList().ForEach(static bundle => bundle.Signer.Dispose());
 
     /// <summary>One that is not valid yet was made while the clock was wrong.</summary>
     private bool HasTimeLeft(X509Certificate2 certificate) =>
         certificate.NotAfter - Now.LocalDateTime > RenewBefore && new DateTimeOffset(certificate.NotBefore) <= Now;
 
-    private Authority LoadOrCreate(string file, string name)
+    private Dictionary<string, AuthorityBundle> LoadAuthorities() =>
+        AuthorityNames.ToDictionary(static name => name, LoadOrCreate);
+
+    private AuthorityBundle LoadOrCreate(string file)
     {
         if (File.Exists(PathOf(file, "key")))
         {
-            return Authority.Load(File.ReadAllText(PathOf(file, "crt")), File.ReadAllText(PathOf(file, "key")));
+            return AuthorityBundle.Load(File.ReadAllText(PathOf(file, "crt")), File.ReadAllText(PathOf(file, "key")));
         }
 
-        var created = Authority.Create(name, Now);
-        Save(file, created.Certificate);
-        return created;
+        var created = Authority.Create($"keelson-{file}", Now);
+        return new AuthorityBundle(created, [Save(file, created.Certificate)]);
     }
 
     /// <summary>The existing certificate while it is valid long enough, else a new one.</summary>
@@ -245,6 +268,7 @@ public sealed class CertificateFiles : IDisposable
     {
         X509Certificate2 Find() =>
             Load(file) is { } found && HasTimeLeft(found) && isUsable?.Invoke(found) != false
+                && !_authorities.Values.Any(bundle => bundle.HasOutdated(found))
                 ? found
                 : Save(file, create());
 

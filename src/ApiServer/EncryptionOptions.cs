@@ -7,6 +7,11 @@ public sealed record EncryptionOptions(string ConfigurationFile)
     /// <summary>Changes of the file take effect while the server runs.</summary>
     public bool Reloads { get; init; }
 
+    /// <summary>
+    /// The file is the master's own: it may be missing, has no plugins, and is read again on request.
+    /// </summary>
+    internal bool IsOwn { get; init; }
+
     /// <summary>How often the server checks the file for changes.</summary>
     internal TimeSpan ReloadInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -16,14 +16,14 @@ public sealed class NodeCertificates : IDisposable
     private const int ValidityYears = 100;
 
     private readonly Func<SslStreamCertificateContext> _own;
-    private readonly Authority[] _cas;
+    private readonly Func<X509Certificate2Collection> _cas;
     private readonly TimeProvider _time;
 
     private NodeCertificates(
-        Func<SslStreamCertificateContext> own, IEnumerable<Authority> cas, TimeProvider time)
+        Func<SslStreamCertificateContext> own, Func<X509Certificate2Collection> cas, TimeProvider time)
     {
         _own = own;
-        _cas = [.. cas];
+        _cas = cas;
         _time = time;
     }
 
@@ -45,8 +45,7 @@ public sealed class NodeCertificates : IDisposable
     public static NodeCertificates Of(CertificateFiles files, IPAddress address, TimeProvider time)
     {
         RotatingCertificate own = files.LoadNode(address);
-        X509Certificate2 callers = X509CertificateLoader.LoadCertificate(files.NodeClients.Certificate.RawData);
-        return new NodeCertificates(() => own.Context, [Authority.Of(callers)], time);
+        return new NodeCertificates(() => own.Context, () => files.NodeClients.Trusted, time);
     }
 
     /// <summary>Makes a certificate for the node that only lasts as long as its agent.</summary>
@@ -78,21 +77,24 @@ public sealed class NodeCertificates : IDisposable
 
     /// <summary>The user whose certificate it is; null if no known CA has signed it.</summary>
     public (string Name, IReadOnlyList<string> Groups)? Identify(X509Certificate2 certificate) =>
-        Array.Exists(
-            _cas, ca => ca.HasSigned(certificate, Authority.ClientAuthentication, _time.GetUtcNow()))
+        _cas().Any(ca => Authority.Of(ca).HasSigned(certificate, Authority.ClientAuthentication, _time.GetUtcNow()))
             ? CertificateSubject.Read(certificate.SubjectName.RawData)
             : null;
 
-    public void Dispose() => Array.ForEach(_cas, static ca => ca.Dispose());
-
-    private static IEnumerable<Authority> Read(string file)
+    /// <summary>The CAs may be replaced while they are in use, so they are left to the garbage collector.</summary>
+    public void Dispose()
     {
-        X509Certificate2Collection found = [];
-        if (file.Length > 0)
-        {
-            found.ImportFromPemFile(file);
-        }
+    }
 
-        return found.Select(Authority.Of);
+    /// <summary>The file is read for each caller, so that a rotation needs no restart.</summary>
+    private static Func<X509Certificate2Collection> Read(string path)
+    {
+        CertificateFile<X509Certificate2Collection>? file = path.Length == 0 ? null : new([path], static contents =>
+        {
+            X509Certificate2Collection found = [];
+            found.ImportFromPem(System.Text.Encoding.UTF8.GetString(contents[0]));
+            return found;
+        });
+        return () => file?.Current ?? [];
     }
 }

@@ -17,11 +17,18 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
     public CertificateFiles? Issuer => given is { Serving: null, ClientCAs: null } ? own : null;
 
     /// <summary>Null unless the server signs its front proxy certificate itself.</summary>
-    public Authority? FrontProxyCA => given.FrontProxy is null ? own?.FrontProxies : null;
+    public AuthorityBundle? FrontProxyCAs => given.FrontProxy is null ? own?.FrontProxies : null;
 
     public ClientTrust Users => field ??= new ClientTrust(given.ClientCAs is { } file
         ? Follow([file], CertificatePem.ReadAuthorities)
-        : () => own is null ? [] : [own.Clients.Certificate]);
+        : () => own is null ? [] : own.ClientCAs.Trusted) { Version = () => Version };
+
+    /// <inheritdoc cref="CertificateFiles.Version"/>
+    public int Version => own?.Version ?? 0;
+
+    /// <summary>The key that signs tokens, and then those of a rotation.</summary>
+    public IEnumerable<AsymmetricAlgorithm> LoadTokenKeys() =>
+        [LoadTokenKey(), .. given.TokenKey is null ? TokenKeys.ReadAll(own!.TokenKeyFile).Skip(1) : []];
 
     public AsymmetricAlgorithm LoadTokenKey() =>
         given.TokenKey is { } file ? TokenKeys.ReadPrivate(file) : Require("token key").LoadTokenKey();
@@ -34,7 +41,7 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
         {
             CertificateFiles signer = Require("serving certificate");
             RotatingCertificate serving = ServingTls.Load(signer, "serving", addresses, extraNames);
-            return (() => serving.Context, signer.Servers.Certificate.ExportCertificatePem());
+            return (() => serving.Context, signer.ServerCAs.Pem);
         }
 
         if (!File.Exists(files.Certificate) && !File.Exists(files.Key))
@@ -58,6 +65,11 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
         tls.CertificateChainPolicy = given.NodeCAs is null && signed is not null
             ? signed.CertificateChainPolicy
             : ChainPolicies.Rooted(given.NodeCAs is { } file ? Follow([file], CertificatePem.ReadAuthorities)() : []);
+        if (given.NodeCAs is null)
+        {
+            own?.Reloaded += () => tls.CertificateChainPolicy = ChainPolicies.Rooted(own.ServerCAs.Trusted);
+        }
+
         return tls;
     }
 

@@ -67,6 +67,7 @@ internal static class Program
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
             CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
+            RotateCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
             InstallCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),

@@ -23,4 +23,7 @@ public sealed record ClientOptions
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Has the CAs in place of the kubeconfig's, and is followed while it changes; null for none.</summary>
+    internal string? CAFile { get; init; }
 }

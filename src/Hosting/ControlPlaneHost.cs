@@ -130,6 +130,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
         // The store's own lock is enough for a single machine.
         _resources.Push(_options.HoldsElections ? MachineDirectory.Hold(Directory) : null);
+        MasterKeys.PrepareNewCluster(_options);
         CertificateFiles certificates =
             _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
         if (_options.ExternalStore is { } external)
@@ -184,7 +185,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
     {
         ApiServerOptions api = _options.ConfigureApiServer(WireApi(certificates));
-        return _options.VirtualAddress is { } address ? api with { ExtraNames = [.. api.ExtraNames, $"{address}"] } : api;
+        return api with
+        {
+            ExtraNames = _options.VirtualAddress is { } address ? [.. api.ExtraNames, $"{address}"] : api.ExtraNames,
+            Encryption = api.Encryption
+                ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
+        };
     }
 
     private ApiServerOptions WireApi(CertificateFiles certificates) => new()
@@ -214,6 +220,13 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
         _services.Push(new MasterChores(_options, components, _context));
+        _services.Push(_options.RotatesKeys ? new MasterKeys(_options, store, Admin, ReloadKeysAsync, _context) : null);
+    }
+
+    private async Task ReloadKeysAsync()
+    {
+        await Server.ReloadKeysAsync();
+        await Components.FollowKeysAsync();
     }
 
     private void ExplainWait()

@@ -23,7 +23,9 @@ internal sealed record HostContext(TimeProvider Time)
     /// <summary>Whether the host is stopping only to start again, so that its pods must keep running.</summary>
     public Func<bool> IsRestarting { get; init; } = static () => false;
 
-    /// <summary>Whether the machine goes down or stops being a node, so that pods that are kept otherwise end.</summary>
+    /// <summary>
+    /// Whether the machine goes down or stops being a node, so that pods that are kept otherwise end.
+    /// </summary>
     public Func<Task<bool>> IsMachineStopping { get; init; } = static () => Task.FromResult(false);
 
     /// <summary>Tells the owner how much longer than usual this stop may take.</summary>

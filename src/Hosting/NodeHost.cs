@@ -15,8 +15,12 @@ namespace Keelson.Hosting;
 internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 {
     private readonly MachineNodeOptions _node = options.Node;
-    private readonly ClientOptions _access =
-        options.Access with { Time = context.Time, Logger = context.LoggerOf("Node") };
+    private readonly ClientOptions _access = options.Access with
+    {
+        Time = context.Time,
+        Logger = context.LoggerOf("Node"),
+        CAFile = HasJoined(options) ? Path.Combine(options.Node.DataDirectory, ClusterInfo.ServingCAFile) : null,
+    };
 
     /// <summary>Waits for the API server and the runtime as needed. Returns when the node has left.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -32,6 +36,11 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 
         await context.Output.WriteLineAsync("this node has left its cluster");
     }
+
+    /// <summary>Only then are its kubeconfig and its CAs the node's own to change.</summary>
+    private static bool HasJoined(NodeHostOptions options) =>
+        MachineFile.Find(options.Node.DataDirectory) is { IsMaster: false }
+        && options.Access.Kubeconfig == Path.Combine(options.Node.DataDirectory, "node.kubeconfig");
 
     private static ApiClient Connect(ClientOptions access) =>
         ApiClient.Connect(access).WithFieldManager(Components.NodeAgent);
@@ -56,10 +65,12 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);
         Task[] loops =
         [
             StayConnectedAsync(session.Client, reader, node.Meter, linked.Token),
-            node.StopWhenRemovedAsync(session.Client, _node.Name, linked.Token),
+            node.StopWhenRemovedAsync(session.Client, _node.Name, trust is null ? null : trust.Observe, linked.Token),
+            .. trust is null ? [] : (Task[])[trust.RunAsync(session.Client, linked.Token)],
         ];
         Task first = await Task.WhenAny(loops);
         await linked.CancelAsync();

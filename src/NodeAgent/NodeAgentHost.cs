@@ -129,7 +129,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
     public Task EndPodsAsync() => EndPodsAsync(NodeShutdown.GraceMax);
 
-    /// <summary>The same for a machine that goes down: the node says so first, and Services stop using its pods.</summary>
+    /// <summary>
+    /// The same for a machine that goes down: the node says so first, and Services stop using its pods.
+    /// </summary>
     /// <param name="graceMax">Limits each pod's grace period.</param>
     internal async Task ShutDownAsync(TimeSpan graceMax)
     {

@@ -87,6 +87,20 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         }
     }
 
+    /// <param name="issuer">The subject of a CA.</param>
+    /// <exception cref="IOException">Another CA has signed the new certificate too.</exception>
+    internal async Task RenewUnlessSignedByAsync(string issuer, ApiClient client, CancellationToken cancellation)
+    {
+        if (_files.Read()?.Issuer != issuer)
+        {
+            string pair = await OrderAsync(client, cancellation);
+            _files.Replace(ClientCertificate.Of(pair, pair).Issuer == issuer
+                ? pair
+                : throw new IOException($"the node's new certificate is not signed by {issuer}"));
+            options.Logger.CertificateRenewed(node);
+        }
+    }
+
     /// <returns>The delay until the next check.</returns>
     private async Task<TimeSpan> RenewIfDueAsync(ApiClient client, CancellationToken cancellation)
     {

@@ -24,7 +24,9 @@ internal sealed class NodeRemoval(NodeSettings settings, TimeProvider time)
             select EndAsync(runtime, sandbox));
     }
 
-    /// <summary>Removes the mounts, logs and control groups of pods that have ended. Volumes on the disk stay.</summary>
+    /// <summary>
+    /// Removes the mounts, logs and control groups of pods that have ended. Volumes on the disk stay.
+    /// </summary>
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
     public async Task ReleaseAsync()
     {

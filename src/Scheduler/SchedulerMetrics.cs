@@ -18,7 +18,11 @@ internal sealed class SchedulerMetrics(Meter meter, string profile)
         meter.Counters("scheduler_schedule_attempts_total", "Attempts to schedule a pod.", "profile", "result");
 
     private readonly MetricFamily<Histogram<double>> _attemptSeconds = meter.Histograms(
-        "scheduler_scheduling_attempt_duration_seconds", "Time of an attempt, with its binding.", Bounds, "profile", "result");
+        "scheduler_scheduling_attempt_duration_seconds",
+        "Time of an attempt, with its binding.",
+        Bounds,
+        "profile",
+        "result");
 
     private readonly MetricFamily<Histogram<double>> _podSeconds = meter.Histograms(
         "scheduler_pod_scheduling_sli_duration_seconds",

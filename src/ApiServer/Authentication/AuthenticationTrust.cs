@@ -4,6 +4,7 @@ using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport;
+using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 
@@ -57,9 +58,9 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
     {
         Dictionary<string, string> data = map.Data ??= [];
         AddAll(data, "client-ca-file", keys.Users.Pems, AddCA);
-        if (keys.FrontProxyCA is { } own)
+        if (keys.FrontProxyCAs is { } own)
         {
-            AddCA(data, "requestheader-client-ca-file", own.Certificate.ExportCertificatePem());
+            AddAll(data, "requestheader-client-ca-file", AuthorityBundle.Split(own.Pem), AddCA);
             AddName(data, "requestheader-allowed-names", CertificateFiles.FrontProxyName);
             AddName(data, "requestheader-username-headers", FrontProxy.UserHeader);
             AddName(data, "requestheader-uid-headers", FrontProxy.UidHeader);

@@ -11,8 +11,8 @@ using Keelson.Rpc.Metrics;
 namespace Keelson.ApiServer.Authentication;
 
 /// <summary>
-/// Identifies users by certificates that a client CA signed for client authentication. The result is cached
-/// with the certificate, which lasts as long as the connection.
+/// Identifies users by certificates that a client CA signed for client authentication. The result is cached with the
+/// certificate, which lasts as long as the connection, until the CAs are rotated.
 /// </summary>
 internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, Meter meter)
 {
@@ -31,7 +31,12 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     /// <summary>Null if the certificate is not valid here, or has expired.</summary>
     public UserInfo? Identify(X509Certificate2 certificate)
     {
-        Verification verdict = _known.GetValue(certificate, Verify);
+        int version = trust.Version();
+        if (!_known.TryGetValue(certificate, out Verification? verdict) || verdict.TrustVersion != version)
+        {
+            _known.AddOrUpdate(certificate, verdict = Verify(certificate) with { TrustVersion = version });
+        }
+
         if (verdict.User is null)
         {
             return null;
@@ -69,5 +74,7 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     private sealed record Verification(UserInfo? User, DateTimeOffset Expiry)
     {
         public static readonly Verification Rejected = new(null, default);
+
+        public int TrustVersion { get; init; }
     }
 }

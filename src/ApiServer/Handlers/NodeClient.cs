@@ -22,10 +22,11 @@ internal sealed class NodeClient : IDisposable
 
     /// <param name="tls">The trusted CAs and the client certificate.</param>
     /// <param name="connectTimeout">How long a node may take to accept a connection; null for the default.</param>
-    public NodeClient(SslClientAuthenticationOptions tls, TimeSpan? connectTimeout = null)
+    /// <param name="keyVersion">Changes with the client certificate.</param>
+    public NodeClient(SslClientAuthenticationOptions tls, TimeSpan? connectTimeout = null, Func<int>? keyVersion = null)
     {
         tls.RemoteCertificateValidationCallback = Check;
-        _agents = Dialer.CreateClient(tls, connectTimeout);
+        _agents = Dialer.CreateClient(tls, connectTimeout, keyVersion: keyVersion);
     }
 
     /// <summary>Any certificate is accepted from a node that has named none.</summary>

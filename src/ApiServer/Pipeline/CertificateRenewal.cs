@@ -21,6 +21,7 @@ internal sealed class CertificateRenewal(CertificateFiles files, string? kubecon
     public void Start()
     {
         WriteKubeconfig();
+        files.Reloaded += WriteKubeconfig;
         _timer = files.Time.CreateTimer(_ => Renew(), null, Period, Period);
     }
 
@@ -45,13 +46,14 @@ internal sealed class CertificateRenewal(CertificateFiles files, string? kubecon
         }
     }
 
-    /// <summary>Only for a new certificate: people change the file, for example to choose a namespace.</summary>
+    /// <summary>Only for new certificates: people change the file, for example to choose a namespace.</summary>
     private void WriteKubeconfig()
     {
-        if (kubeconfig is not null && files.LoadAdmin() is var admin && admin.SerialNumber != _written)
+        string cas = files.ServerCAs.Pem;
+        if (kubeconfig is not null && files.LoadAdmin() is var admin && admin.SerialNumber + cas != _written)
         {
-            KubeconfigWriter.Write(kubeconfig, server, files.Servers.Certificate, admin);
-            _written = admin.SerialNumber;
+            KubeconfigWriter.Write(kubeconfig, server, cas, admin);
+            _written = admin.SerialNumber + cas;
         }
     }
 }

@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>How long a request has waited for admission webhooks, which does not count against the server's SLIs.</summary>
+/// <summary>
+/// How long a request has waited for admission webhooks, which does not count against the server's SLIs.
+/// </summary>
 internal sealed class WebhookTime
 {
     private long _countedUntil;

@@ -16,11 +16,16 @@ internal static class Dialer
     /// <param name="tls">The trusted CAs and the client certificate.</param>
     /// <param name="connectTimeout">How long a server may take to accept a connection; null for the default.</param>
     /// <param name="connect">Null for TCP to the request's address.</param>
+    /// <param name="keyVersion">Changes when the client certificate does; null if it never does.</param>
     public static HttpMessageInvoker CreateClient(
         SslClientAuthenticationOptions tls,
         TimeSpan? connectTimeout = null,
-        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
-        new(new DialingHandler(CreateHandler(tls, connectTimeout, connect)));
+        Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null,
+        Func<int>? keyVersion = null)
+    {
+        DialingHandler Create() => new(CreateHandler(tls, connectTimeout, connect));
+        return new(keyVersion is null ? Create() : new RecyclingHandler(keyVersion, Create));
+    }
 
     /// <inheritdoc cref="CreateClient"/>
     public static SocketsHttpHandler CreateHandler(

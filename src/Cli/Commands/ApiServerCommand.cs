@@ -41,7 +41,8 @@ internal static class ApiServerCommand
             // An unresponsive store must not delay the exit.
             await using ApiServerNode server =
                 await ApiServerNode.StartAsync(options, store, process.Logger).WaitAsync(stop);
-            await using ControlPlaneComponents? components = parts is null ? null : new(server, metrics: null, process.Context);
+            await using ControlPlaneComponents? components =
+                parts is null ? null : new(server, metrics: null, process.Context);
             await (components?.StartAsync(parts!, runtime: null, hasRunBefore: false) ?? Task.CompletedTask);
             ready.SetResult();
             await PrintReadyAsync(server, flags);

@@ -44,7 +44,8 @@ internal static class InstallCommand
             Role, Args, OnlyPrints, Removes, Folder,
         };
         command.SetAction((flags, _) =>
-            ToolRunner.RunWithUsageAsync(() => flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run)));
+            ToolRunner.RunWithUsageAsync(
+                () => flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run)));
         return command.WithExamples("""
             # Install a master as a service
             keelson install up --data-dir /var/lib/keelson --bind-address 0.0.0.0

@@ -40,7 +40,8 @@ internal static class KubeconfigCommand
         }
 
         Uri own = ConfigurationFiles.ReadKubeconfig(Path.Combine(directory, "admin.kubeconfig"), null).Server;
-        string address = server is null ? VirtualIP.Choose($"{own.Host}:{own.Port}", MachineDirectory.ReadFlags(directory))
+        string address = server is null
+            ? VirtualIP.Choose($"{own.Host}:{own.Port}", MachineDirectory.ReadFlags(directory))
             : ServerList.Parse(server) is [var only] ? only
             : throw new FormatException($"a kubeconfig has one server, and --server names several: {server}");
         string certificate = await File.ReadAllTextAsync(Path.Combine(directory, "pki", "admin.crt"));

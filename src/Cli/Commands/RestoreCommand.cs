@@ -25,17 +25,24 @@ internal static class RestoreCommand
 
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "Backup written by `keelson backup`." };
+        var file = new Argument<string>("file")
+        {
+            Description = "Backup file; or s3://BUCKET/FOLDER for the newest one there, or the URL of one.",
+        };
         Option<string> directory = Define.DataDirectory();
         var command = new Command("restore", "Restore a cluster backup into a data directory")
         {
             file, directory,
         };
-        command.SetAction((flags, _) => ToolRunner.RunAsync(async stop =>
+        var source = new RestoreInput();
+        source.AddTo(command);
+        command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(async () =>
         {
+            CancellationToken stop = new StopSignals().Token;
             string target = flags.GetResult(directory) is { Implicit: true } && FindSetUp() is { } own ? own
                 : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
-            int code = await RunAsync(Path.GetFullPath(flags.GetRequiredValue(file)), target, stop);
+            int code = await source.OpenAsync(
+                flags, flags.GetRequiredValue(file), archive => RunAsync(archive, target, stop), stop);
             if (flags.GetResult(directory) is { Implicit: true }
                 && DataDirectories.FindInstalled() is { } installed && installed != target)
             {
@@ -60,7 +67,8 @@ internal static class RestoreCommand
     {
         string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
         return FindSetUp() == directory
-            ? ShellLine.Of(["keelson", "setup", .. RestorePlan.LineOf(UpFlags.Shared, manifest, directory, null).Skip(2)])
+            ? ShellLine.Of(
+                ["keelson", "setup", .. RestorePlan.LineOf(UpFlags.Shared, manifest, directory, null).Skip(2)])
             : ShellLine.Of(RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime));
     }
 

@@ -64,7 +64,8 @@ internal sealed record SetupLine(string Role, string[] Words, string[] Configure
             return new MachineNeeds(machine is { IsMaster: true } ? PortsOf(machine.Flags) : PortsOf(null), []);
         }
 
-        JoinConnection master = await JoinConnection.OpenAsync(ServerList.Parse(servers), hash, "", TimeProvider.System);
+        JoinConnection master =
+            await JoinConnection.OpenAsync(ServerList.Parse(servers), hash, "", TimeProvider.System);
         string[] ports = [$"--api-port={new Uri($"https://{master.Server}").Port}", .. Configured];
         return new MachineNeeds(PortsOf(line.GetValue<bool>("--master") ? ports : null), master.Info.Ranges);
     }

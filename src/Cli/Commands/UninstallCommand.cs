@@ -69,7 +69,8 @@ internal static class UninstallCommand
 
         // Last: the unit tells a repetition where the data is.
         var folder = new UnitFolder(UnitFolder.Default);
-        Array.ForEach(Array.FindAll([ContainerdUnit.Role, "up"], role => File.Exists(folder.PathOf(role))), folder.Remove);
+        Array.ForEach(
+            Array.FindAll([ContainerdUnit.Role, "up"], role => File.Exists(folder.PathOf(role))), folder.Remove);
         await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
         await Console.Out.WriteLineAsync($"Keelson is uninstalled. {Describe(directory, machine, deletesData)}");
         return ExitCode.Success;

@@ -123,7 +123,7 @@ internal static class UpFlags
     public static string? Validate(ParseResult flags, ControlPlaneOptions options) =>
         ServiceRangeFlags.FindOverlap(flags, options.PodRanges)
         ?? BalancerRangeFlag.FindOverlap(options.BalancerPool, [.. options.PodRanges, .. ServiceRangeFlags.Read(flags)])
-        ?? ChoreFlags.FindError(options)
+        ?? ChoreFlags.FindError(flags, options)
         ?? options.ExternalStore switch
         {
             null when MasterStore.OnSocket(options).Validate() is { Count: > 0 } errors => string.Join('\n', errors),

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Net;
+using Keelson.Cli.Backups;
 using Keelson.Cli.Help;
+using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
@@ -40,12 +42,22 @@ internal static class ChoreFlags
     private static readonly Option<string?> Backups =
         Define.Flag<string?>("--backup-dir", "Directory for backups. Defaults to backups in the data directory.");
 
+    private static readonly Option<string> Bucket = Define.Flag<string>(
+        "--backup-s3-url", "Where encrypted copies of the backups go, such as s3://BUCKET/FOLDER.")
+        .Accepting(S3Location.IsUrl, "a URL such as s3://BUCKET/FOLDER");
+
+    private static readonly S3Flags S3 = new();
+
+    private static readonly Option<bool> Encrypts = Define.Flag<bool>(
+        "--secrets-encryption", "Encrypt Secrets in the store, with a key that the masters share. It stays on.");
+
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, Manifests);
         command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
         command.AddFlags(HelpGroup.Controllers, Metrics);
-        command.AddFlags(HelpGroup.Store, Interval, Kept, Backups);
+        command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket);
+        S3.AddTo(command, HelpGroup.Store);
     }
 
     public static ControlPlaneOptions WithChores(this ControlPlaneOptions options, ParseResult flags)
@@ -58,17 +70,45 @@ internal static class ChoreFlags
         {
             HasIngressController = flags.GetValue(Ingress) != "none",
             VirtualAddress = address,
+            RotatesKeys = true,
+            EncryptsSecrets = flags.GetValue(Encrypts),
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
                 ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
+                {
+                    Copies = ReadCopies(flags),
+                }
                 : null,
         };
     }
 
+    /// <summary>Null unless flags contradict each other.</summary>
+    public static string? FindError(ParseResult flags, ControlPlaneOptions options) =>
+        flags.GetValue(Bucket) is not null && options.Backups is null
+            ? $"{Bucket.Name} copies scheduled backups, and there are none: add {Interval.Name} 12h"
+        : EncryptionFlags.Read(flags) is not null && options.EncryptsSecrets
+            ? $"{Encrypts.Name} keeps its own configuration: leave it out, or {EncryptionFlags.FileFlag}"
+        : FindAddressError(options);
+
+    /// <exception cref="IOException">The key cannot be used.</exception>
+    private static S3Backups? ReadCopies(ParseResult flags)
+    {
+        if (flags.GetValue(Bucket) is not { } url)
+        {
+            return null;
+        }
+
+        S3Location place = S3.Read(flags, url, static _ => null);
+        // Refused at the start, and not hours later.
+        _ = new BackupCipher(place.KeyFile);
+        return new S3Backups(place);
+    }
+
     /// <summary>Null unless the master could not serve at its virtual IP.</summary>
-    public static string? FindError(ControlPlaneOptions options) => options.VirtualAddress is not { } address ? null
+    private static string? FindAddressError(ControlPlaneOptions options) =>
+        options.VirtualAddress is not { } address ? null
         : options.Listen.Address.GetAddressBytes().Any(static part => part != 0)
             ? $"{VirtualIP.Flag} needs an API server that listens on all addresses: add --bind-address 0.0.0.0"
         : address.Equals(options.Address) ? $"{VirtualIP.Flag} must be unused, and {address} is this master's own"

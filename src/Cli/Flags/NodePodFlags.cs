@@ -32,7 +32,8 @@ internal sealed class NodePodFlags
         Define.Flag<string?>("--image-credential-provider-bin-dir", "Directory of the credential providers' programs.");
 
     private readonly Option<string?> _archives = Define.Flag<string?>(
-        "--images-dir", "Directory of image archives to import at the start. Defaults to images in the data directory.");
+        "--images-dir",
+        "Directory of image archives to import at the start. Defaults to images in the data directory.");
 
     private readonly Option<string> _shutdown = Define.Duration(
         "--shutdown-grace-period",

@@ -19,6 +19,8 @@ internal static class PathChecks
         ["--manifests-dir"] = ValidateDirectory,
         ["--images-dir"] = ValidateDirectory,
         ["--backup-dir"] = ValidateDirectory,
+        [S3Flags.KeyFile] = ValidateFile,
+        [S3Flags.CredentialsFile] = ValidateFile,
         ["--root-dir"] = ValidateDirectory,
         ["--pod-logs-dir"] = ValidateDirectory,
         ["--cni-conf-dir"] = ValidateDirectory,

@@ -55,7 +55,8 @@ internal static class UnitFile
     }
 
     /// <summary>A word of a command line, in which systemd would expand variables.</summary>
-    public static UnitValue ArgumentOf(string word) => UnitValue.Word(word.Replace("$", "$$", StringComparison.Ordinal));
+    public static UnitValue ArgumentOf(string word) =>
+        UnitValue.Word(word.Replace("$", "$$", StringComparison.Ordinal));
 
     /// <summary>What the unit does, for people.</summary>
     public static IEnumerable<string> Explain(UnitPlan plan) =>

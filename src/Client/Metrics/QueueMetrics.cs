@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace Keelson.Client.Metrics;
 
-/// <summary>One work queue's metrics (component-base, metrics/prometheus/workqueue). The queue's lock guards it.</summary>
+/// <summary>
+/// One work queue's metrics (component-base, metrics/prometheus/workqueue). The queue's lock guards it.
+/// </summary>
 internal sealed class QueueMetrics<TKey>(Meter meter, string name, TimeProvider time)
     where TKey : notnull
 {

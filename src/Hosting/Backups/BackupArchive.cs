@@ -12,6 +12,7 @@ internal static class BackupArchive
 {
     public const string ManifestName = "keelson-backup.json";
     public const string StoreName = "store.db";
+    public const string SecretsKeyName = $"pki/{Machines.SecretsKeyFile.Name}";
     public const string SumsName = "SHA256SUMS";
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -123,7 +124,8 @@ internal static class BackupArchive
                 }
 
                 // Only known names become paths.
-                using Stream? kept = folder is not null && Contents.Contains(entry.Name)
+                using Stream? kept = folder is not null
+                    && (Contents.Contains(entry.Name) || entry.Name == SecretsKeyName)
                     ? Create(Path.Combine(folder, entry.Name))
                     : null;
                 sums[entry.Name] =

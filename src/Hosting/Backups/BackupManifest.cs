@@ -6,7 +6,10 @@ namespace Keelson.Hosting.Backups;
 /// <summary>The first file in the backup of a cluster.</summary>
 internal sealed record BackupManifest
 {
-    public const int NewestFormat = 1;
+    public const int FirstFormat = 1;
+
+    /// <summary>Only for an archive with the key of Secrets, without which an older program would restore it.</summary>
+    public const int NewestFormat = 2;
 
     public required int Format { get; init; }
 

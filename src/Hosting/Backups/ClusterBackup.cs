@@ -35,7 +35,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
             (StoreConnection source, long simulated) = await ChooseAsync(contacts);
             var manifest = new BackupManifest
             {
-                Format = BackupManifest.NewestFormat,
+                Format = BackupManifest.FirstFormat,
                 Program = ServedVersion.Program,
                 Created = context.Time.GetUtcNow(),
                 AcceptsMachines = machine is not null,
@@ -104,10 +104,12 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
             File.Delete(archive);
             using var connection = new ServerConnection(source.Channel, EtcdCallOptions.None);
             await SnapshotDownload.RunAsync(connection, store, remainingBytes, stop);
+            // After the snapshot: a key is in the file before it encrypts, and stays for one rotation more.
+            bool hasKey = File.Exists(SecretsKeyFile.PathIn(directory));
             BackupArchive.Write(
                 archive,
-                manifest,
-                BackupArchive.Contents.Select(
+                hasKey ? manifest with { Format = BackupManifest.NewestFormat } : manifest,
+                BackupArchive.Contents.Concat(hasKey ? [BackupArchive.SecretsKeyName] : []).Select(
                     name => (name, name == BackupArchive.StoreName ? store : Path.Combine(directory, name))),
                 stop);
             BackupArchive.Read(archive, folder: null, stop);

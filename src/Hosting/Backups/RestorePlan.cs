@@ -1,6 +1,7 @@
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Keys;
 using Keelson.Hosting.Stores;
 using Keelson.Store;
 
@@ -17,6 +18,7 @@ internal static class RestorePlan
     [
         KeyRange.Prefix(StoreConnection.ServersPrefix),
         KeyRange.Prefix(RuleComparison.Prefix),
+        KeyRange.Prefix(RotationStore.Prefix),
         KeyRange.Prefix("/registry/masterleases/"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.ControllersLease}"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.SchedulerLease}"),

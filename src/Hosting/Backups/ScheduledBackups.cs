@@ -40,6 +40,11 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
             }
 
             Prune(schedule.Keep);
+            if (schedule.Copies is { } copies && _folder.List(Now) is [var last, ..])
+            {
+                await copies.CopyAsync(_folder.PathOf(last), schedule.Keep, stop);
+            }
+
             return "";
         }
         catch (Exception exception)

@@ -5,6 +5,9 @@ namespace Keelson.Hosting.ControlPlane;
 /// <param name="Keep">How many backups stay; at least one.</param>
 internal sealed record BackupSchedule(string Folder, TimeSpan Interval, int Keep)
 {
+    /// <summary>Null for none.</summary>
+    public IBackupCopies? Copies { get; init; }
+
     /// <summary>What a backup leaves free on its disk; null to go by the disk's size.</summary>
     public long? FreeBytesMin { get; init; }
 }

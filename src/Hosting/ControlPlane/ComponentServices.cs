@@ -51,7 +51,8 @@ internal sealed class ComponentServices(ComponentPorts ports, ApiClient client, 
         }
 
         Endpoints? found = await client.FindAsync<Endpoints>(SystemNamespace, name, stop);
-        IEnumerable<string> known = found?.Subsets?.SelectMany(set => set.Addresses ?? []).Select(each => each.Ip) ?? [];
+        IEnumerable<string> known =
+            found?.Subsets?.SelectMany(set => set.Addresses ?? []).Select(each => each.Ip) ?? [];
         if (masters.Count > 0 && !known.ToHashSet().SetEquals(masters.Select(static master => master.Ip)))
         {
             var wanted = new Endpoints

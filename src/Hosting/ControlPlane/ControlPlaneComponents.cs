@@ -42,6 +42,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     private readonly List<Task> _running = [];
     private readonly List<IAsyncDisposable> _nodes = [];
     private Task _starting = Task.CompletedTask;
+    private volatile CancellationTokenSource _keysChanged = new();
+    private volatile Task _controlling = Task.CompletedTask;
 
     public ControlPlaneComponents(ApiServerNode server, MasterMetrics? metrics, HostContext context)
     {
@@ -74,7 +76,19 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         await Task.WhenAll(_running);
         await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
         await _informers.DisposeAsync();
+        _keysChanged.Dispose();
         _stop.Dispose();
+    }
+
+    /// <summary>
+    /// Returns when the controllers no longer use the former keys. They start again with the present ones.
+    /// </summary>
+    public async Task FollowKeysAsync()
+    {
+        (Task running, CancellationTokenSource former) = (_controlling, _keysChanged);
+        _keysChanged = new CancellationTokenSource();
+        await former.CancelAsync();
+        await Task.WhenAny(running);
     }
 
     /// <summary>A client that bypasses the network.</summary>
@@ -98,6 +112,22 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     }
 
     private async Task ControlAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
+    {
+        while (!term.IsCancellationRequested)
+        {
+            using var run = CancellationTokenSource.CreateLinkedTokenSource(term, _keysChanged.Token);
+            try
+            {
+                await (_controlling = RunControllersAsync(options, elector, run.Token));
+            }
+            catch (OperationCanceledException) when (run.IsCancellationRequested)
+            {
+                // The term is over, or the keys have changed.
+            }
+        }
+    }
+
+    private async Task RunControllersAsync(ControlPlaneOptions options, LeaderElector? elector, CancellationToken term)
     {
         using AsymmetricAlgorithm tokenKey = _server.LoadTokenKey();
         X509Certificate2? clients = _server.Issuer?.Clients.Certificate;

@@ -94,6 +94,12 @@ internal sealed record ControlPlaneOptions
     /// <summary>Null to keep no metrics of the controllers and the scheduler.</summary>
     public ComponentPorts? ComponentPorts { get; init; }
 
+    /// <summary>Whether it takes part in rotations of the cluster's keys, and keeps a key for Secrets.</summary>
+    public bool RotatesKeys { get; init; }
+
+    /// <summary>Turns the encryption of Secrets on, for all masters and for good.</summary>
+    public bool EncryptsSecrets { get; init; }
+
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }
 

@@ -16,4 +16,7 @@ internal static partial class MasterLogMessages
 
     [LoggerMessage(4, LogLevel.Warning, "the Services of the scheduler and the controllers are not current; retrying")]
     public static partial void ComponentsNotPublished(this ILogger logger, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "Secrets are not all encrypted yet; retrying")]
+    public static partial void SecretsNotEncrypted(this ILogger logger, string reason);
 }

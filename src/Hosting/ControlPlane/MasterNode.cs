@@ -42,7 +42,8 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
     }
 
     /// <inheritdoc cref="MachineNode.StopWhenRemovedAsync"/>
-    public Task StopWhenRemovedAsync(CancellationToken stop) => _node!.StopWhenRemovedAsync(Admin, options.Name, stop);
+    public Task StopWhenRemovedAsync(CancellationToken stop) =>
+        _node!.StopWhenRemovedAsync(Admin, options.Name, seen: null, stop);
 
     public async ValueTask DisposeAsync()
     {

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Hosting.ControlPlane;
 
 /// <summary>
-/// Each running master publishes the digests of its compared flags in the store, and warns while they differ
-/// from those of others. It keeps serving, since rules are changed one master at a time.
+/// Each running master publishes the digests of its compared flags in the store, and warns while they differ from those
+/// of others. It keeps serving, since rules are changed one master at a time.
 /// </summary>
 internal sealed class RuleComparison : IAsyncDisposable
 {
@@ -31,6 +31,7 @@ internal sealed class RuleComparison : IAsyncDisposable
     private readonly Dictionary<string, string> _digests;
     private Task _running = Task.CompletedTask;
     private LeaseId _lease;
+    private string _key;
 
     /// <param name="flags">With which it starts.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
@@ -38,6 +39,7 @@ internal sealed class RuleComparison : IAsyncDisposable
     {
         (_shared, _directory, _flags, _time) = (shared, directory, flags, time);
         _digests = shared.Digest(directory, flags);
+        _key = File.ReadAllText(SharedFlags.KeyPathIn(directory));
     }
 
     /// <summary>What masters have put into the store, by NAME@ADDRESS:PORT.</summary>
@@ -133,11 +135,15 @@ internal sealed class RuleComparison : IAsyncDisposable
     {
         try
         {
-            foreach ((string flag, string digest) in _shared.Digest(
-                _directory, [.. _flags.Where(flag => _shared.Find(flag)?.IsReloaded?.Invoke(_flags) == true)]))
+            // A rotation changes the key of all digests.
+            string key = File.ReadAllText(SharedFlags.KeyPathIn(_directory));
+            bool IsStale(string flag) => key != _key || _shared.Find(flag)?.IsReloaded?.Invoke(_flags) == true;
+            foreach ((string flag, string digest) in _shared.Digest(_directory, [.. _flags.Where(IsStale)]))
             {
                 _digests[flag] = digest;
             }
+
+            _key = key;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -13,6 +13,9 @@ internal sealed class SharedFlags(params IEnumerable<SharedFlag> declared)
     public IEnumerable<string> CopiedFiles =>
         from flag in All where flag.Sharing == FlagSharing.CopiedFile select flag.Name;
 
+    /// <summary>The file with the key of the digests.</summary>
+    public static string KeyPathIn(string directory) => Path.Combine(directory, "pki", "service-accounts.key");
+
     /// <param name="word">NAME or NAME=VALUE.</param>
     public SharedFlag? Find(string word) => All.FirstOrDefault(flag => flag.Name == FlagLine.NameOf(word));
 
@@ -26,7 +29,7 @@ internal sealed class SharedFlags(params IEnumerable<SharedFlag> declared)
     /// <exception cref="IOException">A file cannot be read.</exception>
     public Dictionary<string, string> Digest(string directory, IReadOnlyList<string> words)
     {
-        byte[] key = File.ReadAllBytes(Path.Combine(directory, "pki", "service-accounts.key"));
+        byte[] key = File.ReadAllBytes(KeyPathIn(directory));
         return (from flag in All
                 let values = FlagLine.FindAll(words, flag.Name)
                 where flag.IsCompared && values.Count > 0

@@ -60,7 +60,9 @@ internal sealed class Preflight(TimeProvider time)
         catch (IOException exception)
         {
             return Finding.Error(
-                "firewall", $"nftables does not work: {exception.Message}", "install it, and load the module nf_tables");
+                "firewall",
+                $"nftables does not work: {exception.Message}",
+                "install it, and load the module nf_tables");
         }
     }
 }

@@ -75,7 +75,8 @@ internal static partial class PreflightRules
             : "accept them from the other machines";
         return closed.Length == 0 || !Denial().IsMatch(ruleset)
             ? Finding.Ok("firewall", "nothing was found that blocks other machines")
-            : Finding.Warn("firewall", $"it denies by default, and has no rule for {string.Join(", ", closed)}", advice);
+            : Finding.Warn(
+                "firewall", $"it denies by default, and has no rule for {string.Join(", ", closed)}", advice);
     }
 
     [GeneratedRegex(@"^\d+\.\d+")]

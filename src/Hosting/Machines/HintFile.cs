@@ -34,9 +34,13 @@ internal sealed record HintFile(string Name)
     /// <summary>Empty. It says that <c>keelson setup</c> has installed the machine.</summary>
     public static HintFile SetUp { get; } = new("set-up");
 
+    /// <summary>While a rotation is under way: the private key with which this master gets the new keys.</summary>
+    public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
+
     /// <summary>Of those in the data directory itself.</summary>
     public static IEnumerable<string> Names =>
-        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp]).Select(file => file.Name);
+        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp])
+            .Select(file => file.Name);
 
     public bool IsIn(string directory) => File.Exists(PathIn(directory));
 

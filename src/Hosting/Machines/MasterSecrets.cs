@@ -29,6 +29,11 @@ internal sealed record MasterSecrets(
     {
         var files = CertificateFiles.SharedFiles.ToDictionary(
             static name => name, name => File.ReadAllText(Path.Combine(directory, "pki", name)));
+        if (File.Exists(SecretsKeyFile.PathIn(directory)))
+        {
+            files[SecretsKeyFile.Name] = File.ReadAllText(SecretsKeyFile.PathIn(directory));
+        }
+
         foreach (string flag in shared.CopiedFiles)
         {
             if (FlagLine.Find(machine.Flags, flag) is { } path)
@@ -76,7 +81,8 @@ internal sealed record MasterSecrets(
     {
         string folder = Path.Combine(directory, "pki");
         PrivateFiles.CreateDirectory(folder);
-        foreach (string name in CertificateFiles.SharedFiles.Concat(shared.CopiedFiles.Select(FileOf)))
+        foreach (string name in
+            CertificateFiles.SharedFiles.Concat(shared.CopiedFiles.Select(FileOf)).Append(SecretsKeyFile.Name))
         {
             if (Files.TryGetValue(name, out string? text))
             {

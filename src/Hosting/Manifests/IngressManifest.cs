@@ -2,7 +2,9 @@ using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Manifests;
 
-/// <summary>The manifest of the Ingress controller. It is a file, so that <c>kubectl delete -f</c> can undo it.</summary>
+/// <summary>
+/// The manifest of the Ingress controller. It is a file, so that <c>kubectl delete -f</c> can undo it.
+/// </summary>
 internal static class IngressManifest
 {
     private static readonly HintFile File = new("ingress.yaml");

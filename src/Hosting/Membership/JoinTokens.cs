@@ -24,6 +24,7 @@ internal sealed class JoinTokens(ApiClient client)
     private const string NamePrefix = "bootstrap-token-";
     private const string Group = "system:bootstrappers:kubeadm:default-node-token";
     private const string Approval = "system:certificates.k8s.io:certificatesigningrequests";
+    private const string ForMasters = "for masters";
     private const string Letters = "abcdefghijklmnopqrstuvwxyz0123456789";
     private const int IdLength = 6;
     private const int SecretLength = 16;
@@ -37,6 +38,8 @@ internal sealed class JoinTokens(ApiClient client)
 
     public static string TextOf(Secret token, string key) =>
         Encoding.UTF8.GetString(token.Data?.GetValueOrDefault(key) ?? []);
+
+    public static bool IsForMasters(Secret token) => TextOf(token, "description") == ForMasters;
 
     /// <summary>Lets everybody read cluster-info, and holders of tokens become nodes.</summary>
     public async Task OpenClusterAsync(ConfigMap info)
@@ -69,7 +72,7 @@ internal sealed class JoinTokens(ApiClient client)
             ["usage-bootstrap-authentication"] = "true",
             ["usage-bootstrap-signing"] = "true",
             ["auth-extra-groups"] = Group,
-            ["description"] = encrypted is null ? "for nodes" : "for masters",
+            ["description"] = encrypted is null ? "for nodes" : ForMasters,
         };
         if (end is { } time)
         {
@@ -98,7 +101,7 @@ internal sealed class JoinTokens(ApiClient client)
             ?? throw new IOException($"there is no token {id}: `keelson token list` shows the existing ones"));
     }
 
-    private static PolicyRule ReadRule(string resource, params string[] names) =>
+    public static PolicyRule ReadRule(string resource, params string[] names) =>
         new() { Verbs = ["get"], ApiGroups = [""], Resources = [resource], ResourceNames = [.. names] };
 
     private async Task ShareAsync(Secret token, string id, byte[] encrypted)

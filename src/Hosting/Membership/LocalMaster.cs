@@ -41,6 +41,11 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     /// <param name="ttl">Zero for a token that never expires.</param>
     public async Task<string> CreateJoinCommandAsync(SharedFlags shared, bool isForMaster, TimeSpan ttl)
     {
+        if (HintFile.RotationKey.IsIn(Directory))
+        {
+            throw new IOException("a rotation of the cluster's keys is under way: finish it with `keelson rotate`");
+        }
+
         var tokens = new JoinTokens(Admin);
         ClusterInfo info = ClusterInfo.Read(Directory) with
         {

@@ -13,6 +13,7 @@ using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
 using Keelson.Objects;
+using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Metrics;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
@@ -95,9 +96,11 @@ internal sealed class MachineNode : IAsyncDisposable
     }
 
     /// <summary>Waits until the node has left its cluster, and then ends its pods and its network.</summary>
-    public async Task StopWhenRemovedAsync(ApiClient client, string name, CancellationToken cancellation)
+    /// <param name="seen">Gets each version of the Node until then.</param>
+    public async Task StopWhenRemovedAsync(
+        ApiClient client, string name, Action<Node>? seen, CancellationToken cancellation)
     {
-        await NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation);
+        await NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation, seen);
         EndsPods = true;
         await DisposeAsync();
     }

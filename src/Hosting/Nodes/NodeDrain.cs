@@ -23,8 +23,9 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
         node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     /// <summary>Completes when this node has left the cluster, so that its agent can exit.</summary>
+    /// <param name="seen">Gets each version of the Node until then.</param>
     public static async Task WaitForRemovalAsync(
-        ApiClient own, string name, TimeProvider time, CancellationToken cancellation)
+        ApiClient own, string name, TimeProvider time, CancellationToken cancellation, Action<Node>? seen = null)
     {
         var selection = new ListOptions { FieldSelector = $"metadata.name={name}" };
         while (true)
@@ -39,6 +40,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
                         return;
                     }
 
+                    seen?.Invoke(change.Object);
                     selection.ResourceVersion = metadata.ResourceVersion;
                 }
             }

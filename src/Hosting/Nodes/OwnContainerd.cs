@@ -23,7 +23,7 @@ internal sealed record OwnContainerd(string DataDirectory)
 
     public string HostsFolder => Path.Combine(Folder, "hosts");
 
-    /// <summary>In version 2 of the format, which containerd 1.6 to 2.x read (docs/cri/config.md).</summary>
+    /// <summary>In version 2 of the format, which containerd 1.6 to 2.x read (its cri/config.md).</summary>
     /// <param name="usesSystemd">Whether systemd manages the control groups of pods.</param>
     /// <param name="mayProtect">Whether processes may be protected from the out-of-memory killer.</param>
     public string Configure(bool usesSystemd, bool mayProtect) => $"""

@@ -22,8 +22,8 @@ internal static class CertificateSurvey
     private const string Rejoin = "the node gets a new one while it runs and reaches a master. If the old one is "
         + "unusable, start it with a new join command from a master";
 
-    private const string RestoreCA = "if it is damaged, copy it from another master or a backup; a cluster cannot "
-        + "renew its CAs";
+    private const string RestoreCA = "if it is damaged, copy it from another master or a backup; "
+        + "`keelson rotate cas` on a master makes new CAs while the old ones are valid";
 
     public static IReadOnlyList<CertificateFacts> Read(
         string directory, MachineFile? machine, IReadOnlyList<string> flags)

@@ -2,16 +2,22 @@ using Keelson.Hosting.Manifests;
 
 namespace Keelson.Hosting.Status;
 
-/// <summary>Diagnoses a node's images, and a master's manifests and scheduled backups.</summary>
+/// <summary>Diagnoses a node's images, and a master's keys, manifests and scheduled backups.</summary>
 internal static class ChoreDiagnosis
 {
     private const int ErrorsShownMax = 5;
     private const int ErrorLengthMax = 500;
 
+    private static readonly Finding Rotating = Finding.Warn(
+        "keys",
+        "a rotation is under way, and old and new keys both work",
+        "unless it still runs, repeat its command: `keelson rotate cas` or `keelson rotate secrets-key`");
+
     public static IEnumerable<Finding> Of(MachineFacts facts) =>
     [
         .. facts.ImageErrors.Take(ErrorsShownMax)
             .Select(static error => Finding.Warn("images", error, "correct that, and restart this machine's service")),
+        .. facts.IsRotating ? [Rotating] : (Finding[])[],
         .. OfManifests(facts),
         .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[],
     ];

@@ -54,6 +54,9 @@ internal sealed record MachineFacts
     /// <inheritdoc cref="HintFile.ImageErrors"/>
     public IReadOnlyList<string> ImageErrors { get; init; } = [];
 
+    /// <summary>A rotation of the cluster's keys is under way.</summary>
+    public bool IsRotating { get; init; }
+
     /// <summary>Null if none are scheduled.</summary>
     public BackupFacts? Backups { get; init; }
 

@@ -43,6 +43,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 : null,
             Certificates = CertificateSurvey.Read(directory, machine, flags),
             ImageErrors = HintFile.ImageErrors.Read(directory),
+            IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = BackupFolder.Find(directory) is var (folder, failure) ? ReadBackups(folder, failure) : null,
         };

@@ -10,7 +10,10 @@ internal sealed class NodeMetrics(Meter meter)
     public Histogram<double> PodStarts { get; } = meter.Histograms(
         "kubelet_pod_start_duration_seconds",
         "Time from first seeing a pod until it runs.",
-        [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600])[""];
+        [
+            0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700,
+            3600,
+        ])[""];
 
     public MetricFamily<Histogram<double>> PodSyncs { get; } = meter.Histograms(
         "kubelet_pod_worker_duration_seconds", "Time to sync one pod.", MetricFamilies.DefaultBounds, "operation_type");

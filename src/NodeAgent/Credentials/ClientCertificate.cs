@@ -12,6 +12,9 @@ internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTi
     /// <summary>The agent wrote its file, and may replace it.</summary>
     public bool IsOwn { get; init; }
 
+    /// <summary>The subject of its CA.</summary>
+    public string Issuer { get; private init; } = "";
+
     /// <exception cref="FormatException">They are no certificate and its key.</exception>
     public static ClientCertificate Of(string certificate, string key)
     {
@@ -20,6 +23,9 @@ internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTi
         // At 70 to 90 % of its lifetime, so that nodes that joined together do not renew together (client-go,
         // util/certificate/certificate_manager.go). The hash serves as jitter that is stable across restarts.
         double share = 0.7 + (0.2 * Hash64.Compute(read.RawData) / ulong.MaxValue);
-        return new(CertificateSubject.Read(read.SubjectName.RawData).Name, end, start + ((end - start) * share));
+        return new(CertificateSubject.Read(read.SubjectName.RawData).Name, end, start + ((end - start) * share))
+        {
+            Issuer = read.Issuer,
+        };
     }
 }

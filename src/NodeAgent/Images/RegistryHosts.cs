@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Images;
 
 /// <summary>
 /// Applies a node's registry settings. Logins go with each pull. CRI has nothing for mirrors and CAs, so they go into
-/// the files that containerd reads at each pull (containerd, docs/hosts.md).
+/// the files that containerd reads at each pull (containerd's hosts.md).
 /// </summary>
 internal sealed class RegistryHosts(IReadOnlyList<Registry> registries)
 {

@@ -55,7 +55,8 @@ internal sealed class CgroupUsage(string mount, bool isUnified, string group)
     {
         try
         {
-            return [.. File.ReadLines(path).Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
+            return
+                [.. File.ReadLines(path).Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -66,7 +67,9 @@ internal sealed class CgroupUsage(string mount, bool isUnified, string group)
     /// <summary>0 for a word such as "max".</summary>
     public static long NumberOf(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out long n) ? n : 0;
 
-    /// <summary>Runtimes name a container's group in several ways, all with its ID. CRI-O has one for its monitor too.</summary>
+    /// <summary>
+    /// Runtimes name a container's group in several ways, all with its ID. CRI-O has one for its monitor too.
+    /// </summary>
     public CgroupUsage? FindContainer(string id)
     {
         try
@@ -87,7 +90,8 @@ internal sealed class CgroupUsage(string mount, bool isUnified, string group)
         {
             return from line in Lines("blkio", "io.stat")
                    let values = new Table(line.Select(static word => word.Split('=')))
-                   select (line[0], new DiskTraffic(values["rios"], values["wios"], values["rbytes"], values["wbytes"]));
+                   select (line[0],
+                       new DiskTraffic(values["rios"], values["wios"], values["rbytes"], values["wbytes"]));
         }
 
         ILookup<string, string[]> Read(string file) => Lines("blkio", $"blkio.throttle.{file}_recursive")

@@ -110,8 +110,8 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
     }
 
     /// <summary>
-    /// False if it exists. With default dependencies, a shutdown would stop it and all its containers at once, while the
-    /// agent is still ending them in order (systemd.slice(5)).
+    /// False if it exists. With default dependencies, a shutdown would stop it and all its containers at once, while
+    /// the agent is still ending them in order (systemd.slice(5)).
     /// </summary>
     private Task<bool> TryStartAsync(string slice, Action<DBusWriter>[] values, CancellationToken cancellation)
     {

@@ -79,7 +79,8 @@ internal sealed class ContainerMetrics(AgentContext agent)
         _page.Add("container_cpu_usage_seconds_total", "CPU time used.", $"{labels},cpu=\"total\"", seconds);
         _page.Add("container_memory_usage_bytes", "Memory in use, with all caches.", labels, memory);
         _page.Add("container_memory_working_set_bytes", "Memory in use, without inactive files.", labels, workingSet);
-        _page.Add("container_last_seen", "Unix time of this scrape.", labels, agent.Time.GetUtcNow().ToUnixTimeSeconds());
+        _page.Add(
+            "container_last_seen", "Unix time of this scrape.", labels, agent.Time.GetUtcNow().ToUnixTimeSeconds());
     }
 
     private void AddGroup(string labels, CgroupUsage group)
@@ -94,7 +95,8 @@ internal sealed class ContainerMetrics(AgentContext agent)
             _page.Add("container_spec_cpu_quota", "Microseconds of CPU in a period.", labels, quota);
             _page.Add("container_spec_cpu_period", "Microseconds in a period.", labels, period);
             _page.Add("container_cpu_cfs_periods_total", "Periods in which it ran.", labels, group.Periods);
-            _page.Add("container_cpu_cfs_throttled_periods_total", "Throttled periods.", labels, group.ThrottledPeriods);
+            _page.Add(
+                "container_cpu_cfs_throttled_periods_total", "Throttled periods.", labels, group.ThrottledPeriods);
             _page.Add("container_cpu_cfs_throttled_seconds_total", "Throttled time.", labels, group.ThrottledSeconds);
         }
 
@@ -118,7 +120,10 @@ internal sealed class ContainerMetrics(AgentContext agent)
         {
             string own = $"{labels},{MetricsPage.LabelsOf(("interface", link[0]))}";
             Array.ForEach(Traffic, each => _page.Add(
-                $"container_network_{each.Name}_total", "Of the pod's interface.", own, CgroupUsage.NumberOf(link[each.Column])));
+                $"container_network_{each.Name}_total",
+                "Of the pod's interface.",
+                own,
+                CgroupUsage.NumberOf(link[each.Column])));
         }
     }
 

@@ -30,7 +30,8 @@ internal sealed class MetricsPage
             _families[name] = text = new StringBuilder($"# HELP {name} {help}\n# TYPE {name} {type}\n");
         }
 
-        text.Append(CultureInfo.InvariantCulture, $"{name}{(labels.Length > 0 ? $"{{{labels}}}" : "")} {value:0.#########}\n");
+        text.Append(
+            CultureInfo.InvariantCulture, $"{name}{(labels.Length > 0 ? $"{{{labels}}}" : "")} {value:0.#########}\n");
     }
 
     public override string ToString() => string.Concat(_families.Values);

@@ -28,7 +28,8 @@ internal sealed class PodMetrics(AgentContext agent, PodWorkers workers)
         foreach (ContainerRunState state in Enum.GetValues<ContainerRunState>())
         {
             string labels = MetricsPage.LabelsOf(("container_state", $"{state}".ToLowerInvariant()));
-            page.Add("kubelet_running_containers", "Containers by state.", labels, containers.Count(c => c.State == state));
+            int count = containers.Count(container => container.State == state);
+            page.Add("kubelet_running_containers", "Containers by state.", labels, count);
         }
 
         (Pod Pod, Volume Source, string? Path)[] volumes =
@@ -95,7 +96,8 @@ internal sealed class PodMetrics(AgentContext agent, PodWorkers workers)
             .. (from each in volumes
                 let claim = PodVolume.ClaimNameOf(each.Pod, each.Source)
                 where claim is not null && !string.IsNullOrEmpty(each.Path)
-                select (MetricsPage.LabelsOf(("namespace", each.Pod.Metadata.Namespace), ("persistentvolumeclaim", claim)),
+                let space = each.Pod.Metadata.Namespace
+                select (MetricsPage.LabelsOf(("namespace", space), ("persistentvolumeclaim", claim)),
                     each.Path)).DistinctBy(static claim => claim.Item1),
         ];
         Dictionary<string, Task<VolumeSpace?>> readings = StartReadings(claims.Select(static claim => claim.Path));

@@ -75,7 +75,7 @@ public sealed class CertificateRenewalTests
         RotatingCertificate kept = files.LoadFrontProxy();
         clock.Behind = TimeSpan.Zero;
         Assert.That(files.Renew(), Has.One.Contains("expires with its CA"));
-        Assert.That(kept.Current.NotAfter, Is.EqualTo(files.FrontProxies.Certificate.NotAfter));
+        Assert.That(kept.Current.NotAfter, Is.EqualTo(files.FrontProxies.Signer.Certificate.NotAfter));
         clock.Behind = -TwoYears;
         Assert.That(files.Renew(), Has.One.Contains("and the clock says"));
     });

@@ -28,7 +28,7 @@ internal sealed class HelpPageTests
         Assert.That(HelpPage.Fit(HelpText.Full()).Split('\n').Where(static line => line.Length > 100), Is.Empty);
 
     [TestCase("up --help", @"Examples:.*Common flags:\n  --data-dir .*\nNetwork flags:.*\nAudit flags:\n  --audit")]
-    [TestCase("--help", @"Cluster commands:\n  up .*\nStore commands:\n  store ")]
+    [TestCase("--help", @"Cluster commands:\n  setup .*\n  up .*\nStore commands:\n  store ")]
     [TestCase("backup", @"Usage:\n  keelson backup \[flags\] <file>")]
     public void Page_HasItsSections_InOrder(string line, string pattern) =>
         Assert.That(Print(line), Does.Match($"(?s){pattern}"));

@@ -4,7 +4,9 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Nodes;
 
-/// <summary>Goal: a real containerd gets images from a private mirror and from archives, by the node's settings.</summary>
+/// <summary>
+/// Goal: a real containerd gets images from a private mirror and from archives, by the node's settings.
+/// </summary>
 [NonParallelizable]
 [Category("Long")]
 internal sealed class ImageSourceTests
@@ -91,7 +93,7 @@ internal sealed class ImageSourceTests
     private async Task RunAsync(string[] flags, Func<KeelsonProcess, Task> check)
     {
         using var up = KeelsonProcess.Start(
-            ["up", "--data-dir", Data, "--api-port", "0", "--container-runtime-endpoint", _containerd.Socket, .. flags]);
+            ["up", "--data-dir", Data, "--api-port=0", "--container-runtime-endpoint", _containerd.Socket, .. flags]);
         await up.WaitForLineAsync("ready");
         try
         {

@@ -33,7 +33,7 @@ internal sealed class TestRegistry : IDisposable
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         _certificate = ca.Sign(
-            new("CN=registry"), Authority.ServerAuthentication, names.Build(), DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+            new("CN=registry"), Authority.ServerAuthentication, names.Build(), DateTimeOffset.UtcNow, new(9, 0, 0));
         File.WriteAllText(CAFile = $"{folder}/registry-ca.crt", ca.Certificate.ExportCertificatePem());
         _listener.Start();
         _ = AcceptAsync();

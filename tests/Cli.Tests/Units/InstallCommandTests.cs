@@ -22,7 +22,7 @@ internal sealed class InstallCommandTests : IDisposable
     [TestCase(
         "up --data-dir d --container-runtime-endpoint unix:///run/crio/crio.sock",
         " up --data-dir @/d --container-runtime-endpoint /run/crio/crio.sock --keep-pods\n",
-        "Wants=network-online.target crio.service\nAfter=network-online.target crio.service\n")]
+        "Wants=network-online.target crio.service\nAfter=network-online.target crio.service remote-fs.target\n")]
     [TestCase("up --container-runtime-endpoint=/c.sock --keep-pods=false", "=false --data-dir", "containerd.service")]
     [TestCase("up --audit-policy-file p --audit-log-path -", " @/p --audit-log-path - ")]
     [TestCase("join --without oidc-ca-file --data-dir /d", " join --data-dir=/d --without=oidc-ca-file")]

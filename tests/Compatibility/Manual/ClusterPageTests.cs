@@ -241,18 +241,6 @@ internal sealed partial class ClusterPageTests : PageFixture
     private static IEnumerable<string> WithoutNumbers(IEnumerable<string> lines) =>
         lines.Except(["…"]).Select(static line => LastNumber().Replace(line, ""));
 
-    private PageMachine BootWithRuntime()
-    {
-        PageMachine machine = Boot();
-        if (machine.Try("command -v containerd && command -v nft").ExitCode != 0)
-        {
-            Assert.Ignore("needs containerd and nft");
-        }
-
-        machine.Run("systemctl start containerd");
-        return machine;
-    }
-
     [GeneratedRegex(@"(?<flag>--token |--ca-hash sha256:|--key )\S+")]
     private static partial Regex Secret();
 

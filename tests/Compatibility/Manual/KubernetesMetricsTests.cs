@@ -50,7 +50,8 @@ internal sealed class KubernetesMetricsTests : PageFixture
         $"rate(container_cpu_usage_seconds_total{Main}[5s]) > 0.01 < 0.1",
         $"container_memory_working_set_bytes{Main} > 10e6 < 64e6",
         "container_network_receive_packets_total{pod=\"busy\",interface=\"eth0\"} > 0",
-        "kubelet_volume_stats_available_bytes{persistentvolumeclaim=\"data\"} / kubelet_volume_stats_capacity_bytes < 0.03",
+        "kubelet_volume_stats_available_bytes{persistentvolumeclaim=\"data\"}"
+            + " / kubelet_volume_stats_capacity_bytes < 0.03",
         "prober_probe_total{pod=\"busy\",probe_type=\"Readiness\",result=\"successful\"} > 1",
         "kubelet_running_pods == 1 and kubelet_pod_start_duration_seconds_count == 1",
         "kubelet_runtime_operations_total{operation_type=\"start_container\"} == 1",
@@ -82,7 +83,8 @@ internal sealed class KubernetesMetricsTests : PageFixture
             "mkdir images /var/small && mv *.tar images && mount -t tmpfs -o size=10m none /var/small",
             "keelson setup --component-metrics --images-dir images",
             "kubectl create serviceaccount prometheus && kubectl create token prometheus >token",
-            "kubectl create clusterrolebinding prometheus --clusterrole system:monitoring --serviceaccount default:prometheus",
+            "kubectl create clusterrolebinding prometheus --clusterrole system:monitoring"
+                + " --serviceaccount default:prometheus",
             "kubectl create -f pod.yaml");
         machine.Start("prometheus --config.file prometheus.yml --storage.tsdb.path metrics");
 
@@ -115,7 +117,8 @@ internal sealed class KubernetesMetricsTests : PageFixture
               tls_config: {ca_file: /var/lib/keelson/pki/serving-ca.crt}
               authorization: {credentials_file: token}
               kubernetes_sd_configs:
-              - {role: {{(job == "kubelet" ? "node" : "endpointslice")}}, kubeconfig_file: /var/lib/keelson/admin.kubeconfig}
+              - role: {{(job == "kubelet" ? "node" : "endpointslice")}}
+                kubeconfig_file: /var/lib/keelson/admin.kubeconfig
               relabel_configs:
               - {{FilterOf(job)}}
               - {target_label: job, replacement: {{job}}}

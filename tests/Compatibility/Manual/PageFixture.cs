@@ -56,6 +56,19 @@ internal abstract class PageFixture
         return _machines[^1];
     }
 
+    /// <summary>With the system's containerd, in which a node becomes ready but no pod starts.</summary>
+    protected PageMachine BootWithRuntime()
+    {
+        PageMachine machine = Boot();
+        if (machine.Try("command -v containerd && command -v nft").ExitCode != 0)
+        {
+            Assert.Ignore("needs containerd and nft");
+        }
+
+        machine.Run("systemctl start containerd");
+        return machine;
+    }
+
     private T Keep<T>(T part)
         where T : IDisposable
     {

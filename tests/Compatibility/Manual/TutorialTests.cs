@@ -177,7 +177,9 @@ internal sealed partial class TutorialTests : PageFixture
         return machine;
     }
 
-    /// <summary>Only a native program can be packed. These machines have no package lists, so dpkg installs it.</summary>
+    /// <summary>
+    /// Only a native program can be packed. These machines have no package lists, so dpkg installs it.
+    /// </summary>
     private void UsePackage(PageMachine[] machines, string command)
     {
         bool isNative = PeerPrograms.Keelson() is [var program]

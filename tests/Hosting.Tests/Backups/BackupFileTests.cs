@@ -62,7 +62,7 @@ internal sealed class BackupFileTests : IDisposable
     [TestCase("store", "`keelson store snapshot restore` reads it")]
     [TestCase("half", "is truncated: it ends after")]
     [TestCase("bit", "is damaged: store.db in it does not match its checksum")]
-    [TestCase("newer", "was written by a newer Keelson: format 2; this one reads up to 1")]
+    [TestCase("newer", "was written by a newer Keelson: format 3; this one reads up to 2")]
     [TestCase("keyless", "is damaged: it has no pki/serving-ca.crt")]
     public async Task BadFile_IsNamed_AndLeavesNothing(string kind, string sentence)
     {
@@ -75,7 +75,7 @@ internal sealed class BackupFileTests : IDisposable
             "store" => sample[(sample.AsSpan().IndexOf((byte[])[0xED, 0xDA, 0x0C, 0xED]) - 16)..],
             "half" => sample[..(sample.Length / 2)],
             "bit" => sample,
-            "newer" => WriteSmall(Manifest with { Format = 2 }, ["other"]),
+            "newer" => WriteSmall(Manifest with { Format = 3 }, ["other"]),
             "keyless" => WriteSmall(Manifest, ["store.db", "../outside"]),
             _ => null,
         };

@@ -23,7 +23,8 @@ internal sealed class PreflightRulesTests
 
     [Test]
     public void Ports_InUse_AreNamed() =>
-        Assert.That(PreflightRules.OfPorts([6443, 2380, 10250], [22, 10250, 2380]).Text, Is.EqualTo("in use: 2380, 10250"));
+        Assert.That(
+            PreflightRules.OfPorts([6443, 2380, 10250], [22, 10250, 2380]).Text, Is.EqualTo("in use: 2380, 10250"));
 
     [TestCase("0.0.0.0/0", false, FindingSeverity.Ok)]
     [TestCase("0.0.0.0/1", false, FindingSeverity.Ok)]
@@ -33,14 +34,18 @@ internal sealed class PreflightRulesTests
     [TestCase("10.0.0.0/8", true, FindingSeverity.Fault)]
     [TestCase("10.244.3.0/24", false, FindingSeverity.Fault)]
     public void Route_IsJudged_ByItsOverlap(string route, bool isLocal, FindingSeverity expected) => Assert.That(
-        PreflightRules.OfRanges([IPNetwork.Parse("10.244.0.0/16")], [(IPNetwork.Parse(route), "eth0", isLocal)]).Severity,
+        PreflightRules.OfRanges([IPNetwork.Parse("10.244.0.0/16")], [(IPNetwork.Parse(route), "eth0", isLocal)])
+            .Severity,
         Is.EqualTo(expected));
 
     [TestCase("", "")]
     [TestCase($"{Input}policy accept;\n\t\tct state invalid drop\n\t}}\n}}\n", "")]
     [TestCase($"{Input}policy drop;\n\t\ttcp dport 10250 accept\n\t\tudp dport 8472 accept\n\t}}\n}}\n", "")]
-    [TestCase($"{Input}policy accept;\n\t\ttcp dport 22 accept\n\t\treject\n\t}}\n}}\n", "accept them from the other machines")]
-    [TestCase($"{Input}policy drop;\n\t}}\n\tchain ufw-user-input {{\n\t\tudp dport 8472 accept\n", "ufw allow 10250/tcp")]
+    [TestCase(
+        $"{Input}policy accept;\n\t\ttcp dport 22 accept\n\t\treject\n\t}}\n}}\n",
+        "accept them from the other machines")]
+    [TestCase(
+        $"{Input}policy drop;\n\t}}\n\tchain ufw-user-input {{\n\t\tudp dport 8472 accept\n", "ufw allow 10250/tcp")]
     public void Firewall_ThatDeniesByDefault_GetsItsCommand(string ruleset, string advice) =>
         Assert.That(PreflightRules.OfFirewall(ruleset, [10250]).Advice, Is.EqualTo(advice));
 }

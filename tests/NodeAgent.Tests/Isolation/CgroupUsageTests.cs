@@ -50,6 +50,7 @@ internal sealed class CgroupUsageTests
         Assert.That(own.ReadDisks(), Is.EqualTo([("8:0", new CgroupUsage.DiskTraffic(1, 2, 512, 4096))]));
 
         Directory.Delete(mount, recursive: true);
-        Assert.That((pod.FindContainer("abc"), own.Memory), Is.EqualTo(((CgroupUsage?)null, 0L)), "of a pod that has gone");
+        Assert.That(
+            (pod.FindContainer("abc"), own.Memory), Is.EqualTo(((CgroupUsage?)null, 0L)), "of a pod that has gone");
     }
 }

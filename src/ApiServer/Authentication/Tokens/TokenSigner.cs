@@ -19,8 +19,9 @@ internal sealed class TokenSigner : IDisposable
     private static readonly byte[] LegacyIssuer = Encoding.UTF8.GetBytes($"\"{TokenSecrets.Issuer}\"");
 
     private readonly TimeProvider _time;
-    private readonly ServiceAccountKey[] _accepted;
+    private readonly ServiceAccountKey[] _further;
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
+    private volatile ServiceAccountKey[] _accepted = [];
 
     /// <param name="key">Owned by the signer.</param>
     /// <param name="time">Dates new tokens.</param>
@@ -30,8 +31,9 @@ internal sealed class TokenSigner : IDisposable
     {
         _time = time;
         Options = options ?? new();
-        _accepted = Options.KeyFiles.SelectMany(TokenKeys.ReadAll).Select(static other => new ServiceAccountKey(other))
-            .Prepend(new ServiceAccountKey(key)).DistinctBy(static accepted => accepted.Id).ToArray();
+        _further =
+            [.. Options.KeyFiles.SelectMany(TokenKeys.ReadAll).Select(static each => new ServiceAccountKey(each))];
+        Use([key]);
     }
 
     public ServiceAccountOptions Options { get; }
@@ -42,19 +44,23 @@ internal sealed class TokenSigner : IDisposable
     public IEnumerable<string> Algorithms =>
         _accepted.Select(static key => key.Algorithm).Distinct().Order(StringComparer.Ordinal);
 
+    /// <summary>Replaces the server's own keys; the first signs. Requests may still be using the former ones.</summary>
+    public void Use(IEnumerable<AsymmetricAlgorithm> keys) => _accepted =
+        [.. keys.Select(static key => new ServiceAccountKey(key)).Concat(_further).DistinctBy(static key => key.Id)];
+
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>
     /// <param name="lifetime">How long it is valid.</param>
     public string Sign(TokenClaims claims, IReadOnlyList<string> audiences, TimeSpan lifetime)
     {
-        DateTime now = _time.GetUtcNow().UtcDateTime;
+        (DateTime now, ServiceAccountKey key) = (_time.GetUtcNow().UtcDateTime, _accepted[0]);
         return _handler.CreateToken(new SecurityTokenDescriptor
         {
             Issuer = Options.Issuers[0],
             IssuedAt = now,
             NotBefore = now,
             Expires = now + lifetime,
-            SigningCredentials = new SigningCredentials(_accepted[0].Key, _accepted[0].Algorithm),
+            SigningCredentials = new SigningCredentials(key.Key, key.Algorithm),
             Claims = new Dictionary<string, object>
             {
                 ["aud"] = audiences,

@@ -17,6 +17,9 @@ internal sealed record AggregationServices(
     /// <summary>Makes TLS settings with the certificate by which aggregated servers recognise this one.</summary>
     public required Func<SslClientAuthenticationOptions> Identity { get; init; }
 
+    /// <summary>Changes with that certificate.</summary>
+    public Func<int>? KeyVersion { get; init; }
+
     /// <summary>Null for TCP.</summary>
     public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
 
@@ -31,6 +34,6 @@ internal sealed record AggregationServices(
         }
 
         return Dialer.CreateClient(
-            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), connect: Connect);
+            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), null, Connect, KeyVersion);
     }
 }

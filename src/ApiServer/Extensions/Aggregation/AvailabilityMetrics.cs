@@ -17,7 +17,8 @@ internal sealed class AvailabilityMetrics
         meter.CreateObservableGauge(
             "aggregator_unavailable_apiservice",
             () => registered.In("").Select(static service => new Measurement<long>(
-                FindFailure(service) is null ? 0 : 1, new KeyValuePair<string, object?>("name", service.Metadata.Name))),
+                FindFailure(service) is null ? 0 : 1,
+                new KeyValuePair<string, object?>("name", service.Metadata.Name))),
             null,
             "1 while an APIService is unavailable.");
     }
@@ -39,5 +40,6 @@ internal sealed class AvailabilityMetrics
     }
 
     private static string? FindFailure(APIService service) =>
-        service.Status.Conditions?.Find(static condition => condition is { Type: "Available", Status: "False" })?.Reason;
+        service.Status.Conditions
+            ?.Find(static condition => condition is { Type: "Available", Status: "False" })?.Reason;
 }

@@ -32,7 +32,8 @@ internal sealed class ServerMetrics : IDisposable
     }
 
     /// <inheritdoc cref="ApiServerOptions.ComponentPorts"/>
-    public IReadOnlyDictionary<int, ComponentMetrics> Components { get; init; } = new Dictionary<int, ComponentMetrics>();
+    public IReadOnlyDictionary<int, ComponentMetrics> Components { get; init; } =
+        new Dictionary<int, ComponentMetrics>();
 
     /// <summary>
     /// The metrics for a request; null for unknown paths, because clients could create any number of series with them.

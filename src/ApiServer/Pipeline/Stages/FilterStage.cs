@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Authorization.Bootstrap;
@@ -22,7 +23,9 @@ internal sealed class FilterStage : IAsyncDisposable
         ServerContext context, StorageStage storage, AuthorizationStage authorization, ObjectWriter writer)
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
-        Signer = new TokenSigner(context.Keys.LoadTokenKey(), time, options.Access.ServiceAccounts);
+        AsymmetricAlgorithm[] keys = [.. context.Keys.LoadTokenKeys()];
+        Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
+        Signer.Use(keys);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
         var roles = new BootstrapRoles(writer, storage.BuiltIn, time, logger);
         Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, roles, time);

@@ -19,12 +19,13 @@ internal sealed class HandlerStage : IAsyncDisposable
         var aggregation = new AggregationServices(storage.Objects, admission.Writer, storage.BuiltIn, time, logger)
         {
             Identity = context.Keys.LoadFrontProxy(),
+            KeyVersion = () => context.Keys.Version,
             Connect = options.ProxyConnect,
         };
         Aggregator = new Aggregator(aggregation, context.Names);
         Aggregator.Registered.Changed += new AvailabilityMetrics(Aggregator.Registered, context.Meter).Update;
         admission.Writer.AddObservers(Aggregator);
-        Nodes = new NodeClient(context.Keys.NodeClientTls())
+        Nodes = new NodeClient(context.Keys.NodeClientTls(), keyVersion: () => context.Keys.Version)
         {
             TrustsUnknown = options.TrustsUnknownNodes,
             AddressTypes = options.NodeAddressTypes,

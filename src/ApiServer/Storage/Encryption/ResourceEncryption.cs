@@ -39,7 +39,7 @@ internal sealed class ResourceEncryption : IValueTransformer
     {
         (_options, _kinds, _time, _logger) = (options, kinds, time, logger);
         _metrics = new EncryptionMetrics(meter);
-        _rules = options is null ? null : Load(File.ReadAllBytes(options.ConfigurationFile));
+        _rules = Read();
     }
 
     public string? LastError { get; private set; }
@@ -74,11 +74,15 @@ internal sealed class ResourceEncryption : IValueTransformer
         return await FindErrorAsync(rules) is null;
     }
 
-    public Task RunAsync(ServerLoops loops) => _options is null ? Task.CompletedTask : Task.WhenAll(
+    public Task RunAsync(ServerLoops loops) => _options is null or { IsOwn: true } ? Task.CompletedTask : Task.WhenAll(
         loops.RunAsync(stop => RepeatAsync(PollAsync, Tick, stop)),
         _options.Reloads
             ? loops.RunAsync(stop => RepeatAsync(ReloadAsync, _options.ReloadInterval, stop))
             : Task.CompletedTask);
+
+    /// <inheritdoc cref="EncryptionOptions.IsOwn"/>
+    /// <exception cref="FormatException">The configuration is invalid.</exception>
+    public void ReloadOwn() => _rules = _options is { IsOwn: true } ? Read() ?? _rules : _rules;
 
     /// <summary>
     /// A file that is invalid, or names a plugin that does not work, changes nothing (apiserver,
@@ -119,6 +123,10 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     private IValueCipher CipherOf(ReadOnlySpan<byte> key) =>
         (IValueCipher?)_rules?.Find(key) ?? IdentityCipher.Instance;
+
+    private EncryptionRules? Read() => _options is null || (_options.IsOwn && !File.Exists(_options.ConfigurationFile))
+        ? null
+        : Load(File.ReadAllBytes(_options.ConfigurationFile));
 
     private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics, Connect);
 

@@ -15,6 +15,9 @@ internal sealed class ClientTrust(Func<X509Certificate2Collection> authorities)
     /// <summary>What clients have sent with their certificates. A connection keeps only the first one.</summary>
     private static readonly ConditionalWeakTable<X509Certificate2, byte[][]> Intermediates = [];
 
+    /// <summary>Changes when what was accepted has to be verified again.</summary>
+    public Func<int> Version { get; init; } = static () => 0;
+
     public X509Certificate2Collection Authorities => authorities();
 
     public IEnumerable<string> Pems => Authorities.Select(static certificate => certificate.ExportCertificatePem());

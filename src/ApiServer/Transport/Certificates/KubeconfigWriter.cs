@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Transport.Certificates;
 /// <summary>Writes the file by which kubectl and client libraries find and authenticate to a server.</summary>
 internal static class KubeconfigWriter
 {
-    public static void Write(string path, string server, X509Certificate2 ca, X509Certificate2 user) =>
+    public static void Write(string path, string server, string cas, X509Certificate2 user) =>
         PrivateFiles.Write(path, $"""
             apiVersion: v1
             kind: Config
@@ -15,7 +15,7 @@ internal static class KubeconfigWriter
             - name: keelson
               cluster:
                 server: {server}
-                certificate-authority-data: {Encode(ca.ExportCertificatePem())}
+                certificate-authority-data: {Encode(cas)}
             users:
             - name: admin
               user:

@@ -1,0 +1,100 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>Encrypts a backup that leaves its machine (docs/formats/cluster-backup.md).</summary>
+internal sealed class BackupCipher
+{
+    private const int SecretLengthMin = 32;
+    private const int SaltBytes = 32;
+    private const int KeyBytes = 32;
+    private const int ChunkBytes = 1 << 16;
+    private const int TagBytes = 16;
+
+    private readonly byte[] _secret;
+
+    /// <param name="keyFile">Has a long random text. White space around it does not count.</param>
+    /// <exception cref="IOException">It cannot be read, or is too short.</exception>
+    public BackupCipher(string keyFile)
+    {
+        _secret = Encoding.UTF8.GetBytes(File.ReadAllText(keyFile).Trim());
+        if (_secret.Length < SecretLengthMin)
+        {
+            throw new IOException($"expected at least {SecretLengthMin} random characters in {keyFile}, found "
+                + $"{_secret.Length}: write it with `head -c 32 /dev/urandom | base64`");
+        }
+    }
+
+    private static ReadOnlySpan<byte> Magic => "keelson-encrypted-backup-1\n"u8;
+
+    public static bool IsEncrypted(string file)
+    {
+        using FileStream input = File.OpenRead(file);
+        byte[] head = new byte[Magic.Length];
+        return head.AsSpan(0, input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)).SequenceEqual(Magic);
+    }
+
+    /// <summary>The encrypted file in pieces, each valid until the next is taken.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Encrypt(Stream plain)
+    {
+        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        yield return (byte[])[.. Magic, .. salt];
+        using AesGcm cipher = CreateCipher(salt);
+        byte[] chunk = new byte[ChunkBytes + TagBytes];
+        for (long index = 0, length = ChunkBytes; length == ChunkBytes; index++)
+        {
+            length = plain.ReadAtLeast(chunk.AsSpan(..ChunkBytes), ChunkBytes, throwOnEndOfStream: false);
+            Span<byte> text = chunk.AsSpan(..(int)length);
+            cipher.Encrypt(NonceOf(index), text, text, chunk.AsSpan((int)length, TagBytes));
+            yield return chunk.AsMemory(..((int)length + TagBytes));
+        }
+    }
+
+    /// <exception cref="IOException">The key is another, or the file is damaged or cut off.</exception>
+    public async Task DecryptAsync(Stream encrypted, Stream plain, CancellationToken stop)
+    {
+        byte[] chunk = new byte[ChunkBytes + TagBytes];
+        int head = Magic.Length + SaltBytes;
+        int length = await encrypted.ReadAtLeastAsync(chunk.AsMemory(..head), head, throwOnEndOfStream: false, stop);
+        using AesGcm cipher = chunk.AsSpan(..length).StartsWith(Magic)
+            ? CreateCipher(chunk[Magic.Length..length])
+            : throw new IOException("expected an encrypted backup of Keelson, found something else");
+        long index = 0;
+        do
+        {
+            // The last chunk is shorter than the others, so a file that is cut at a chunk's end fails too.
+            length = await encrypted.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, stop) - TagBytes;
+            Decrypt(cipher, index++, chunk, length);
+            await plain.WriteAsync(chunk.AsMemory(..length), stop);
+        }
+        while (length == ChunkBytes);
+    }
+
+    private static void Decrypt(AesGcm cipher, long index, byte[] chunk, int length)
+    {
+        try
+        {
+            Span<byte> text = chunk.AsSpan(0, length);
+            cipher.Decrypt(NonceOf(index), text, chunk.AsSpan(length, TagBytes), text);
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentOutOfRangeException)
+        {
+            throw new IOException(
+                index == 0 ? "the backup was encrypted with another key, or is damaged"
+                    : $"the backup is damaged or cut off after {index * ChunkBytes} bytes",
+                exception);
+        }
+    }
+
+    private static byte[] NonceOf(long index)
+    {
+        byte[] nonce = new byte[12];
+        BinaryPrimitives.WriteInt64BigEndian(nonce.AsSpan(^sizeof(long)), index);
+        return nonce;
+    }
+
+    private AesGcm CreateCipher(byte[] salt) =>
+        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, KeyBytes, salt, Magic.ToArray()), TagBytes);
+}

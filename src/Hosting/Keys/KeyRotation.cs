@@ -1,0 +1,165 @@
+using System.Security.Cryptography;
+using Keelson.Client;
+using Keelson.Hosting.Membership;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Hosting.Keys;
+
+/// <summary>
+/// Leads a rotation through its stages, each once all masters have reached the one before. It keeps no state, so it can
+/// be interrupted and repeated, also on another master or twice at once.
+/// </summary>
+internal sealed class KeyRotation(RotationStore store, RotationWait wait, string directory)
+{
+    /// <summary>For what follows by a watch, such as the CAs of aggregated API servers.</summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>Called for each step: an administrator's credentials change on the way.</summary>
+    public required Func<ApiClient> Connect { get; init; }
+
+    /// <summary>The names of all masters, running or not; empty if only the one that reports can exist.</summary>
+    public required Func<Task<IReadOnlyList<string>>> ListMasters { get; init; }
+
+    public RotationChoices Choices { get; init; }
+
+    private HostContext Context => wait.Context;
+
+    /// <summary>Begins a rotation, or goes on with one of this kind, and returns at its end.</summary>
+    /// <exception cref="IOException">One of another kind is under way, or a step takes too long.</exception>
+    public async Task RunAsync(RotationKind kind)
+    {
+        RotationState state = await ReadAsync();
+        if (state.Plan is { } other && other.Kind != kind)
+        {
+            throw new IOException(
+                $"another rotation is not finished: run `keelson rotate "
+                + $"{(kind == RotationKind.CAs ? "secrets-key" : "cas")}`");
+        }
+
+        var first = new RotationPlan(RandomNumberGenerator.GetHexString(8, lowercase: true), kind, RotationStage.Begun);
+        if (state.Plan is null)
+        {
+            await wait.DoAsync(() => store.ReplaceAsync(state, first, wait.Stop));
+        }
+
+
+        string? id = (state = await ReadAsync()).Plan?.Id;
+        for (; state.Plan is { } plan && plan.Id == id; state = await ReadAsync())
+        {
+            IReadOnlyList<string> masters = await WaitForMastersAsync(plan);
+            RotationPlan? next =
+                await (kind == RotationKind.CAs ? StepCAsAsync(plan, masters) : StepSecretsAsync(plan));
+            await wait.DoAsync(() => store.ReplaceAsync(state, next, wait.Stop));
+        }
+    }
+
+    private async Task<RotationState> ReadAsync()
+    {
+        RotationState? state = null;
+        await wait.DoAsync(async () => state = await store.ReadAsync(wait.Stop));
+        return state!;
+    }
+
+    /// <returns>Their names.</returns>
+    private async Task<IReadOnlyList<string>> WaitForMastersAsync(RotationPlan plan)
+    {
+        IReadOnlyList<string> masters = [];
+        await wait.UntilAsync(async () =>
+        {
+            RotationState now = await store.ReadAsync(wait.Stop);
+            masters = await ListMasters() is [_, ..] named ? named
+                : [now.Reports.Keys.FirstOrDefault("of this machine")];
+            return (from master in now.Plan?.Id == plan.Id ? masters : []
+                    let report = now.Reports.GetValueOrDefault(master)
+                    where report?.Id != plan.Id || report.Stage < plan.Stage || report.Error.Length > 0
+                    select $"the master {master}" + (report is { Error: [_, ..] error } ? $": {error}"
+                        : ", which must run this version, or leave the cluster")).FirstOrDefault();
+        });
+        return masters;
+    }
+
+    private async Task<RotationPlan> DistributeAsync(RotationPlan plan)
+    {
+        await Context.Output.WriteLineAsync("giving the new keys to all masters");
+        // The line of a master's token has the old keys, and a removed machine may still have its own token.
+        await DeleteTokensAsync(token => plan.Kind == RotationKind.CAs || JoinTokens.IsForMasters(token));
+        Dictionary<string, string> entries = RotatedFiles.Create(plan, Context.Time.GetUtcNow());
+        Dictionary<string, byte[]> envelopes = (await ReadAsync()).Reports
+            .Where(report => report.Value.Id == plan.Id && report.Value.PublicKey.Length > 0)
+            .ToDictionary(static report => report.Key, report => KeyEnvelope.Seal(entries, report.Value.PublicKey));
+        return plan with { Stage = RotationStage.Accepting, Envelopes = envelopes };
+    }
+
+    private Task DeleteTokensAsync(Func<Secret, bool> isAffected) => wait.DoAsync(async () =>
+    {
+        ApiClient client = Connect();
+        foreach (Secret token in (await new JoinTokens(client).ListAsync()).Where(isAffected))
+        {
+            await client.DeleteAsync(token);
+        }
+    });
+
+    private async Task<RotationPlan?> StepSecretsAsync(RotationPlan plan)
+    {
+        switch (plan.Stage)
+        {
+            case RotationStage.Begun:
+                return await DistributeAsync(plan);
+            case RotationStage.Accepting:
+                return plan with { Stage = RotationStage.Signing };
+            case RotationStage.Signing:
+                await Context.Output.WriteLineAsync("encrypting all Secrets with the new key");
+                await new SecretRewrite(Connect(), wait).RunAsync("", static _ => true);
+                return plan with { Stage = RotationStage.Retired };
+            default:
+                return null;
+        }
+    }
+
+    private async Task<RotationPlan?> StepCAsAsync(RotationPlan plan, IReadOnlyList<string> masters)
+    {
+        var clients = new ClientRenewal(Connect(), directory, masters, wait) { Choices = Choices };
+        switch (plan)
+        {
+            case { Stage: RotationStage.Begun }:
+                return await DistributeAsync(plan);
+            case { Stage: RotationStage.Accepting }:
+                await Context.Output.WriteLineAsync("giving the new CAs to all nodes and namespaces");
+                await clients.UpdateNodesAsync(plan);
+                await clients.WaitForNamespacesAsync();
+                await Task.Delay(SettleTime, Context.Time, wait.Stop);
+                return plan with { Stage = RotationStage.Signing };
+            case { Stage: RotationStage.Signing, PodsAfter: null }:
+                await Context.Output.WriteLineAsync("renewing the certificates of nodes, and the tokens in Secrets");
+                await clients.UpdateNodesAsync(plan);
+                await clients.RenewTokenSecretsAsync();
+                return plan with { PodsAfter = await clients.WaitForNextSecondAsync() };
+            case { Stage: RotationStage.Signing, PodsAfter: { } time }:
+                await new PodRenewal(Connect(), time, wait).RunAsync(Choices);
+                await Context.Output.WriteLineAsync("serving with the new CA");
+                return plan with { Stage = RotationStage.Serving };
+            case { Stage: RotationStage.Serving }:
+                await Task.Delay(SettleTime, Context.Time, wait.Stop);
+                await Context.Output.WriteLineAsync("removing the old CAs and the old key");
+                return plan with { Stage = RotationStage.Retired };
+            default:
+                await clients.UpdateNodesAsync(plan);
+                await clients.RetireAsync();
+                await DeleteTokensAsync(_ => true);
+                return null;
+        }
+    }
+}
+
+/// <summary>What a rotation of the CAs does about clients that cannot follow by themselves.</summary>
+[Flags]
+internal enum RotationChoices
+{
+    None = 0,
+
+    /// <summary>Workloads get a rolling restart.</summary>
+    RestartPods = 1,
+
+    /// <summary>Nodes that are not ready, kubelets and old pods are left behind.</summary>
+    Force = 2,
+}

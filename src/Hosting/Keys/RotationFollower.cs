@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using Keelson.Base;
+using Keelson.Hosting.Machines;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Hosting.Keys;
+
+/// <summary>A master's part in a rotation: it brings its files to each stage, uses them, and reports that.</summary>
+/// <param name="reload">Makes the running master use the files.</param>
+internal sealed class RotationFollower(
+    RotationStore store, string directory, string name, Func<Task> reload, TimeProvider time)
+{
+    private string KeyPath => HintFile.RotationKey.PathIn(directory);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // The master's start does not wait for this.
+        await Task.Yield();
+        while (true)
+        {
+            try
+            {
+                RotationState state = await store.ReadAsync(stop);
+                await (await FollowAsync(state, stop)
+                    ? store.WaitForChangeAsync(state, stop)
+                    : Task.Delay(RetryDelays.AfterFailure, time, stop));
+                await Task.Delay(RetryDelays.UntilReady, time, stop);
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                // A store that fails is reported elsewhere, and the command says which master it waits for.
+                await Task.Delay(RetryDelays.AfterFailure, time, stop);
+            }
+        }
+    }
+
+    /// <returns>False if it has to be tried again.</returns>
+    private async Task<bool> FollowAsync(RotationState state, CancellationToken stop)
+    {
+        if (state.Plan is not { } plan)
+        {
+            File.Delete(KeyPath);
+            return true;
+        }
+
+        RotationReport report = await ApplyAsync(plan);
+        RotationReport? known = state.Reports.GetValueOrDefault(name);
+        if (known is null || known with { PublicKey = report.PublicKey } != report)
+        {
+            await store.ReportAsync(state, name, report, stop);
+        }
+
+        return report.Error.Length == 0;
+    }
+
+    private async Task<RotationReport> ApplyAsync(RotationPlan plan)
+    {
+        try
+        {
+            using ECDiffieHellman key = LoadKey();
+            if (plan.Stage > RotationStage.Begun)
+            {
+                byte[] envelope = plan.Envelopes?.GetValueOrDefault(name)
+                    ?? throw new IOException($"it joined after the rotation began: run `keelson leave {name}`");
+                RotatedFiles.Apply(directory, KeyEnvelope.Open(envelope, key), plan.Stage);
+                await reload();
+            }
+
+            return new RotationReport(plan.Id, plan.Stage, key.ExportSubjectPublicKeyInfo(), "");
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
+            or CryptographicException or FormatException or ArgumentException)
+        {
+            return new RotationReport(plan.Id, plan.Stage, [], exception.Message);
+        }
+    }
+
+    /// <summary>It is in a file, so that a master can go on after a restart.</summary>
+    private ECDiffieHellman LoadKey()
+    {
+        ECDiffieHellman key = KeyEnvelope.CreateKey();
+        if (File.Exists(KeyPath))
+        {
+            key.ImportFromPem(File.ReadAllText(KeyPath));
+        }
+        else
+        {
+            PrivateFiles.Write(KeyPath, key.ExportPkcs8PrivateKeyPem());
+        }
+
+        return key;
+    }
+}

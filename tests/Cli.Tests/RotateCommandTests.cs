@@ -1,0 +1,119 @@
+using System.Text;
+using Keelson.Client;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Cli.Tests;
+
+/// <summary>Goal: a single machine rotates its keys too, and brings its workloads and stored tokens along.</summary>
+[Category("Long")]
+internal sealed class RotateCommandTests
+{
+    private string _directory = null!;
+
+    private ApiClient Admin => ApiClient.FromKubeconfig($"{_directory}/admin.kubeconfig");
+
+    [SetUp]
+    public void SetUp() => _directory = Directory.CreateTempSubdirectory("keelson-rotate-").FullName;
+
+    [TearDown]
+    public void TearDown() => Directory.Delete(_directory, recursive: true);
+
+    [Test]
+    public async Task CAs_AreReplaced_WithPodsAndTokenSecrets()
+    {
+        using KeelsonProcess up = await StartAsync();
+        await Admin.CreateAsync(new Deployment
+        {
+            Metadata = { Namespace = "default", Name = "web" },
+            Spec =
+            {
+                Selector = new() { MatchLabels = new() { ["app"] = "web" } },
+                Template =
+                {
+                    Metadata = { Labels = new() { ["app"] = "web" } },
+                    Spec = { Containers = [new() { Name = "web", Image = "web" }] },
+                },
+            },
+        });
+        string[] before = await WaitForAsync(ReadPodsAsync, static pods => pods.Length == 1);
+        await Admin.CreateAsync(new Secret
+        {
+            Metadata =
+            {
+                Namespace = "default",
+                Name = "token",
+                Annotations = new() { ["kubernetes.io/service-account.name"] = "default" },
+            },
+            Type = "kubernetes.io/service-account-token",
+        });
+        string token = await WaitForAsync(ReadTokenAsync, static text => text.Length > 0);
+        ApiClient former = Admin;
+
+        using var rotate = KeelsonProcess.Start("rotate", "cas", "--restart-pods", "--data-dir", _directory);
+
+        Assert.That(await rotate.WaitForExitAsync(), Is.Zero, rotate.Text);
+        Assert.That(await ReadPodsAsync(), Has.Length.EqualTo(1).And.Not.EqualTo(before));
+        Assert.That(await ReadTokenAsync(), Is.Not.Empty.And.Not.EqualTo(token));
+        await Assert.ThrowsAsync<HttpRequestException>(() => former.ListAsync<Pod>("default"));
+    }
+
+    [Test]
+    public async Task Encryption_ThatIsTurnedOnLater_CoversExistingSecrets_AndOutlastsItsFlag()
+    {
+        var secret = new Secret { Metadata = { Namespace = "default", Name = "token" }, StringData = new() };
+        secret.StringData["token"] = "kept";
+        using (KeelsonProcess plain = await StartAsync())
+        {
+            secret = await Admin.CreateAsync(secret);
+        }
+
+        using (KeelsonProcess encrypting = await StartAsync("--secrets-encryption"))
+        {
+            await WaitForAsync(
+                () => Admin.GetAsync<Secret>("default", "token"),
+                now => now.Metadata.ResourceVersion != secret.Metadata.ResourceVersion);
+        }
+
+        using (KeelsonProcess withoutFlag = await StartAsync())
+        {
+            Assert.That(await ReadTokenAsync(), Is.EqualTo("kept"));
+        }
+
+        await File.WriteAllTextAsync($"{_directory}/other.yaml", """
+            {apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration,
+              resources: [{resources: [secrets], providers: [{identity: {}}]}]}
+            """);
+        using KeelsonProcess withoutKey = await StartAsync($"--encryption-provider-config={_directory}/other.yaml");
+        Assert.That(ReadTokenAsync, Throws.InstanceOf<ApiException>());
+    }
+
+    private static async Task<T> WaitForAsync<T>(Func<Task<T>> read, Predicate<T> isDone)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        for (; ; await Task.Delay(50, deadline.Token))
+        {
+            if (await read() is var value && isDone(value))
+            {
+                return value;
+            }
+        }
+    }
+
+    private async Task<KeelsonProcess> StartAsync(params string[] flags)
+    {
+        var up = KeelsonProcess.Start(["up", "--data-dir", _directory, "--api-port=0", .. flags]);
+        await up.WaitForLineAsync("Ctrl+C");
+        return up;
+    }
+
+    private async Task<string[]> ReadPodsAsync() =>
+    [
+        .. from pod in (await Admin.ListAsync<Pod>("default")).Items
+           where pod.Status.Phase == "Running"
+           select pod.Metadata.Name,
+    ];
+
+    private async Task<string> ReadTokenAsync() => Encoding.UTF8.GetString(
+        (await Admin.GetAsync<Secret>("default", "token")).Data?.GetValueOrDefault("token") ?? []);
+}
