@@ -61,7 +61,7 @@ internal sealed class WatchSource(
         }
 
         IsIdle = position is not null && _events.Count == 0;
-        return await DecryptEventsAsync() ?? (_ownReader is null ? null : await CopyEventsAsync());
+        return FindCompacted() ?? await DecryptEventsAsync() ?? (_ownReader is null ? null : await CopyEventsAsync());
     }
 
     /// <summary>Makes sure that an event has the attributes that the selectors need.</summary>
@@ -74,6 +74,24 @@ internal sealed class WatchSource(
         }
 
         storeEvent.ReadAttributes(kind, _ownReader);
+    }
+
+    /// <summary>
+    /// A deletion reports the object before it, and a selector needs that to tell whether the object came, stayed or
+    /// left. Without it the client has to list again.
+    /// </summary>
+    private StatusError? FindCompacted()
+    {
+        foreach (StoreEvent storeEvent in _events)
+        {
+            if (storeEvent.LacksPrevious && (storeEvent.IsDelete || !selection.IsEmpty)
+                && storeEvent.KeyText.StartsWith(Prefix, StringComparison.Ordinal))
+            {
+                return StatusErrors.Expired($"too old resource version: {storeEvent.Revision.Value}");
+            }
+        }
+
+        return null;
     }
 
     /// <summary>The watch cache never waits for a decryption key, so the watches that need one wait here.</summary>

@@ -27,10 +27,6 @@ internal sealed class CatchUpRequest(WatchScope scope, Revision after)
 
         Events.Add(storeEvent);
         _bytes += storeEvent.Bytes;
-        if (storeEvent.LacksPrevious)
-        {
-            Complete(StatusErrors.Expired($"too old resource version: {storeEvent.Revision.Value}"));
-        }
     }
 
     /// <summary>Every event up to this revision was added. Ends the request once it has enough to send.</summary>

@@ -54,12 +54,13 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
         var earlier = new EventLog(index, after);
         await foreach (var (batch, reached) in HistoryPass.ReadAsync(storage, index.Prefix, after, stopping))
         {
-            if (batch.End is not null || !TryAdd(earlier, batch, end))
+            if (batch.End is not null)
             {
                 // The events of the compacted revision itself are still there.
                 return Math.Max(0, batch.CompactRevision.Value - 2);
             }
 
+            Add(earlier, batch, end);
             if (reached >= end)
             {
                 log.Prepend(earlier, end);
@@ -71,20 +72,13 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
         return 0;
     }
 
-    private bool TryAdd(EventLog earlier, WatchReply batch, Revision end)
+    private void Add(EventLog earlier, WatchReply batch, Revision end)
     {
         foreach (WatchEvent change in batch.Events.TakeWhile(change => change.Current.ModRevision <= end))
         {
-            StoreEvent storeEvent = StoreEvent.CopyOf(change).DecryptNow(storage.Transformer);
-            if (storeEvent.LacksPrevious)
-            {
-                return false;
-            }
-
-            earlier.Add(storeEvent);
+            earlier.Add(StoreEvent.CopyOf(change).DecryptNow(storage.Transformer));
         }
 
         earlier.Drop(earlier.Bytes - (window.BytesMax / 2));
-        return true;
     }
 }

@@ -41,7 +41,8 @@ internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
     /// <summary>The node of an event's object before and after it; null if that cannot be told.</summary>
     public Tuple<string, string>? NodesOf(StoreEvent storeEvent)
     {
-        if (storeEvent.Nodes is not null || storeEvent.IsEncrypted || storeEvent.WasEncrypted)
+        if (storeEvent.Nodes is not null || storeEvent.IsEncrypted || storeEvent.WasEncrypted
+            || storeEvent.LacksPrevious)
         {
             return storeEvent.Nodes;
         }

@@ -38,9 +38,10 @@ internal sealed class StoreEvent
     public bool HadObject => IsDelete || _change.Current.Version > 1;
 
     /// <summary>
-    /// The deleted object is unknown because the store had compacted it; watches cannot report the deletion.
+    /// The object before the change is unknown, because the store was compacted at this very revision before the event
+    /// was read.
     /// </summary>
-    public bool LacksPrevious => IsDelete && _change.Previous is null;
+    public bool LacksPrevious => HadObject && _change.Previous is null;
 
     /// <summary>Of the object after the change. Null until a selector needed it, and for a deletion.</summary>
     public SelectorAttributes? Attributes { get; private set; }

@@ -64,6 +64,43 @@ public sealed class ScopedWatchTests
         }
     }
 
+    // The event of the compacted revision is still there, but not the object that it replaced.
+    [Test]
+    public async Task Watches_OfTheCompactedRevision_GetTheRightEvent_OrExpire()
+    {
+        await using TestApiServer server = await TestApiServer.StartAsync(options => options with
+        {
+            EventWindowBytes = 0,
+        });
+        var pods = new RandomPods(server.Store, seed: 1);
+        await pods.ChangeAsync(120);
+        int expired = 0;
+        foreach (long revision in pods.Changes.Select(static change => change.Revision).Take(40..70))
+        {
+            await server.Store.CompactAsync(new Revision(revision), default);
+            foreach (Query query in Queries.Where(query => pods.EventsOf(query, revision - 1).Any()))
+            {
+                using var lines = new StreamReader(await WatchAsync(server, query, revision - 1, isProtobuf: false));
+                JsonNode found = JsonNode.Parse((await lines.ReadLineAsync().WaitAsync(TestTimeout))!)!;
+                (string type, long next) = pods.EventsOf(query, revision - 1).First();
+                bool mayExpire = (type, next) == ("DELETED", revision)
+                    || query.Path.Contains("Selector", StringComparison.Ordinal);
+                if (mayExpire && $"{found["object"]!["reason"]}" == "Expired")
+                {
+                    expired++;
+                    continue;
+                }
+
+                Assert.That(
+                    ($"{found["type"]}", $"{found["object"]!["metadata"]!["resourceVersion"]}"),
+                    Is.EqualTo((type, $"{next}")),
+                    query.Path);
+            }
+        }
+
+        Assert.That(expired, Is.Positive);
+    }
+
     [Test]
     public async Task Nodes_ThatCatchUpTogether_ShareOnePass([Values(20, 200)] int nodes)
     {
