@@ -17,6 +17,7 @@ internal static class WellKnown
 
     public const string MirrorAnnotation = "kubernetes.io/config.mirror";
     public const string LastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
+    public const string TriggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";
     public const string BetaClassAnnotation = "volume.beta.kubernetes.io/storage-class";
     public const string TopologyHintsAnnotation = "service.kubernetes.io/topology-aware-hints";
     public const string TopologyModeAnnotation = "service.kubernetes.io/topology-mode";

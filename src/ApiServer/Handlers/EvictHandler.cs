@@ -37,14 +37,17 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
 
     private static StatusError? RefuseUnsafe(DeleteOptions options, string name)
     {
+        if (options.IgnoreStoreReadErrorWithClusterBreakingPotential != true)
+        {
+            return null;
+        }
+
         var cause = new StatusCause
         {
             Reason = "FieldValueInvalid",
             Message = "Invalid value: true: can not be set for pod eviction, try after removing the option",
             Field = "deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential",
         };
-        return options.IgnoreStoreReadErrorWithClusterBreakingPotential == true
-            ? StatusErrors.Invalid(Eviction.Definition, name, [cause])
-            : null;
+        return StatusErrors.Invalid(Eviction.Definition, name, [cause]);
     }
 }

@@ -26,7 +26,7 @@ internal static class MirroringPlan
     private const int AddressesMax = 1000;
 
     private static readonly string[] OwnAnnotations =
-        ["endpoints.kubernetes.io/last-change-trigger-time", WellKnown.LastAppliedAnnotation];
+        [WellKnown.TriggerTimeAnnotation, WellKnown.LastAppliedAnnotation];
 
     /// <summary>The Endpoints that a slice mirrors, if it does.</summary>
     public static IEnumerable<ObjectKey> OriginsOf(EndpointSlice slice) =>

@@ -10,8 +10,6 @@ namespace Keelson.Controllers.Services;
 /// </summary>
 internal sealed class TriggerTimes
 {
-    private const string Annotation = "endpoints.kubernetes.io/last-change-trigger-time";
-
     private readonly ConcurrentDictionary<ObjectKey, Dictionary<string, DateTimeOffset>> _known = new();
 
     /// <summary>The earliest change since the last call; null if there is none.</summary>
@@ -39,12 +37,12 @@ internal sealed class TriggerTimes
     {
         if (trigger is { } time)
         {
-            (endpoints.Annotations ??= [])[Annotation] =
+            (endpoints.Annotations ??= [])[WellKnown.TriggerTimeAnnotation] =
                 time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
         }
         else
         {
-            endpoints.Annotations?.Remove(Annotation);
+            endpoints.Annotations?.Remove(WellKnown.TriggerTimeAnnotation);
         }
     }
 

@@ -69,7 +69,7 @@ internal sealed class MachineNode : IAsyncDisposable
             var agent = new NodeAgentOptions
             {
                 NodeName = options.Name,
-                Client = new RequestMetrics(node.Meter, ClusterInfo.ServerName, context.Time).Measure(clients.Client),
+                Client = node.Measure(node._network?.Meter, node.Measure(node.Meter, clients.Client)),
                 Metrics = node._metrics,
                 Pods = new NodePods(clients.Pods),
                 Services = clients.Services.Lister,
@@ -166,6 +166,10 @@ internal sealed class MachineNode : IAsyncDisposable
             ImageLowPercent = Math.Min(options.Settings.ImageHighPercent, ImageLowPercent),
         };
     }
+
+    /// <summary>The dashboards of the kubelet and of kube-proxy both show requests, and a node is both.</summary>
+    private ApiClient Measure(Meter? meter, ApiClient client) =>
+        meter is null ? client : new RequestMetrics(meter, ClusterInfo.ServerName, _context.Time).Measure(client);
 
     private async Task<NodeNetwork> StartNetworkAsync(MachineNodeOptions options, NodeClients clients) =>
         await MachineNetwork.StartAsync(

@@ -64,6 +64,9 @@ public sealed class NodeNetwork : IAsyncDisposable
     /// <summary>Where it serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
 
+    /// <summary>Of its page /metrics.</summary>
+    public System.Diagnostics.Metrics.Meter Meter => _metrics.Meter;
+
     /// <summary>Returns at once; the work begins when the caller starts the informers.</summary>
     public static async Task<NodeNetwork> StartAsync(NodeNetworkOptions options)
     {

@@ -195,11 +195,13 @@ public sealed class DefinitionTests
     {
         TimeProvider time = TimeProvider.System;
         var kinds = new KindCatalog(KindTable.Create(time));
+        using var meter = new System.Diagnostics.Metrics.Meter("test");
         var services = new DefinitionServices(
             new ObjectStorage(_server.Store, time), kinds, time, NullLogger.Instance)
         {
             Webhooks = null!,
             Random = new RandomNames(null),
+            Meter = meter,
         };
         var catalog = new DefinitionCatalog(services);
         using var stop = new CancellationTokenSource();

@@ -58,6 +58,7 @@ internal sealed class KubernetesMetricsTests : PageFixture
         "scheduler_pod_scheduling_sli_duration_seconds_count{job=\"kube-scheduler\"} == 1",
         "rest_client_requests_total{job=\"kube-scheduler\",method=\"POST\",code=\"201\"} > 0",
         "workqueue_adds_total{job=\"kube-controller-manager\",name=\"persistent-volume-binder\"} > 0",
+        "workqueue_queue_duration_seconds_count{job=\"apiserver\",name=\"crd_finalizer\"} > 0",
         "sum(workqueue_depth) == 0",
         "apiserver_request_sli_duration_seconds_bucket{resource=\"pods\",verb=\"POST\",le=\"60\"} > 0",
         "apiserver_client_certificate_expiration_seconds_count > 0",
@@ -81,7 +82,7 @@ internal sealed class KubernetesMetricsTests : PageFixture
         machine.Write("prometheus.yml", Configure());
         machine.Run(
             "mkdir images /var/small && mv *.tar images && mount -t tmpfs -o size=10m none /var/small",
-            "keelson setup --component-metrics --images-dir images",
+            "keelson setup --component-metrics --images-dir images --metrics-bind-address 127.0.0.1:10249",
             "kubectl create serviceaccount prometheus && kubectl create token prometheus >token",
             "kubectl create clusterrolebinding prometheus --clusterrole system:monitoring"
                 + " --serviceaccount default:prometheus",
@@ -94,6 +95,10 @@ internal sealed class KubernetesMetricsTests : PageFixture
                 $"until promtool query instant http://localhost:9090 '{query}' | grep '=>'; do sleep 0.5; done");
             Assert.That(result.ExitCode, Is.Zero, query);
         }
+
+        machine.Run("kubectl label pod busy app=busy", "kubectl expose pod busy --port 80");
+        machine.Await("curl -s localhost:10249/metrics | grep 'network_programming_duration_seconds_count [1-9]'");
+        machine.Run("curl -s localhost:10249/metrics | grep '^rest_client_requests_total'");
 
         const string Status = "curl -ks -o /dev/null -w '%{http_code} ' https://10.0.0.1:10259";
         Assert.That(

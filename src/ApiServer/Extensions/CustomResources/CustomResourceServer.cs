@@ -24,9 +24,9 @@ internal sealed class CustomResourceServer
     /// <summary>Each kind of work has a loop of its own, so that a long cleanup delays no new definition.</summary>
     public Task RunAsync(ObjectWriter writer, ObjectCache<APIService> apiServices, CancellationToken stop)
     {
-        Task RunOneAsync(Func<CancellationToken, Task<bool>> work, bool followsServices = false)
+        Task RunOneAsync(string name, Func<CancellationToken, Task<bool>> work, bool followsServices = false)
         {
-            var loop = new WakeLoop(_services.Time, _services.Logger);
+            WakeLoop loop = _services.CreateLoop(name);
             _catalog.Changed += loop.Wake;
             if (followsServices)
             {
@@ -37,9 +37,12 @@ internal sealed class CustomResourceServer
         }
 
         return Task.WhenAll(
-            RunOneAsync(new DefinitionStatusWriter(_catalog, _services, writer).WriteAllAsync),
-            RunOneAsync(new DefinitionCleaner(_catalog, _services).CleanAllAsync),
             RunOneAsync(
+                "crd_naming_condition_controller",
+                new DefinitionStatusWriter(_catalog, _services, writer).WriteAllAsync),
+            RunOneAsync("crd_finalizer", new DefinitionCleaner(_catalog, _services).CleanAllAsync),
+            RunOneAsync(
+                "crd_autoregistration_controller",
                 new DefinitionApiServices(_catalog, apiServices, _services, writer).WriteAllAsync,
                 followsServices: true),
             _catalog.RunAsync(stop));

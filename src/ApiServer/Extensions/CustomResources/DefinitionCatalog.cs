@@ -24,7 +24,7 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheLis
     private readonly Lock _lock = new();
     private readonly SchemaCompiler _compiler = new();
     private readonly RevisionWaiters _waiters = new(services.Time);
-    private readonly WakeLoop _loop = new(services.Time, services.Logger);
+    private readonly WakeLoop _loop = services.CreateLoop("DiscoveryController");
     private volatile ImmutableSortedDictionary<string, ServedDefinition> _all =
         ImmutableSortedDictionary.Create<string, ServedDefinition>(StringComparer.Ordinal);
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -13,6 +14,11 @@ internal sealed record DefinitionServices(ObjectStorage Storage, KindCatalog Kin
     public required WebhookCaller Webhooks { get; init; }
 
     public required RandomNames Random { get; init; }
+
+    public required Meter Meter { get; init; }
+
+    /// <inheritdoc cref="LoopMetrics"/>
+    public WakeLoop CreateLoop(string name) => new(Time, Logger, new LoopMetrics(Meter, name));
 
     /// <summary>A write that the server makes on its own behalf.</summary>
     public WriteRequest Write(KindDescription kind, string name, CancellationToken cancellation) =>

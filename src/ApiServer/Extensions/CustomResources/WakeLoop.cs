@@ -5,12 +5,19 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Extensions.CustomResources;
 
 /// <summary>Does a piece of work whenever it is woken, and retries with backoff until it is done.</summary>
-internal sealed class WakeLoop(TimeProvider time, ILogger logger)
+internal sealed class WakeLoop(TimeProvider time, ILogger logger, LoopMetrics metrics)
 {
-    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
+    /// <summary>Has the timestamp of the first call that the work has not yet followed.</summary>
+    private readonly Channel<long> _wake = Channel.CreateBounded<long>(1);
 
     /// <summary>Returns at once. Several calls during the work repeat it once.</summary>
-    public void Wake() => _wake.Writer.TryWrite(true);
+    public void Wake()
+    {
+        if (_wake.Writer.TryWrite(time.GetTimestamp()))
+        {
+            metrics.Added();
+        }
+    }
 
     /// <param name="work">False if something is left to do.</param>
     public async Task RunAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
@@ -21,9 +28,12 @@ internal sealed class WakeLoop(TimeProvider time, ILogger logger)
         try
         {
             // ReadAllAsync would continue on the thread pool, outside the control of a simulation.
-            while (await _wake.Reader.ReadAsync(stop))
+            while (true)
             {
+                metrics.Taken(time.GetElapsedTime(await _wake.Reader.ReadAsync(stop)));
+                long began = time.GetTimestamp();
                 bool isDone = await TryAsync(work, stop);
+                metrics.Done(time.GetElapsedTime(began));
                 timer.Change(isDone ? Timeout.InfiniteTimeSpan : delay, Timeout.InfiniteTimeSpan);
                 delay = isDone ? RetryDelays.Growing.First : RetryDelays.Growing.After(delay);
             }

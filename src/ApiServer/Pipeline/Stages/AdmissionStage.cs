@@ -39,8 +39,12 @@ internal sealed class AdmissionStage : IDisposable
             Series = new AdmissionSeries(context.Meter),
         };
         Dynamic = new DynamicAdmission(matching, _caller, names, _file) { ChecksTypes = options.ChecksPolicyTypes };
-        Definitions = new CustomResourceServer(
-            new DefinitionServices(objects, storage.Kinds, time, logger) { Webhooks = _caller, Random = names });
+        Definitions = new CustomResourceServer(new DefinitionServices(objects, storage.Kinds, time, logger)
+        {
+            Webhooks = _caller,
+            Random = names,
+            Meter = context.Meter,
+        });
         Quotas = new NamespaceLimits(objects, time, logger);
         var chain = new AdmissionChain(
         [

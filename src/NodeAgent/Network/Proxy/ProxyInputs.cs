@@ -32,6 +32,7 @@ internal sealed class ProxyInputs
     {
         _options = options;
         _nodes = nodes;
+        Triggers = new PendingTriggers(options.Time.GetUtcNow());
         nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Wake()));
         options.OwnPods?.AddHandler(new ChangeHandler<Pod>(MarkHostPorts));
         if (options.HasServices)
@@ -40,6 +41,7 @@ internal sealed class ProxyInputs
             _byService = new ServiceSlices(_slices);
             _slices.AddHandler(
                 new ChangeHandler<EndpointSlice>(slice => Mark(all => all.Services.Add(ServiceSlices.KeyOf(slice)))));
+            _slices.AddHandler(Triggers);
             options.Services.AddHandler(
                 new ChangeHandler<Service>(service => Mark(all => all.Services.Add(ObjectKey.Of(service)))));
             _serviceRanges = options.Informers.For<ServiceCIDR>();
@@ -56,6 +58,8 @@ internal sealed class ProxyInputs
 
     /// <summary>The kernel takes the rules of <see cref="DnsFailover"/>. Set before the first plan.</summary>
     public bool HasDnsFailover { get; set; }
+
+    public PendingTriggers Triggers { get; }
 
     /// <summary>Null if the API server does not have it.</summary>
     public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);

@@ -13,6 +13,7 @@ internal sealed class ProxyMetrics : IDisposable
     private readonly Meter _meter = new("Keelson.Network");
     private readonly PrometheusExporter _exporter;
     private readonly Histogram<double> _durations;
+    private readonly Histogram<double> _delays;
     private readonly Counter<long> _failures;
     private long _lastSeconds;
 
@@ -24,6 +25,13 @@ internal sealed class ProxyMetrics : IDisposable
             "kubeproxy_sync_proxy_rules_duration_seconds",
             "Latency of rule syncs in seconds.",
             [.. Enumerable.Range(0, 15).Select(static step => 0.001 * (1 << step))]);
+        _delays = _meter.CreateBucketed(
+            "kubeproxy_network_programming_duration_seconds",
+            "Time from the change of a pod or service until the kernel has its rules.",
+            [
+                0.25, 0.5, .. Enumerable.Range(1, 59), .. Enumerable.Range(12, 12).Select(static step => 5 * step),
+                .. Enumerable.Range(4, 7).Select(static step => 30 * step),
+            ]);
         _failures = _meter.CreateCounter<long>(
             "kubeproxy_sync_proxy_rules_nftables_sync_failures_total", null, "Number of failed rule syncs.");
         _meter.CreateObservableGauge(
@@ -33,8 +41,17 @@ internal sealed class ProxyMetrics : IDisposable
             "Unix time of the last successful rule sync.");
     }
 
-    public void CountSync(TimeSpan took, DateTimeOffset now)
+    public Meter Meter => _meter;
+
+    /// <param name="triggers">Of the changes that were written.</param>
+    public void CountSync(TimeSpan took, DateTimeOffset now, IEnumerable<DateTimeOffset> triggers)
     {
+        foreach (DateTimeOffset trigger in triggers)
+        {
+            // Another machine's clock may be ahead.
+            _delays.Record(Math.Max(0, (now - trigger).TotalSeconds));
+        }
+
         _durations.Record(took.TotalSeconds);
         Volatile.Write(ref _lastSeconds, now.ToUnixTimeSeconds());
     }

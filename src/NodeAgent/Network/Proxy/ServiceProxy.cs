@@ -170,6 +170,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     {
         long start = Time.GetTimestamp();
         Health.BeginWriting();
+        IEnumerable<DateTimeOffset> triggers = _inputs.Triggers.Take();
         Plan();
         if (_lock.IsHeld || _tables.Any(static table => table.Rules.IsNeeded))
         {
@@ -180,7 +181,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         _inputs.MarkWritten();
         _written.TrySetResult();
         Health.EndWriting(_tables.SelectMany(static table => table.Rules.Services.HealthChecks));
-        _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten);
+        _metrics.CountSync(Time.GetElapsedTime(start), Health.LastWritten, triggers);
         await _relays.SetAsync(_tables.SelectMany(static table => table.Rules.Services.Relays).ToHashSet());
         await _healthChecks.SetAsync(Health.Ports);
         if (_lock.IsHeld && IsDue(_firewallCheckedAt, FirewallPeriod))
