@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 
@@ -20,7 +19,7 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
     /// <summary>The default of D-Bus libraries. systemd does not respond while it reloads.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(25);
 
-    private readonly ConcurrentDictionary<string, bool> _parents = new(StringComparer.Ordinal);
+    private readonly SliceDropIns _dropIns = new(Path.Combine(Path.GetDirectoryName(socket)!, "system"));
 
     /// <summary>Starts the slice if it is new. The properties last until it stops.</summary>
     /// <exception cref="IOException">systemd refuses, or does not respond.</exception>
@@ -31,8 +30,9 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
             .. properties.Select(static pair =>
                 (Action<DBusWriter>)(writer => writer.String(pair.Key).Signature("t").UInt64(pair.Value))),
         ];
-        await StartParentsAsync(slice, cancellation);
-        if (!await TryStartAsync(slice, values, cancellation))
+        _dropIns.WriteFor(slice);
+        DBusWriter start = new DBusWriter().String(slice).String("replace").Structs(values).Structs();
+        if (!await CallAsync("StartTransientUnit", "ssa(sv)a(sa(sv))", start, "UnitExists", cancellation))
         {
             const uint untilReboot = 1;
             DBusWriter change = new DBusWriter().String(slice).UInt32(untilReboot).Structs(values);
@@ -41,8 +41,11 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
     }
 
     /// <exception cref="IOException">systemd refuses, or does not respond.</exception>
-    public Task StopAsync(string slice, CancellationToken cancellation) =>
-        CallAsync("StopUnit", "ss", new DBusWriter().String(slice).String("replace"), "NoSuchUnit", cancellation);
+    public async Task StopAsync(string slice, CancellationToken cancellation)
+    {
+        await CallAsync("StopUnit", "ss", new DBusWriter().String(slice).String("replace"), "NoSuchUnit", cancellation);
+        _dropIns.RemoveIfRoot(slice);
+    }
 
     /// <summary>The header's fields are path, interface, member, destination and signature.</summary>
     private static byte[] RequestOf(string method, string types, byte[] body) => new DBusWriter()
@@ -95,30 +98,6 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
                     : throw new IOException(Encoding.UTF8.GetString([.. rest.Skip((int)fields + 4).SkipLast(1)]));
             }
         }
-    }
-
-    /// <summary>systemd would create them by itself, with the default dependencies.</summary>
-    private async Task StartParentsAsync(string slice, CancellationToken cancellation)
-    {
-        string[] names = Path.GetFileNameWithoutExtension(slice).Split('-');
-        foreach (string parent in Enumerable.Range(1, names.Length - 1)
-            .Select(depth => $"{string.Join('-', names[..depth])}.slice").Where(name => !_parents.ContainsKey(name)))
-        {
-            await TryStartAsync(parent, [], cancellation);
-            _parents[parent] = true;
-        }
-    }
-
-    /// <summary>
-    /// False if it exists. With default dependencies, a shutdown would stop it and all its containers at once, while
-    /// the agent is still ending them in order (systemd.slice(5)).
-    /// </summary>
-    private Task<bool> TryStartAsync(string slice, Action<DBusWriter>[] values, CancellationToken cancellation)
-    {
-        DBusWriter start = new DBusWriter().String(slice).String("replace")
-            .Structs([.. values, static writer => writer.String("DefaultDependencies").Signature("b").UInt32(0)])
-            .Structs();
-        return CallAsync("StartTransientUnit", "ssa(sv)a(sa(sv))", start, "UnitExists", cancellation);
     }
 
     /// <summary>False for the tolerated error. A connection per call outlives no restart of systemd.</summary>

@@ -62,10 +62,8 @@ public sealed class PodIsolationTests
         Assert.That(groups.NameOf(pod), Is.EqualTo($"/kubepods.slice/kubepods-burstable.slice/{Slice}"));
         Assert.That(systemd.Calls, Is.EqualTo(new[]
         {
-            "StartTransientUnit kubepods.slice",
-            "StartTransientUnit kubepods-burstable.slice",
             $"StartTransientUnit {Slice} CPUWeight=59 CPUQuotaPerSecUSec=1500000 MemoryMax=-1",
-            "SetUnitProperties kubepods-burstable.slice CPUWeight=59",
+            "StartTransientUnit kubepods-burstable.slice CPUWeight=59",
             $"SetUnitProperties {Slice} CPUWeight=59 CPUQuotaPerSecUSec=20000 MemoryMax=9",
             "SetUnitProperties kubepods-burstable.slice CPUWeight=59",
         }));
@@ -86,8 +84,24 @@ public sealed class PodIsolationTests
             systemd.Calls.First(),
             Is.EqualTo(
                 "StartTransientUnit kubepods.slice CPUWeight=157 CPUQuotaPerSecUSec=-1 MemoryMax=1000 TasksMax=9000"));
-        Assert.That(systemd.Calls.ElementAt(2), Does.Contain("poduid_sloop").And.EndWith(" TasksMax=50"));
+        Assert.That(systemd.Calls.ElementAt(1), Does.Contain("poduid_sloop").And.EndWith(" TasksMax=50"));
         Assert.That(await File.ReadAllTextAsync($"{_folder}{groups.NameOf(Burstable())}/pids.max"), Is.EqualTo("50"));
+    }
+
+    [Test]
+    public async Task Slices_AreSparedByAShutdown_UntilTheirRootIsRemoved()
+    {
+        await using var systemd = new TestSystemd(_folder);
+        PodCgroups groups = GroupsOf(systemd);
+        await groups.LimitAsync(Burstable(), ResourceLimits.OfPod(Burstable().Spec), default);
+        var slices = new SystemdSlices(TimeProvider.System, systemd.Path);
+        await slices.StopAsync("kubepods-burstable.slice", default);
+        string[] files =
+            [$"{_folder}/system/kubepods.slice.d/keelson.conf", $"{_folder}/system/kubepods-.slice.d/keelson.conf"];
+        Assert.That(files.Select(File.ReadAllText), Is.All.EqualTo("[Unit]\nDefaultDependencies=no\n"));
+
+        await slices.StopAsync("kubepods.slice", default);
+        Assert.That(files.Where(File.Exists), Is.Empty);
     }
 
     [Test]
