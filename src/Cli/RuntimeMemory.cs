@@ -1,8 +1,8 @@
 namespace Keelson.Cli;
 
 /// <summary>
-/// Limits the runtime's share of a container's memory. By default it takes three quarters for its heap, which in a
-/// small container leaves too little for the store's own memory.
+/// Limits the heaps in a small container. By default the runtime takes three quarters of the memory and the C library
+/// keeps free memory for each thread, which leaves too little for the store.
 /// </summary>
 internal static class RuntimeMemory
 {
@@ -17,6 +17,7 @@ internal static class RuntimeMemory
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)(heap / 3 * 2));
             GC.RefreshMemoryLimit();
+            CAllocator.ShareArenas();
         }
     }
 }
