@@ -30,14 +30,9 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
         CheckWhole(value, errors);
     }
 
-    /// <summary>These rules are newer than many existing sets, so updates are not checked for them.</summary>
+    /// <summary>The service's name cannot change, and its rule is newer than many existing sets.</summary>
     protected override void CheckChange(StatefulSet value, StatefulSet before, FieldFaults errors)
     {
-        if (value.Spec.ServiceName != before.Spec.ServiceName)
-        {
-            CheckService(value.Spec.ServiceName, errors);
-        }
-
         int start = errors.Count;
         CheckSpec(value.Spec, errors);
         CheckRest(value, start, errors);

@@ -152,7 +152,7 @@ internal static class ServiceAddressRules
     {
         for (int index = 0; index < Math.Min(addresses.Count, families.Count); index++)
         {
-            if (families[index] == "IPv6" != NetworkRules.IsVersion6(addresses[index]))
+            if (families[index] == (NetworkRules.IsVersion6(addresses[index]) ? "IPv4" : "IPv6"))
             {
                 errors.Invalid(
                     Addresses.At(index),

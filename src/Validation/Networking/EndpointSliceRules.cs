@@ -122,7 +122,8 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
             field.Child("hints").Child("forZones"),
             errors);
         CheckHints(
-            endpoint.Hints?.ForNodes?.ConvertAll(zone => zone.Name) ?? [],
+            endpoint.Hints is { ForZones.Count: > HintsMax } ? []
+                : endpoint.Hints?.ForNodes?.ConvertAll(node => node.Name) ?? [],
             Names.FaultsOfSubdomain,
             field.Child("hints").Child("forNodes"),
             errors);
