@@ -73,8 +73,11 @@ internal sealed class ServiceStart(string directory, HostContext context)
             NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
             return ready is { Status: "True" } ? null : ready?.Message ?? "it is not registered yet";
         }
-        catch (Exception exception) when (ApiException.IsFailedRequest(exception)
-            || exception is OperationCanceledException)
+        catch (OperationCanceledException)
+        {
+            return "the API server does not respond yet";
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
             return exception.Message;
         }

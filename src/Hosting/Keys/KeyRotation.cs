@@ -73,7 +73,7 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
                     let report = now.Reports.GetValueOrDefault(master)
                     where report?.Id != plan.Id || report.Stage < plan.Stage || report.Error.Length > 0
                     select $"the master {master}" + (report is { Error: [_, ..] error } ? $": {error}"
-                        : ", which must run this version, or leave the cluster")).FirstOrDefault();
+                        : " (if it is down or older: start it, upgrade it, or remove it)")).FirstOrDefault();
         });
         return masters;
     }
