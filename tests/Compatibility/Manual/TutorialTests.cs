@@ -182,8 +182,9 @@ internal sealed partial class TutorialTests : PageFixture
     /// </summary>
     private void UsePackage(PageMachine[] machines, string command)
     {
+        string script = $"{PeerPrograms.Root}/eng/archives.sh";
         bool isNative = PeerPrograms.Keelson() is [var program]
-            && RunningCommand.Run($"{PeerPrograms.Root}/eng/archives.sh", [program, "0.0.0", _files])
+            && RunningCommand.Run(script, [program, "0.0.0", _files], deadline: TimeSpan.FromMinutes(5))
                 .RequireSuccess() is not null;
         foreach (PageMachine machine in machines)
         {
