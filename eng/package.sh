@@ -12,9 +12,12 @@ series=$(sed -n 's|.*<Version>\(.*\)\.[0-9]*</Version>.*|\1|p' Directory.Build.p
 version=$series.$((($(date +%s) - $(date -d 2026-01-01 +%s)) / 60))
 say "packing NuGet packages $version"
 # Paths of this machine are left out of them, which tests need in their own builds.
-dotnet_with_progress pack eng/package/packages.slnf -c "$configuration" --artifacts-path out/artifacts/packages \
-    -p:PackageVersion="$version" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false \
-    -p:KeelsonReadyFolder="$PWD/out/ready" -o out/package
+packages=(eng/package/packages.slnf -c "$configuration" --artifacts-path out/artifacts/packages
+    -p:PackageVersion="$version" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false
+    -p:KeelsonReadyFolder="$PWD/out/ready")
+# One package includes projects that depend on it. Building them while it is packed is a cycle for MSBuild.
+dotnet_with_progress build "${packages[@]}"
+dotnet_with_progress pack "${packages[@]}" --no-build -o out/package
 eng/build.sh
 mkdir -p "out/package/$rid"
 if [ -e "$(program_folder)/keelson.dll" ]; then
