@@ -21,7 +21,10 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
 
     public ClientTrust Users => field ??= new ClientTrust(given.ClientCAs is { } file
         ? Follow([file], CertificatePem.ReadAuthorities)
-        : () => own is null ? [] : own.ClientCAs.Trusted) { Version = () => Version };
+        : () => own is null ? [] : own.ClientCAs.Trusted)
+    {
+        Version = () => Version,
+    };
 
     /// <inheritdoc cref="CertificateFiles.Version"/>
     public int Version => own?.Version ?? 0;
