@@ -29,6 +29,7 @@ internal sealed class PodWorker
     private PodWorkerState _state = PodWorkerState.Empty;
     private volatile bool _isAdmitted;
     private CancellationTokenSource? _acting;
+    private volatile PodStatus? _reporting;
 
     public PodWorker(AgentContext agent, IPodReporter reporter, PodAdmission admission, Pod pod, bool isDeleted)
     {
@@ -49,6 +50,10 @@ internal sealed class PodWorker
 
     /// <summary>The pod as it was last seen.</summary>
     public Pod Pod => Volatile.Read(ref _pod);
+
+    /// <summary>The same with a status whose write has not returned, and which a client may know already.</summary>
+    public Pod ReportedPod =>
+        _reporting is { } status ? new Pod { Metadata = Pod.Metadata, Spec = Pod.Spec, Status = status } : Pod;
 
     /// <summary>The same with the resources that the node has granted it.</summary>
     public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _state));
@@ -353,6 +358,7 @@ internal sealed class PodWorker
     /// <summary>False if the pod has changed meanwhile.</summary>
     private async Task<bool> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
+        _reporting = status;
         Pod? reported = await _reporter.ReportAsync(pod, status, cancellation);
         if (reported is not null && (pod.Status.Phase, status.Phase) is (PodPhases.Pending, PodPhases.Running))
         {
@@ -363,6 +369,7 @@ internal sealed class PodWorker
         {
             // A static pod has no version.
             _pod = reported is not null && VersionOf(reported) >= VersionOf(_pod) ? reported : _pod;
+            _reporting = null;
         }
 
         return reported is not null;

@@ -96,7 +96,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     {
         lock (_gate)
         {
-            return _workers.Values.Select(static worker => worker.Worker.Pod)
+            return _workers.Values.Select(static worker => worker.Worker.ReportedPod)
                 .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == ns)
                 // One that was deleted may still be terminating.
                 .MaxBy(static pod => pod.Metadata.CreationTimestamp);
