@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Client.Events;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Eviction;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Images;
@@ -55,6 +56,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Client = options.Client,
             Node = new OwnNode(options.Client, options.NodeName),
             Watches = new ObjectWatches(options.Client, options.Time),
+            Devices = new NodeDevices(options.Client, options.Settings, options.Time, options.Logger),
             Runtime = options.Runtime,
             Prober = options.Prober,
             Time = options.Time,
@@ -114,6 +116,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await StopWorkersAsync();
         await _stopPlugins.CancelAsync();
         await _plugins;
+        await _agent.Devices.Plugins.DisposeAsync();
         await _agent.Drivers.Loops.StopAllAsync();
         await _agent.Drivers.Unstagings.StopAllAsync();
         await _agent.Watches.DisposeAsync();
@@ -171,7 +174,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
     }
 
-    /// <summary>CSI drivers stay registered, for the pods that end afterwards.</summary>
+    /// <summary>Plugins stay registered, for the pods that end afterwards.</summary>
     private async Task StopWorkersAsync()
     {
         if (_stop.IsCancellationRequested)
@@ -223,8 +226,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         await _workers.AdoptAsync(cancellation);
         _options.Pods.Connect(_options.NodeName, _workers);
         removals.Observe(_agent.Node.Latest);
-        _plugins = new ServerLoops(_agent.Time, _agent.Logger, _stopPlugins.Token)
-            .RunAsync(new PluginWatcher(_agent).RunAsync);
+        _plugins = _agent.Settings.KeepsFiles ? ServePluginsAsync() : Task.CompletedTask;
         var loops = new ServerLoops(_agent.Time, _agent.Logger, _stop.Token);
         _loops = Task.WhenAll(
             loops.RunAsync(images.RunAsync),
@@ -237,6 +239,18 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(stop => NodeReservations.EnforceAsync(description, _agent.Settings, _agent.Cgroups, stop)),
             loops.RunAsync(pods.RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
+    }
+
+    private Task ServePluginsAsync()
+    {
+        _agent.Devices.Plugins.Changed = _reports!.Hasten;
+        var loops = new ServerLoops(_agent.Time, _agent.Logger, _stopPlugins.Token);
+        var sockets = new DeviceSockets(_agent, _workers);
+        return Task.WhenAll(
+            loops.RunAsync(new PluginWatcher(_agent).RunAsync),
+            loops.RunAsync(sockets.ServeRegistrationAsync),
+            loops.RunAsync(sockets.ServePodResourcesAsync),
+            loops.RunAsync(stop => _agent.Devices.Drivers.WipeSlicesAsync(_agent.Client, _agent.NodeName, stop)));
     }
 
     private async Task RemoveLeakedSlicesAsync(CancellationToken cancellation)
@@ -257,6 +271,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         Directory.CreateDirectory(_options.Settings.DataDirectory);
         new KubeletPaths(_options.Settings.DataDirectory).Create();
         new CsiUnstaging(_agent).Resume();
+        _agent.Devices.Load();
         if (!Environment.IsPrivilegedProcess)
         {
             _agent.Logger.SecretsOnDisk(_options.Settings.DataDirectory);

@@ -27,8 +27,11 @@ public sealed record NodeSettings
     /// <summary>How old the contents of ConfigMaps, Secrets and others may get in volumes, and for restarts.</summary>
     public TimeSpan VolumeRefreshPeriod { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a call to a CSI driver, or the wait for an attachment, may take.</summary>
+    /// <summary>How long a call to a plugin, or the wait for an attachment, may take.</summary>
     public TimeSpan DriverTimeout { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long the ResourceSlices of a driver outlast it (kubelet: defaultWipingDelay).</summary>
+    internal TimeSpan DriverAbsenceMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Where logs of containers go, a folder for each pod; empty for no logs.</summary>
     public string LogDirectory { get; init; } = "";

@@ -215,6 +215,8 @@ public sealed class TestContainerd : IAsyncDisposable
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Pause}"
               restrict_oom_score_adj = true
+              enable_cdi = true
+              cdi_spec_dirs = ["{Folder}/cdi"]
               [plugins."io.containerd.grpc.v1.cri".cni]
                 bin_dir = "{(_network is null ? "/usr/lib/cni" : $"{Folder}/plugins")}"
                 conf_dir = "{Folder}/cni"

@@ -37,6 +37,7 @@ internal sealed record OwnContainerd(string DataDirectory)
           path = {Quote(Path.Combine(Folder, "opt"))}
         [plugins."io.containerd.grpc.v1.cri"]
           sandbox_image = "{PauseImage}"
+          enable_cdi = true
           restrict_oom_score_adj = {(mayProtect ? "false" : "true")}
         [plugins."io.containerd.grpc.v1.cri".cni]
           bin_dir = "{CniFolders.Default.Programs}"

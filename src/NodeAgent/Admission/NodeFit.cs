@@ -69,6 +69,8 @@ internal static class NodeFit
             // Extended resources that the node does not list, such as devices, may be managed elsewhere.
             .. requests.Keys.Except(CommonResources)
                 .Where(name => capacity.ContainsKey(name) || !name.Contains('/', StringComparison.Ordinal))
+                .Except(pod.Status.ExtendedResourceClaimStatus?.RequestMappings?.Select(
+                    static each => each.ResourceName) ?? [])
                 .Order(StringComparer.Ordinal),
         ];
         foreach (string resource in resources)
@@ -84,6 +86,7 @@ internal static class NodeFit
                     + $"capacity: {whole}"))
                 {
                     Shortage = new Shortage(resource, requested - (whole - used)),
+                    DependsOnNode = resource.Contains('/', StringComparison.Ordinal),
                 };
             }
         }

@@ -8,6 +8,8 @@ internal sealed record Rejection(string Reason, string Message)
     /// <summary>What the node lacks; null if another rule rejects the pod.</summary>
     public Shortage? Shortage { get; init; }
 
-    /// <summary>The node's labels or taints reject the pod; they may have changed since they were read.</summary>
+    /// <summary>
+    /// The node's labels, taints or devices reject the pod; they may have changed since they were read.
+    /// </summary>
     public bool DependsOnNode { get; init; }
 }

@@ -11,13 +11,18 @@ internal static class ContainerEnvironment
     /// <exception cref="ConfigException">Something that a variable needs is missing.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> Of(Pod pod, Container container, PodInputs inputs)
     {
-        var services = new OrderedDictionary<string, string>();
+        var inherited = new OrderedDictionary<string, string>();
         foreach (Service service in inputs.Services.Where(service => IsKnownTo(pod, service)))
         {
             foreach ((string name, string value) in ServiceVariables.Of(service))
             {
-                services[name] = value;
+                inherited[name] = value;
             }
+        }
+
+        foreach ((string name, string value) in inputs.DeviceVariables)
+        {
+            inherited[name] = value;
         }
 
         var variables = new OrderedDictionary<string, string>();
@@ -27,7 +32,7 @@ internal static class ContainerEnvironment
         }
 
         string? ValueOf(string name) =>
-            variables.TryGetValue(name, out string? own) ? own : services.GetValueOrDefault(name);
+            variables.TryGetValue(name, out string? own) ? own : inherited.GetValueOrDefault(name);
         foreach (EnvVar variable in container.Env ?? [])
         {
             string? value = variable.ValueFrom is { } source && variable.Value.Length == 0
@@ -39,7 +44,7 @@ internal static class ContainerEnvironment
             }
         }
 
-        return [.. variables, .. services.Where(pair => !variables.ContainsKey(pair.Key))];
+        return [.. variables, .. inherited.Where(pair => !variables.ContainsKey(pair.Key))];
     }
 
     /// <summary>

@@ -17,6 +17,9 @@ internal sealed record PodInputs
     /// <summary>Tokens of the pod's service account, by what they are for.</summary>
     public IReadOnlyDictionary<TokenPurpose, string> Tokens { get; init; } = new Dictionary<TokenPurpose, string>();
 
+    /// <summary>From device plugins.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> DeviceVariables { get; init; } = [];
+
     public IReadOnlyList<string> PodAddresses { get; init; } = [];
 
     public IReadOnlyList<string> HostAddresses { get; init; } = [];

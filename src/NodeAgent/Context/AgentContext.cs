@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Csi;
+using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -64,6 +65,8 @@ internal sealed record AgentContext
     public NodeMetrics? Metrics { get; init; }
 
     public CsiDrivers Drivers { get; } = new();
+
+    public required NodeDevices Devices { get; init; }
 
     /// <summary>The UIDs of the pods that the agent found at its start and that the API server did not know.</summary>
     public ConcurrentBag<string> Orphans { get; } = [];

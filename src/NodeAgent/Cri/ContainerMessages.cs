@@ -34,8 +34,9 @@ internal static class ContainerMessages
         {
             HostPath = device.HostPath,
             ContainerPath = device.ContainerPath,
-            Permissions = device.IsReadOnly ? "r" : "mrw",
+            Permissions = device.Permissions ?? (device.IsReadOnly ? "r" : "mrw"),
         }));
+        message.CdiDevices.Add(config.CdiDevices.Select(static name => new CDIDevice { Name = name }));
         message.Labels.Add(config.Labels.ToDictionary());
         message.Annotations.Add(config.Annotations.ToDictionary());
         return message;

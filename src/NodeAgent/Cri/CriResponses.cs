@@ -80,6 +80,9 @@ internal static class CriResponses
         ],
         HasStrictGroups = status.Features?.SupplementalGroupsPolicy == true,
         UsesSystemd = driver is null ? UsesSystemd(status.Info) : driver == CgroupDriver.Systemd,
+        // containerd 1.6 has no such setting, and 1.7 has it off.
+        IgnoresCdi = status.Info.TryGetValue("config", out string? text) && JsonNode.Parse(text) is { } config
+            && config["containerd"] is not null && (bool?)config["enableCDI"] != true,
     };
 
     /// <summary>Empty if the runtime does not say.</summary>

@@ -16,11 +16,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
     public async Task<TResponse> CallAsync<TResponse>(
         Func<ChannelBase, CallOptions, AsyncUnaryCall<TResponse>> call, CancellationToken cancellation)
     {
-        using var channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
-        {
-            HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
-            DisposeHttpClient = true,
-        });
+        using GrpcChannel channel = CreateChannel();
         using var expiry = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, expiry.Token);
         // Drivers pass the deadline on to what they call. gRPC compares it with the machine's clock.
@@ -35,12 +31,43 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
             cancellation.ThrowIfCancellationRequested();
             throw expiry.IsCancellationRequested || exception.StatusCode == StatusCode.DeadlineExceeded
                 ? new DriverException(StatusCode.DeadlineExceeded, "context deadline exceeded")
-                // A connection that broke says nothing of what the driver has done.
-                : exception.Status.DebugException is { } cause
-                    ? new DriverException(StatusCode.Unavailable, cause.GetBaseException().Message)
-                : new DriverException(exception.StatusCode, exception.Status.Detail);
+                : FailureOf(exception);
         }
     }
+
+    /// <summary>Passes on the messages of a stream until it ends.</summary>
+    /// <exception cref="DriverException">It has failed.</exception>
+    public async Task FollowAsync<TMessage>(
+        Func<ChannelBase, CallOptions, AsyncServerStreamingCall<TMessage>> call,
+        Action<TMessage> receive,
+        CancellationToken cancellation)
+    {
+        using GrpcChannel channel = CreateChannel();
+        try
+        {
+            using AsyncServerStreamingCall<TMessage> stream = call(channel, new(cancellationToken: cancellation));
+            while (await stream.ResponseStream.MoveNext(cancellation))
+            {
+                receive(stream.ResponseStream.Current);
+            }
+        }
+        catch (RpcException exception)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw FailureOf(exception);
+        }
+    }
+
+    /// <summary>A connection that broke says nothing of what the driver has done.</summary>
+    private static DriverException FailureOf(RpcException exception) => exception.Status.DebugException is { } cause
+        ? new DriverException(StatusCode.Unavailable, cause.GetBaseException().Message)
+        : new DriverException(exception.StatusCode, exception.Status.Detail);
+
+    private GrpcChannel CreateChannel() => GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
+    {
+        HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
+        DisposeHttpClient = true,
+    });
 
     /// <summary>A Unix socket address is limited to 107 bytes, and the node's folder may take most of them.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)

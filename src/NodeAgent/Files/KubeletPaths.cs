@@ -11,10 +11,15 @@ internal sealed class KubeletPaths(string data)
     /// <summary>Where plugins put the sockets by which they are found.</summary>
     public string Registry => Path.Combine(data, "plugins_registry");
 
+    public string DevicePlugins => Path.Combine(data, "device-plugins");
+
+    public string PodResources => Path.Combine(data, "pod-resources");
+
     /// <summary>Manifests expect them to be there.</summary>
     public void Create()
     {
-        foreach (string folder in new[] { Registry, Path.Combine(data, "plugins"), Path.Combine(data, "pods") })
+        foreach (string folder in (string[])
+            [Registry, DevicePlugins, PodResources, Path.Combine(data, "plugins"), Path.Combine(data, "pods")])
         {
             Directory.CreateDirectory(folder, FileModes.ClosedFolder);
         }

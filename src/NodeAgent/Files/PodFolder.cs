@@ -27,6 +27,9 @@ internal sealed class PodFolder(string data, string uid)
 
     public string Users => Path.Combine(Root, "users");
 
+    /// <summary>Has the devices that the pod holds.</summary>
+    public string Devices => Path.Combine(Root, "devices.json");
+
     public static IEnumerable<PodFolder> All(string data) => Path.Combine(data, "pods") is var pods
         && Directory.Exists(pods)
             ? Directory.GetDirectories(pods).Select(path => new PodFolder(data, Path.GetFileName(path))) : [];

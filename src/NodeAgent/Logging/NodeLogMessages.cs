@@ -59,6 +59,15 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4021, LogLevel.Information, "a CSI driver is registered")]
     public static partial void DriverRegistered(this ILogger logger, string driver, string socket);
 
+    [LoggerMessage(4025, LogLevel.Information, "a plugin for devices is registered")]
+    public static partial void DevicesRegistered(this ILogger logger, string name);
+
+    [LoggerMessage(4026, LogLevel.Warning, "failed to delete the ResourceSlices of a driver that has gone; retrying")]
+    public static partial void SlicesNotDeleted(this ILogger logger, string reason);
+
+    [LoggerMessage(4027, LogLevel.Error, "failed to read which devices a pod holds")]
+    public static partial void DeviceRecordDamaged(this ILogger logger, string file, string reason);
+
     [LoggerMessage(4022, LogLevel.Warning, "a CSI volume could not be unstaged, and stays attached; retrying")]
     public static partial void UnstageFailed(this ILogger logger, string volume, string reason);
 

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Logging;
@@ -26,6 +27,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private static readonly TimeSpan RuntimeSilenceMax = TimeSpan.FromSeconds(30);
 
     private readonly NodeLease _lease = new(agent);
+    private readonly WakeSignal _wake = new(agent.Time, agent.Clock);
     private IReadOnlyList<RuntimeImage> _images = [];
     private DateTimeOffset _reportedAt;
     private DateTimeOffset _beatAt;
@@ -92,6 +94,9 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
     }
 
+    /// <summary>Sends the next heartbeat at once, because pods may wait for what has changed.</summary>
+    public void Hasten() => _wake.Set();
+
     /// <summary>In the kubelet's words (pkg/kubelet/nodeshutdown). The pods do not wait long for it.</summary>
     public async Task ReportShutdownAsync()
     {
@@ -116,7 +121,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         if (!_awaitsRuntime)
         {
-            await Task.Delay(delay, agent.Time, cancellation);
+            await _wake.WaitAsync(agent.Clock.Now + delay, cancellation);
             return;
         }
 
@@ -188,6 +193,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         NodeStatus status = NodeObjects.StatusOf(
             node, description, error, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
+        agent.Devices.Plugins.Report(status);
         status.VolumesInUse = agent.Settings.KeepsFiles ? CsiRecord.InUse(agent.Settings.DataDirectory) : null;
         return status;
     }

@@ -62,7 +62,7 @@ internal static class PodPlanner
     {
         PodSituation now = draft.Situation;
         bool hasEnded = TerminationPlan.Add(draft, now.Grace);
-        bool isReleased = hasEnded && VolumePlan.AddRelease(draft);
+        bool isReleased = hasEnded && (AddDeviceRelease(draft) & VolumePlan.AddRelease(draft));
         // A grace period of zero says that the deletion was confirmed; finalizers keep the object.
         bool mayDelete = isReleased && !now.IsDeleted
             && now.Pod.Metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: not 0 };
@@ -85,6 +85,22 @@ internal static class PodPlanner
             IsOver = now.IsDeleted && now.Runtime.IsEmpty
                 && (!now.KeepsFiles || now.State.Volumes?.AreRemoved == true),
         };
+    }
+
+    /// <summary>True if the pod holds no devices.</summary>
+    private static bool AddDeviceRelease(PlanDraft draft)
+    {
+        PodSituation now = draft.Situation;
+        if (now.HoldsDevices && now.State.ReleaseDevicesAt > now.Now)
+        {
+            draft.Resync(now.State.ReleaseDevicesAt);
+        }
+        else if (now.HoldsDevices)
+        {
+            draft.Add(new PodStep.ReleaseDevices());
+        }
+
+        return !now.HoldsDevices;
     }
 
     private static void AddContainers(PlanDraft draft, RuntimeSandbox sandbox, bool isInitialized)

@@ -22,6 +22,9 @@ internal abstract record PodStep
     /// <summary>Removes the pod's files.</summary>
     public sealed record RemoveVolumes : PodStep;
 
+    /// <summary>Gives the pod's devices back to their plugins.</summary>
+    public sealed record ReleaseDevices : PodStep;
+
     /// <summary>Reads the objects that a restart of a container would need.</summary>
     public sealed record RefreshInputs : PodStep;
 

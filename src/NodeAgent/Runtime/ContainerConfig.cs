@@ -25,6 +25,9 @@ public sealed record ContainerConfig
 
     public IReadOnlyList<ContainerDevice> Devices { get; init; } = [];
 
+    /// <summary>Names in the Container Device Interface, such as "nvidia.com/gpu=0".</summary>
+    public IReadOnlyList<string> CdiDevices { get; init; } = [];
+
     /// <summary>Where its output goes, below the sandbox's log directory.</summary>
     public string LogPath { get; init; } = "";
 

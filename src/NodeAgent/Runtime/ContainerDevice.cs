@@ -4,4 +4,8 @@ namespace Keelson.NodeAgent.Runtime;
 /// <param name="HostPath">Where it is on the node.</param>
 /// <param name="ContainerPath">Where the container finds it.</param>
 /// <param name="IsReadOnly">The container cannot write to it.</param>
-public sealed record ContainerDevice(string HostPath, string ContainerPath, bool IsReadOnly);
+public sealed record ContainerDevice(string HostPath, string ContainerPath, bool IsReadOnly)
+{
+    /// <summary>Of r, w and m; replaces <see cref="IsReadOnly"/> unless it is null.</summary>
+    public string? Permissions { get; init; }
+}

@@ -12,6 +12,9 @@ public sealed record RuntimeSupport
     /// <summary>systemd owns the control groups, and they have the names of slices.</summary>
     public bool UsesSystemd { get; init; }
 
+    /// <summary>It would start a container without its <see cref="ContainerConfig.CdiDevices"/>.</summary>
+    public bool IgnoresCdi { get; init; }
+
     /// <summary>A handler that the runtime does not list supports nothing.</summary>
     public HandlerSupport Of(string handler) =>
         Handlers.FirstOrDefault(support => support.Name == handler) ?? new HandlerSupport(handler);

@@ -24,6 +24,9 @@ internal sealed record PodSituation
     /// <summary>Its containers were started from another data directory, whose files nobody updates.</summary>
     public bool HasStaleMounts { get; init; }
 
+    /// <summary>It has devices that are not released yet.</summary>
+    public bool HoldsDevices { get; init; }
+
     /// <summary>"containerd": the scheme of container ids.</summary>
     public string RuntimeName { get; init; } = "";
 

@@ -18,6 +18,9 @@ internal sealed record PodWorkerState
     /// <summary>The pod has finished, and its volumes are gone. Its containers and logs stay.</summary>
     public bool AreVolumesCleared { get; init; }
 
+    /// <summary>When to try again; null unless releasing its devices has failed.</summary>
+    public DateTimeOffset? ReleaseDevicesAt { get; init; }
+
     /// <summary>When to read again the objects that a restart needs; null if they were never read.</summary>
     public DateTimeOffset? RefreshInputsAt { get; init; }
 

@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Inputs;
@@ -67,6 +68,7 @@ internal sealed class ContainerStart(
             PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation);
             ContainerConfig config = AddFiles(
                 now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
+            config = await AddDevicesAsync(now.Pod, container, config, cancellation);
             await IsolateAsync(now.Pod, ready, cancellation);
             // The pod may have been resized while this container did not run.
             await limits.FollowAsync(now.Pod, cancellation);
@@ -99,6 +101,7 @@ internal sealed class ContainerStart(
         return await reader.ReadAsync(now, container, cancellation) with
         {
             Handler = handler,
+            DeviceVariables = [.. agent.Devices.Of(now.Pod, container).Environment],
             Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },
             SeccompFolder = Path.Combine(agent.Settings.DataDirectory, "seccomp"),
             HasDefaultSeccomp = agent.Settings.HasDefaultSeccomp,
@@ -150,6 +153,32 @@ internal sealed class ContainerStart(
         File.SetUnixFileMode(folder.Hosts, FileModes.Readable);
         var mounts = new ContainerMounts(now, container, config, folder);
         return config with { Mounts = mounts.Make(inputs), Devices = mounts.ListDevices() };
+    }
+
+    private async Task<ContainerConfig> AddDevicesAsync(
+        Pod pod, Container container, ContainerConfig config, CancellationToken cancellation)
+    {
+        if (!agent.Devices.AreHeldBy(pod.Metadata.Uid))
+        {
+            return config;
+        }
+
+        ContainerDevices devices = agent.Devices.Of(pod, container);
+        config = devices.AddTo(config, new KubeletPaths(agent.Settings.DataDirectory));
+        if (config.CdiDevices is [var first, ..] && agent.RuntimeSupport.IgnoresCdi)
+        {
+            throw new ConfigException($"the device {first} needs CDI: use containerd 2, or 1.7 with enable_cdi = true");
+        }
+
+        try
+        {
+            await agent.Devices.PreStartAsync(devices, cancellation);
+            return config;
+        }
+        catch (IOException exception)
+        {
+            throw new ConfigException($"device plugin PreStartContainer rpc failed with err: {exception.Message}");
+        }
     }
 
     /// <summary>The container runs, whether collectors find its log or not.</summary>

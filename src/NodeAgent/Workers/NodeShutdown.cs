@@ -76,7 +76,8 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
         {
             await steps.RunAsync(now, draft.Steps, CancellationToken.None);
             using var timeout = new CancellationTokenSource(ReleaseTimeout, agent.Time);
-            await steps.RunAsync(now, now.KeepsFiles ? [new PodStep.ReleaseVolumes()] : [], timeout.Token);
+            PodStep[] release = [new PodStep.ReleaseVolumes(), new PodStep.ReleaseDevices()];
+            await steps.RunAsync(now, now.KeepsFiles ? release : [], timeout.Token);
         }
         catch (Exception exception) when (exception is RuntimeException or OperationCanceledException)
         {

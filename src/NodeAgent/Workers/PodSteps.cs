@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Inputs;
 using Keelson.NodeAgent.Logging;
@@ -70,6 +71,9 @@ internal sealed class PodSteps
             case PodStep.ReleaseVolumes:
                 await _volumes.ReleaseAsync(now, cancellation);
                 return true;
+            case PodStep.ReleaseDevices:
+                await ReleaseDevicesAsync(now.Pod, cancellation);
+                return true;
             case PodStep.ClearVolumes:
                 _volumes.Clear(now.Pod);
                 return true;
@@ -105,6 +109,19 @@ internal sealed class PodSteps
                 return true;
             default:
                 throw new System.Diagnostics.UnreachableException(step.ToString());
+        }
+    }
+
+    private async Task ReleaseDevicesAsync(Pod pod, CancellationToken cancellation)
+    {
+        try
+        {
+            await _agent.Devices.ReleaseAsync(pod.Metadata.Uid, cancellation);
+        }
+        catch (IOException exception)
+        {
+            _agent.Events.Warning(pod, "", "FailedReleaseDevices", $"Failed to release devices: {exception.Message}");
+            _remember(state => state with { ReleaseDevicesAt = _agent.Clock.Now + RetryDelays.AfterLastingFailure });
         }
     }
 

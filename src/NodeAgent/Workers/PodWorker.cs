@@ -272,6 +272,7 @@ internal sealed class PodWorker
                 State = Volatile.Read(ref _state),
                 KeepsFiles = _agent.Settings.KeepsFiles,
                 HasStaleMounts = hasStaleMounts,
+                HoldsDevices = _agent.Devices.AreHeldBy(_pod.Metadata.Uid),
                 RuntimeName = _agent.RuntimeName,
                 HostAddresses = _agent.Addresses,
                 Now = _agent.Clock.Now,

@@ -1,3 +1,5 @@
+using Keelson.Base;
+using Keelson.Client;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -17,8 +19,11 @@ internal sealed class SandboxStart(
 {
     private const string Failed = "FailedCreatePodSandBox";
 
+    private static readonly ExponentialBackoff DeviceBackoff = new(TimeSpan.FromSeconds(0.5), StartError.RetryDelay);
+
     /// <summary>Of the latest sandbox; null if an earlier agent has made it.</summary>
     private SandboxInputs? _inputs;
+    private int _deviceFailures;
 
     /// <summary>False if there is no sandbox.</summary>
     public async Task<bool> RunAsync(Pod pod, int attempt, CancellationToken cancellation)
@@ -26,6 +31,11 @@ internal sealed class SandboxStart(
         if (attempt > 0)
         {
             agent.Events.Normal(pod, "", "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
+        }
+
+        if (!await PrepareDevicesAsync(pod, cancellation))
+        {
+            return false;
         }
 
         StartError? error = null;
@@ -55,6 +65,27 @@ internal sealed class SandboxStart(
     public async Task<PodSandboxConfig> ConfigureAsync(Pod pod, int attempt, CancellationToken cancellation) =>
         SandboxConfigs.Of(pod, attempt, agent.Settings, _inputs ??= await ReadInputsAsync(pod, cancellation));
 
+    private async Task<bool> PrepareDevicesAsync(Pod pod, CancellationToken cancellation)
+    {
+        try
+        {
+            await agent.Devices.PrepareAsync(pod, cancellation);
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or ApiException)
+        {
+            (string reason, string what) = DeviceClaims.HasAny(pod)
+                ? ("FailedPrepareDynamicResources", "prepare dynamic resources")
+                : ("FailedAllocateDevices", "allocate devices");
+            agent.Events.Warning(pod, "", reason, $"Failed to {what}: {exception.Message}");
+            // Most often another pod is about to release them, or a plugin is about to start.
+            var error = new StartError(
+                reason, exception.Message, agent.Clock.Now + DeviceBackoff.AfterFailures(++_deviceFailures));
+            remember(state => state with { SandboxError = error });
+            return false;
+        }
+    }
+
     /// <summary>The folder shows the next agent that the sandbox is this node's own.</summary>
     private void CreateFolder(Pod pod)
     {
@@ -73,11 +104,6 @@ internal sealed class SandboxStart(
 
     private async Task<SandboxInputs> ReadInputsAsync(Pod pod, CancellationToken cancellation)
     {
-        if (pod.Spec.ResourceClaims is { Count: > 0 } && agent.Settings.KeepsFiles)
-        {
-            throw new ConfigException("this node has no drivers for the devices of spec.resourceClaims");
-        }
-
         string handler = await HandlerOfAsync(pod.Spec, cancellation);
         return new SandboxInputs
         {

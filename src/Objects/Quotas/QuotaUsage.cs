@@ -15,9 +15,6 @@ internal static class QuotaUsage
     private const string Claims = "persistentvolumeclaims";
     private const string Storage = "requests.storage";
 
-    /// <summary>A request for all devices counts as the most that a claim can get.</summary>
-    private const int DevicesMax = 32;
-
     private static readonly Quantity One = Quantity.Of(1);
 
     /// <summary>Whether objects of a kind can use a resource, such as "limits.cpu" or "count/jobs.batch".</summary>
@@ -110,7 +107,7 @@ internal static class QuotaUsage
             : (request.FirstAvailable ?? [])
                 .Select(static request => (request.DeviceClassName, request.AllocationMode, request.Count));
         return choices.GroupBy(
-            static choice => choice.Class, static entry => entry.Mode == "All" ? DevicesMax : entry.Count)
+            static choice => choice.Class, static entry => entry.Mode == "All" ? DeviceClaims.DevicesMax : entry.Count)
             .Select(static counts => (counts.Key + OfDeviceClass, Quantity.Of(counts.Max())));
     }
 }

@@ -3,6 +3,7 @@ using Keelson.Client.Events;
 using Keelson.NodeAgent.Admission;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Planning;
@@ -84,6 +85,7 @@ internal sealed class RecordingNode : IAsyncDisposable
             Node = new OwnNode(_cluster.Client, Name),
             Watches = new ObjectWatches(_cluster.Client, TimeProvider.System),
             Runtime = RecordingRuntime.Over(runtime, _recorded),
+            Devices = new NodeDevices(_cluster.Client, settings, TimeProvider.System, NullLogger.Instance),
             Prober = runtime,
             Time = TimeProvider.System,
             Clock = new SteadyClock(TimeProvider.System),

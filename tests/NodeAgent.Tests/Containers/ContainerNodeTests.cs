@@ -296,7 +296,7 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
                 new IPEndPoint(IPAddress.Loopback, 0), _cluster.Certificates.ServeNode(IPAddress.Loopback)),
             Settings = new NodeSettings
             {
-                DataDirectory = Path.Combine(_containerd.Folder, "agent"),
+                DataDirectory = AgentFolder,
                 LogDirectory = Path.Combine(_containerd.Folder, "logs"),
                 LogLinkDirectory = Path.Combine(_containerd.Folder, "links"),
                 CgroupRoot = "/keelson-test",

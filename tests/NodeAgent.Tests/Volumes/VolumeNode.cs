@@ -23,6 +23,8 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
     /// <summary>For the next agent.</summary>
     public TimeSpan DriverTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
+    public TimeSpan DriverAbsenceMax { get; set; } = TimeSpan.FromMinutes(2);
+
     /// <summary>For the next agent.</summary>
     public string DataName { get; set; } = "node";
 
@@ -61,6 +63,7 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
             DataDirectory = Data,
             VolumeRefreshPeriod = TimeSpan.FromMilliseconds(100),
             DriverTimeout = DriverTimeout,
+            DriverAbsenceMax = DriverAbsenceMax,
         },
         Logger = NullLogger.Instance,
     });

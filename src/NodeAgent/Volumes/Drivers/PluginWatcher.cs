@@ -4,6 +4,7 @@ using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Csi.Messages;
+using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.RegistrationClient;
@@ -11,7 +12,7 @@ using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.Registrat
 namespace Keelson.NodeAgent.Volumes.Drivers;
 
 /// <summary>
-/// Registers the CSI drivers whose sockets lie in plugins_registry, for as long as they do (kubernetes,
+/// Registers the plugins whose sockets lie in plugins_registry, for as long as they do (kubernetes,
 /// pkg/kubelet/pluginmanager, and pkg/volume/csi/csi_plugin.go: RegistrationHandler).
 /// </summary>
 internal sealed class PluginWatcher(AgentContext agent)
@@ -40,7 +41,7 @@ internal sealed class PluginWatcher(AgentContext agent)
     {
         try
         {
-            while (agent.Settings.KeepsFiles)
+            while (true)
             {
                 string? error = await ValidateAsync(() => CompareAsync(cancellation));
                 if (error is not null)
@@ -93,19 +94,13 @@ internal sealed class PluginWatcher(AgentContext agent)
 
     private async Task ServeAsync(string path, CancellationToken stop)
     {
-        DriverClient? client = null;
-        void Forget()
-        {
-            if (client is not null && agent.Drivers.Remove(client))
-            {
-                _gone[client.Name] = true;
-            }
-        }
+        Action? unregister = null;
+        void Forget() => Interlocked.Exchange(ref unregister, null)?.Invoke();
 
         try
         {
             string logged = "";
-            while (await ValidateAsync(() => RegisterAsync(path, made => client = made, stop)) is { } error)
+            while (await ValidateAsync(() => RegisterAsync(path, undo => unregister = undo, stop)) is { } error)
             {
                 Forget();
                 if (error != logged)
@@ -116,7 +111,6 @@ internal sealed class PluginWatcher(AgentContext agent)
                 await Task.Delay(RetryDelays.AfterLastingFailure, agent.Time, stop);
             }
 
-            agent.Logger.DriverRegistered(client!.Name, path);
             await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
         }
         finally
@@ -125,24 +119,17 @@ internal sealed class PluginWatcher(AgentContext agent)
         }
     }
 
-    private async Task RegisterAsync(string path, Action<DriverClient> made, CancellationToken cancellation)
+    /// <param name="registered">Gets what takes the registration back.</param>
+    private async Task RegisterAsync(string path, Action<Action> registered, CancellationToken cancellation)
     {
         var socket = new PluginSocket(path, agent.Settings.DriverTimeout, agent.Time);
         PluginInfo info = await socket.CallAsync(
             static (channel, options) => new RegistrationClient(channel).GetInfoAsync(new InfoRequest(), options),
             cancellation);
         string endpoint = info.Endpoint.Length > 0 ? info.Endpoint : path;
-        var client = new DriverClient(
-            info.Name,
-            new PluginSocket(_paths.ToMachine(endpoint), agent.Settings.DriverTimeout, agent.Time),
-            _paths.IsOwn(endpoint) ? null : _paths);
-        string? error = Validate(info) ?? await ValidateAsync(async () =>
-        {
-            NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
-            agent.Drivers.Add(client);
-            made(client);
-            await _info.AddAsync(client.Name, node, cancellation);
-        });
+        string? error = await ValidateAsync(() => NodeDevices.Handles(info.Type)
+            ? RegisterDevicesAsync(info, endpoint, registered)
+            : RegisterCsiAsync(info, endpoint, registered, cancellation));
         var status = new RegistrationStatus { PluginRegistered = error is null, Error = error ?? "" };
         // A registrar exits on being told of a failure, before it responds.
         string? notifyError = await ValidateAsync(() => socket.CallAsync(
@@ -152,6 +139,29 @@ internal sealed class PluginWatcher(AgentContext agent)
         {
             throw new IOException(reason);
         }
+    }
+
+    private async Task RegisterDevicesAsync(PluginInfo info, string endpoint, Action<Action> registered) =>
+        registered(await agent.Devices.RegisterAsync(info, _paths.ToMachine(endpoint)));
+
+    private async Task RegisterCsiAsync(
+        PluginInfo info, string endpoint, Action<Action> registered, CancellationToken cancellation)
+    {
+        var client = new DriverClient(
+            Validate(info) is { } error ? throw new IOException(error) : info.Name,
+            new PluginSocket(_paths.ToMachine(endpoint), agent.Settings.DriverTimeout, agent.Time),
+            _paths.IsOwn(endpoint) ? null : _paths);
+        NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
+        agent.Drivers.Add(client);
+        registered(() =>
+        {
+            if (agent.Drivers.Remove(client))
+            {
+                _gone[client.Name] = true;
+            }
+        });
+        await _info.AddAsync(client.Name, node, cancellation);
+        agent.Logger.DriverRegistered(client.Name, endpoint);
     }
 
     private static async Task<string?> ValidateAsync(Func<Task> work)

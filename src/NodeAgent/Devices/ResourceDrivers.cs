@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Logging;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.ResourceV1;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.NodeAgent.Devices;
+
+/// <summary>The node's drivers for ResourceClaims (kubernetes, pkg/kubelet/cm/dra/plugin).</summary>
+internal sealed class ResourceDrivers(NodeSettings settings, TimeProvider time, ILogger logger)
+{
+    private readonly WakeSignal _gone = new(time, new SteadyClock(time));
+
+    /// <summary>During a rolling update a driver has two plugins. The later one is called.</summary>
+    private ImmutableList<ResourceDriver> _all = [];
+
+    public void Add(ResourceDriver driver) => ImmutableInterlocked.Update(ref _all, all => all.Add(driver));
+
+    public void Remove(ResourceDriver driver)
+    {
+        ImmutableInterlocked.Update(ref _all, all => all.Remove(driver));
+        _gone.Set();
+    }
+
+    /// <exception cref="IOException">It is not registered.</exception>
+    public ResourceDriver Get(string name) =>
+        Find(name) ?? throw new IOException($"DRA driver {name} is not registered");
+
+    /// <summary>
+    /// Deletes the node's ResourceSlices of drivers that stay away, so that no more pods come for their devices.
+    /// </summary>
+    public async Task WipeSlicesAsync(ApiClient client, string node, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            await Task.Delay(settings.DriverAbsenceMax, time, cancellation);
+            try
+            {
+                var own = new ListOptions { FieldSelector = $"spec.nodeName={node}" };
+                foreach (ResourceSlice slice in (await client.ListAsync<ResourceSlice>("", own, cancellation)).Items)
+                {
+                    await (Find(slice.Spec.Driver) is null
+                        ? client.DeleteAsync(slice, null, cancellation)
+                        : Task.CompletedTask);
+                }
+
+                await _gone.WaitAsync(null, cancellation);
+            }
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+            {
+                logger.SlicesNotDeleted(exception.Message);
+                await Task.Delay(RetryDelays.AfterLastingFailure, time, cancellation);
+            }
+        }
+    }
+
+    private ResourceDriver? Find(string name) => Volatile.Read(ref _all).FindLast(driver => driver.Name == name);
+}
