@@ -21,6 +21,7 @@ using Keelson.Controllers.NodeSettings;
 using Keelson.Controllers.PodGarbage;
 using Keelson.Controllers.Quotas;
 using Keelson.Controllers.ReplicaSets;
+using Keelson.Controllers.ResourceClaims;
 using Keelson.Controllers.RoleAggregation;
 using Keelson.Controllers.RootCertificates;
 using Keelson.Controllers.ServiceAccounts;
@@ -99,6 +100,10 @@ public sealed class ControllerHost : IAsyncDisposable
             static (watches, _) => new AttributesProtectionController(watches)),
         ["ephemeral-volume-controller"] = new(
             "ephemeral-volume-controller", static (watches, _) => new EphemeralVolumeController(watches)),
+        ["resourceclaim-controller"] = new(
+            "resource-claim-controller", static (watches, _) => new ClaimTemplateController(watches)),
+        ["resourceclaim-release-controller"] = new(
+            "resource-claim-controller", static (watches, _) => new ClaimReleaseController(watches)),
         ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
         ["directory-creation-controller"] = new(Provisioner, static (watches, _) => new CreationController(watches)),
         ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),

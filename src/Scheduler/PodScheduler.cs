@@ -16,18 +16,21 @@ public sealed class PodScheduler
     private readonly SchedulerOptions _options;
     private readonly ClusterChanges _changes = new();
     private readonly SchedulerCore _core;
+    private readonly DeviceCaches _devices;
     private readonly SchedulerMetrics? _metrics;
     private readonly long _startedAt;
 
     public PodScheduler(SchedulerOptions options)
     {
         _options = options;
-        _metrics = options.Meter is null ? null : new SchedulerMetrics(options.Meter, options.Name);
+        _metrics = options.Meter is null ? null : new SchedulerMetrics(options.Meter);
         _startedAt = options.Time.GetTimestamp();
         SharedInformers informers = options.Informers;
         ILister<PodDisruptionBudget> budgets = informers.For<PodDisruptionBudget>().Lister;
-        _core = new SchedulerCore(options.Name, options.Random, StorageCaches.Follow(informers, _changes))
+        _devices = new DeviceCaches(informers, _changes);
+        _core = new SchedulerCore(options.Settings, options.Random, StorageCaches.Follow(informers, _changes))
         {
+            Claims = _devices.Lookup,
             Budgets = ns => budgets.List(ns),
             SiblingsOf = new Siblings(
                 informers.For<Service>(),
@@ -57,13 +60,20 @@ public sealed class PodScheduler
     public async Task RunAsync(CancellationToken cancellation)
     {
         _options.Informers.Start();
-        await using var writer = new DecisionWriter(_options);
+        using var extenders = new ExtenderChain(_options);
+        await using var writer = new DecisionWriter(_options, extenders);
         try
         {
             await _options.Informers.WaitForBuiltInAsync(cancellation);
+            while (!await TryAsync(() => _devices.CatchUpAsync(_options.Client, cancellation), cancellation))
+            {
+                // The failure is logged.
+            }
+
+            Func<Task> step = () => StepAsync(writer, extenders, cancellation);
             while (true)
             {
-                await StepAsync(writer, cancellation);
+                await TryAsync(step, cancellation);
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -72,26 +82,35 @@ public sealed class PodScheduler
         }
     }
 
+    private async Task StepAsync(DecisionWriter writer, ExtenderChain extenders, CancellationToken cancellation)
+    {
+        _changes.ApplyTo(_core, (key, failure) => _options.Logger.ChangeFailed(failure, key));
+        TimeSpan start = Now;
+        Decision? decision = _core.Next(start);
+        while (decision is Decision.Consult consult)
+        {
+            await extenders.ConsultAsync(consult.Pod, consult.Asked, cancellation);
+            decision = _core.Resume(consult, Now);
+        }
+
+        await (decision is null
+            ? _changes.WaitAsync(_core.NextIn(Now), _options.Time, cancellation)
+            : writer.StartAsync(decision, Measure(decision, start), cancellation));
+    }
+
     /// <summary>A failure with one object must not leave all other pods without a node.</summary>
-    private async Task StepAsync(DecisionWriter writer, CancellationToken cancellation)
+    private async Task<bool> TryAsync(Func<Task> work, CancellationToken cancellation)
     {
         try
         {
-            _changes.ApplyTo(_core, (key, failure) => _options.Logger.ChangeFailed(failure, key));
-            TimeSpan start = Now;
-            if (_core.Next(start) is { } decision)
-            {
-                await writer.StartAsync(decision, Measure(decision, start), cancellation);
-            }
-            else
-            {
-                await _changes.WaitAsync(_core.NextIn(Now), _options.Time, cancellation);
-            }
+            await work();
+            return true;
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             _options.Logger.SchedulingFailed(failure);
             await Task.Delay(RetryDelays.AfterFailure, _options.Time, cancellation);
+            return false;
         }
     }
 
@@ -100,21 +119,28 @@ public sealed class PodScheduler
     {
         _metrics?.Searched(Now - start);
         (TimeSpan added, int failures) = (_metrics is null ? null : _core.FindHistory(decision.Pod)) ?? (start, 0);
+        string profile = decision.Pod.Spec.SchedulerName;
         return isWritten =>
         {
             if (!isWritten)
             {
                 Fail(decision);
-                _metrics?.Attempted("error", Now - start);
+                _metrics?.Attempted(profile, "error", Now - start);
             }
             else if (decision is Decision.Bind)
             {
-                _metrics?.Attempted("scheduled", Now - start);
+                _metrics?.Attempted(profile, "scheduled", Now - start);
                 _metrics?.Scheduled(failures + 1, Now - added);
+            }
+            else if (decision is Decision.Claim claim)
+            {
+                _changes.Put(
+                    $"claimed/{claim.Pod.Metadata.Uid}",
+                    scheduler => scheduler.ClaimsWritten(claim.Reservation, isWritten: true, Now));
             }
             else if (decision is not Decision.Reserve)
             {
-                _metrics?.Attempted("unschedulable", Now - start);
+                _metrics?.Attempted(profile, "unschedulable", Now - start);
             }
         };
     }

@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Decisions;
 using Keelson.Scheduler.Filters;
 using Keelson.Scheduler.Queue;
@@ -14,13 +15,17 @@ namespace Keelson.Scheduler;
 /// The scheduler without network or clock: it is fed cluster changes and returns one decision per pod. A pod counts on
 /// its node as soon as it is decided, so that later decisions take it into account. Used by one thread.
 /// </summary>
-internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? storage = null)
+internal sealed partial class SchedulerCore(
+    SchedulerConfiguration settings, IRandom random, StorageLookup? storage = null)
 {
     /// <summary>The longest that unschedulable pods wait for changes to be checked.</summary>
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1);
 
     private readonly ClusterState _cluster = new();
-    private readonly PodQueue _queue = new();
+    private readonly PodQueue _queue = new(settings.Backoff);
+    private readonly Dictionary<string, SchedulerProfile> _rules =
+        settings.Profiles.ToDictionary(static profile => profile.Name, StringComparer.Ordinal);
+
     private readonly RecentList<NodeRefusals> _refusals = new();
 
     /// <summary>Bound here, but not yet seen as bound.</summary>
@@ -37,7 +42,6 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     /// <summary>Claims that may be usable now.</summary>
     private readonly HashSet<ObjectKey> _claims = [];
 
-    private Placement? _placement;
     private bool _hasStorageGrown;
 
     /// <summary>Pods have come or gone, or nodes have joined or left the domains in which pods are counted.</summary>
@@ -120,7 +124,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
             Forget(uid);
             PutBound(pod);
         }
-        else if (pod.Metadata.DeletionTimestamp is not null || pod.Spec.SchedulerName != name)
+        else if (pod.Metadata.DeletionTimestamp is not null || !_rules.ContainsKey(pod.Spec.SchedulerName))
         {
             RemovePod(uid);
         }
@@ -131,7 +135,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
         else
         {
-            PodProfile profile = _cluster.ProfileOf(pod, SiblingsOf(pod));
+            PodProfile profile = ProfileOf(pod, SiblingsOf(pod));
             UpdateNomination(pod, profile);
             _queue.Put(pod, profile, now);
         }
@@ -158,7 +162,10 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
                 _queue.Find(decision.Pod.Metadata.Uid)?.Victims = null;
                 _queue.Wake(decision.Pod.Metadata.Uid, now);
                 break;
-            case Decision.Wait:
+            case Decision.Claim claim:
+                ClaimsWritten(claim.Reservation, isWritten: false, now);
+                break;
+            case Decision.Wait or Decision.Deallocate:
                 _queue.Wake(decision.Pod.Metadata.Uid, now);
                 break;
         }
@@ -169,6 +176,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     {
         if (_assumed.Remove(pod.Metadata.Uid) && _queue.Find(pod.Metadata.Uid) is { } queued)
         {
+            Devices.Remove(pod.Metadata.Uid);
             RemoveNomination(pod.Metadata.Uid);
             _queue.Retry(queued, now);
         }
@@ -188,7 +196,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     /// <summary>Decides about the next pod; null if none is ready. After a failure the pod is tried again.</summary>
     public Decision? Next(TimeSpan now)
     {
-        if (_reservations.Deadline is not null && EndReservation(now) is { } ended)
+        if (((_reservations.Deadline is null ? null : EndReservation(now)) ?? EndDeviceReservation(now)) is { } ended)
         {
             return ended;
         }
@@ -199,13 +207,13 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         }
 
         QueuedPod? queued = _queue.Take(now);
-        if (queued is null && (_freedNodes.Count > 0 || _claims.Count > 0 || _hasStorageGrown))
+        if (queued is null && (_freedNodes.Count > 0 || _claims.Count > 0 || _hasStorageGrown || HasDeviceNews))
         {
             Wake(now);
             queued = _queue.Take(now);
         }
 
-        return queued is null ? null : Decide(queued, now);
+        return queued is null ? null : Decide(queued, now, () => Schedule(queued, now));
     }
 
     /// <summary>When a pod that is not bound yet was queued, and how often it has failed since.</summary>
@@ -216,7 +224,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     public TimeSpan? NextIn(TimeSpan now)
     {
         TimeSpan? ready = _queue.NextIn(now);
-        if (_reservations.Deadline - now is { } left && !(ready < left))
+        if (new[] { _reservations.Deadline, Devices.Deadline }.Min() - now is { } left && !(ready < left))
         {
             ready = left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
@@ -236,12 +244,15 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private static NodeStatus ResourcesOf(Node node) =>
         new() { Allocatable = node.Status.Allocatable, Capacity = node.Status.Capacity };
 
+    private PodProfile ProfileOf(Pod pod, LabelSelector? siblings) =>
+        _cluster.ProfileOf(pod, siblings, _rules.GetValueOrDefault(pod.Spec.SchedulerName));
+
     private void PutBound(Pod pod)
     {
         LabelSelector? siblings = SiblingsOf(pod);
         PodRow? before = _cluster.FindPod(pod.Metadata.Uid);
         PodProfile profile =
-            before?.Profile.Needs.Matches(pod, siblings) == true ? before.Profile : _cluster.ProfileOf(pod, siblings);
+            before?.Profile.Needs.Matches(pod, siblings) == true ? before.Profile : ProfileOf(pod, siblings);
         if (before is not null && (_cluster.Nodes.Names[before.Node] != pod.Spec.NodeName || before.Profile != profile))
         {
             Release(before);
@@ -261,7 +272,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         Pod pod = _queue.Find(ended.Pod.Metadata.Uid)!.Pod;
         if (error is null)
         {
-            return new Decision.Bind(pod, ended.Node);
+            return ClaimOrBind(pod, ended.Node);
         }
 
         _hasStorageGrown = true;
@@ -269,7 +280,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         return new Decision.GiveUp(pod, $"running PreBind plugin \"VolumeBinding\": binding volumes: {error}");
     }
 
-    private Decision Decide(QueuedPod queued, TimeSpan now)
+    private Decision? Decide(QueuedPod queued, TimeSpan now, Func<Decision?> attempt)
     {
         // Room reserved for this pod, or for lower-priority pods, counts as free for it.
         List<PodRow> withdrawn =
@@ -279,7 +290,12 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         withdrawn.ForEach(row => _cluster.RemovePod(row.Uid));
         try
         {
-            return Schedule(queued, now);
+            return attempt();
+        }
+        catch (SchedulingException failure)
+        {
+            _queue.Retry(queued, now);
+            return new Decision.GiveUp(queued.Pod, failure.Message);
         }
         catch
         {
@@ -311,83 +327,6 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
                 Release(row);
             }
         }
-    }
-
-    private Decision Schedule(QueuedPod queued, TimeSpan now)
-    {
-        PodClaims? claims = PodClaims.HasAny(queued.Pod) ? new PodClaims(queued.Pod, _reservations.Assumed) : null;
-        if ((queued.Profile.Needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Problem)
-            is { } obstacle)
-        {
-            _queue.AddUnschedulable(queued, now);
-            _nominated.Remove(queued.Uid);
-            return new Decision.Wait(queued.Pod, FitReport.Write(_cluster.Nodes.Count, obstacle));
-        }
-
-        NodeFilter[] volumes = NodeFilters.ForVolumes(queued.Pod, claims, _cluster, _reservations.Assumed);
-        _placement ??= new Placement(_cluster, random);
-        int node = _placement.Find(queued.Profile, volumes, out NodeFilter[] filters);
-        if (node < 0)
-        {
-            return HandleNoFit(queued, filters, volumes, now);
-        }
-
-        if (_nominated.Remove(queued.Uid, out PodRow? own) && filters.Admit(own.Node))
-        {
-            node = own.Node;
-        }
-
-        VolumeBindingFilter? binding = claims is null ? null : volumes.OfType<VolumeBindingFilter>().Single();
-        return Assume(queued, node, binding?.Reserve(queued.Pod, node), now);
-    }
-
-    private Decision Assume(QueuedPod queued, int node, Reservation? reservation, TimeSpan now)
-    {
-        string name = _cluster.Nodes.Names[node];
-        _cluster.Put(queued.Pod, queued.Profile, name);
-        _assumed.Add(queued.Uid);
-        if (reservation is null)
-        {
-            return new Decision.Bind(queued.Pod, name);
-        }
-
-        _reservations.Add(reservation, now);
-        return new Decision.Reserve(reservation);
-    }
-
-    private Decision HandleNoFit(QueuedPod queued, NodeFilter[] filters, NodeFilter[] volumes, TimeSpan now)
-    {
-        _queue.AddUnschedulable(queued, now);
-        NodeTable nodes = _cluster.Nodes;
-        var refusals = NodeRefusals.Of(queued.Profile.Needs, filters, nodes, _refusals);
-        string reason = FitReport.Write(nodes.Count, refusals, filters);
-        if (nodes.Count == 0)
-        {
-            return new Decision.Wait(queued.Pod, reason);
-        }
-
-        var preemption = new Preemption(_cluster, Budgets, volumes);
-        string? obstacle = !queued.Profile.Needs.MayPreempt ? "preemptionPolicy=Never."
-            : AwaitsVictims(queued, preemption, filters) ? "a terminating pod on the nominated node."
-            : null;
-        if (obstacle is not null)
-        {
-            string why = $"{reason} {FitReport.NoDevices} preemption: not eligible due to {obstacle}";
-            return new Decision.Wait(queued.Pod, why)
-            {
-                Node = _nominated.TryGetValue(queued.Uid, out PodRow? own) ? nodes.Names[own.Node] : "",
-            };
-        }
-
-        if (preemption.Find(queued.Profile, filters, refusals, random.Next()) is not { } plan)
-        {
-            _nominated.Remove(queued.Uid);
-            return new Decision.Wait(queued.Pod, $"{reason} {FitReport.NoDevices} {preemption.Explain()}");
-        }
-
-        Nominate(new PodRow(queued.Uid, queued.Profile, plan.Node) { Pod = queued.Pod, IsNominated = true }, now);
-        queued.Victims = [.. plan.Victims.Select(static victim => victim.Uid)];
-        return new Decision.Preempt(queued.Pod, nodes.Names[plan.Node], plan.Victims, reason);
     }
 
     /// <summary>
@@ -444,6 +383,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     {
         _queue.Remove(uid);
         _assumed.Remove(uid);
+        Devices.Remove(uid);
         _hasStorageGrown |= _reservations.Remove(uid);
         if (_nominated.Remove(uid))
         {
@@ -481,6 +421,11 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
     private void Wake(TimeSpan now)
     {
         _wokenAt = now;
+        if (HasDeviceNews)
+        {
+            WakeDeviceUsers(now);
+        }
+
         if (_claims.Count > 0 || _hasStorageGrown)
         {
             _queue.WakeClaimants(claim => _hasStorageGrown || _claims.Contains(claim), now);
@@ -516,7 +461,7 @@ internal sealed class SchedulerCore(string name, IRandom random, StorageLookup? 
         IEnumerable<int> nodes = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
             ? Enumerable.Range(0, _cluster.Nodes.Length)
             : _freedNodes;
-        var preemption = new Preemption(_cluster, budgets: static _ => [], volumes: []);
+        var preemption = new Preemption(_cluster, budgets: static _ => [], own: []);
         return nodes.Any(Admits) || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
 
         bool Admits(int node) => _cluster.Nodes.Objects[node] is not null && filters.Admit(node);

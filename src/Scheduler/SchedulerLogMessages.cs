@@ -13,4 +13,7 @@ internal static partial class SchedulerLogMessages
 
     [LoggerMessage(5003, LogLevel.Error, "error while scheduling a pod; retrying")]
     public static partial void SchedulingFailed(this ILogger logger, Exception failure);
+
+    [LoggerMessage(5004, LogLevel.Warning, "failed to call an extender")]
+    public static partial void ExtenderFailed(this ILogger logger, Uri url, string reason);
 }

@@ -4,7 +4,7 @@ using Keelson.Client.Metrics;
 namespace Keelson.Scheduler;
 
 /// <summary>The scheduler's metrics, under kube-scheduler's names (kubernetes, pkg/scheduler/metrics).</summary>
-internal sealed class SchedulerMetrics(Meter meter, string profile)
+internal sealed class SchedulerMetrics(Meter meter)
 {
     /// <summary>Higher counts share a series.</summary>
     private const int AttemptsMax = 15;
@@ -33,7 +33,7 @@ internal sealed class SchedulerMetrics(Meter meter, string profile)
     public void Searched(TimeSpan took) => _searches.Record(took);
 
     /// <param name="result">"scheduled", "unschedulable" or "error".</param>
-    public void Attempted(string result, TimeSpan took)
+    public void Attempted(string profile, string result, TimeSpan took)
     {
         _attempts[profile, result].Add(1);
         _attemptSeconds[profile, result].Record(took);

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Keelson.Base.Seams;
 using Keelson.Client;
 using Keelson.Client.Caches;
+using Keelson.Scheduler.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,7 +21,7 @@ public sealed record SchedulerOptions
     public required IRandom Random { get; init; }
 
     /// <summary>The pods that name this scheduler are placed; others are left to other schedulers.</summary>
-    public string Name { get; init; } = "default-scheduler";
+    public string Name { get; init; } = SchedulerProfile.DefaultName;
 
     /// <summary>How many decisions are written concurrently.</summary>
     public int WritesMax { get; init; } = 100;
@@ -31,4 +32,9 @@ public sealed record SchedulerOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>Its profiles replace <see cref="Name"/>; null for the defaults.</summary>
+    internal SchedulerConfiguration? Configuration { get; init; }
+
+    internal SchedulerConfiguration Settings => Configuration ?? SchedulerConfiguration.Named(Name);
 }

@@ -146,6 +146,7 @@ public sealed partial class TestCluster : IAsyncDisposable
         DataDirectory = folder.Root,
         Store = new() { IsInMemory = true },
         SimulatedNodes = options.NodeCount,
+        SimulatedDevices = options.DevicesPerNode,
         ConfigureApiServer = api => api with { TokenFile = folder.Tokens },
         // The limit would count real seconds, which an advance does not wait for.
         Evictions = new() { NodeEvictionRate = double.PositiveInfinity },

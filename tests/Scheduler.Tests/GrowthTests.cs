@@ -48,7 +48,7 @@ public sealed class GrowthTests
         + "{'matchExpressions':[{'key':'kubernetes.io/hostname','operator':'In','values':['n7']}]}}]}}")]
     public void OneWantedNode_AmongMany_IsAlwaysFound(string spec)
     {
-        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+        var scheduler = new SchedulerCore(new(), new TestRandom(1));
         NodesOf(4 * Small).ForEach(scheduler.PutNode);
         Assert.That(Enumerable.Range(0, 5).Select(_ => Place(scheduler, Samples.Pod("", spec))), Is.All.EqualTo("n7"));
     }
@@ -61,7 +61,7 @@ public sealed class GrowthTests
     {
         long BytesOfThird(int size)
         {
-            var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+            var scheduler = new SchedulerCore(new(), new TestRandom(1));
             foreach (Node node in NodesOf(size))
             {
                 scheduler.PutNode(node);
@@ -214,7 +214,7 @@ public sealed class GrowthTests
     /// <summary>The median leaves out the rare resizing of a table.</summary>
     private static long MedianBytes(int size, string spec)
     {
-        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(1))
+        var scheduler = new SchedulerCore(new(), new TestRandom(1))
         {
             SiblingsOf = static pod => new LabelSelector { MatchLabels = pod.Metadata.Labels },
         };

@@ -14,7 +14,7 @@ public sealed class PlacementPropertyTests
     public void RandomClusters_ArePlacedAsByTheRulesAlone([Range(1, Clusters)] int seed)
     {
         var random = new Random(seed);
-        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(seed));
+        var scheduler = new SchedulerCore(new(), new TestRandom(seed));
         List<Node> nodes = [.. Enumerable.Range(0, 2 + random.Next(8)).Select(index => NewNode(index, random))];
         nodes.ForEach(scheduler.PutNode);
         List<(Pod Pod, string Node)> running = [];
@@ -56,12 +56,12 @@ public sealed class PlacementPropertyTests
     {
         var random = new Random(seed);
         List<Action<SchedulerCore>> changes = [];
-        var scheduler = new SchedulerCore("default-scheduler", new TestRandom(seed));
+        var scheduler = new SchedulerCore(new(), new TestRandom(seed));
         for (int step = 0; step < Steps; step++)
         {
             changes.Add(NewChange(random));
             changes[^1](scheduler);
-            var fresh = new SchedulerCore("default-scheduler", new TestRandom(seed));
+            var fresh = new SchedulerCore(new(), new TestRandom(seed));
             changes.ForEach(change => change(fresh));
             Pod pod = Samples.Pod($"cpu={random.Next(3, 5)}", $"'priority':{random.Next(2)},{Spread(random, "web")}");
             Assert.That(Describe(scheduler, pod), Is.EqualTo(Describe(fresh, pod)), $"step {step}");

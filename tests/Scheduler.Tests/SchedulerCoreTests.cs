@@ -14,7 +14,7 @@ public sealed class SchedulerCoreTests
     private SchedulerCore _scheduler = null!;
 
     [SetUp]
-    public void Begin() => _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1));
+    public void Begin() => _scheduler = new SchedulerCore(new(), new TestRandom(1));
 
     [Test]
     public void Pod_GoesWhereMostIsFree()
@@ -359,7 +359,7 @@ public sealed class SchedulerCoreTests
     {
         PodDisruptionBudget budget = Samples.Read<PodDisruptionBudget>(
             "{'metadata':{'namespace':'default'},'spec':{'selector':{'matchLabels':{'app':'db'}}}}");
-        _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1)) { Budgets = _ => [budget] };
+        _scheduler = new SchedulerCore(new(), new TestRandom(1)) { Budgets = _ => [budget] };
         for (int index = 0; index < 300; index++)
         {
             AddNodes(Samples.Node($"n{index}", cpu: "1"));

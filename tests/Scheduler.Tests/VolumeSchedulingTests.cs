@@ -21,7 +21,7 @@ public sealed class VolumeSchedulingTests
     public void Begin()
     {
         _stored.Clear();
-        _scheduler = new SchedulerCore("default-scheduler", new TestRandom(1), new StorageLookup
+        _scheduler = new SchedulerCore(new(), new TestRandom(1), new StorageLookup
         {
             Claim = key => Find<PersistentVolumeClaim>(key.Name),
             Volume = Find<PersistentVolume>,

@@ -18,7 +18,7 @@ public sealed class WaitingPodTests
 
     [SetUp]
     public void Begin() =>
-        (_scheduler, _now) = (new SchedulerCore("default-scheduler", new TestRandom(1)), TimeSpan.FromMinutes(1));
+        (_scheduler, _now) = (new SchedulerCore(new(), new TestRandom(1)), TimeSpan.FromMinutes(1));
 
     [Test]
     public void Pod_InAQuietCluster_IsTriedEveryFiveMinutes()

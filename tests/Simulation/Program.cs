@@ -22,6 +22,7 @@ internal static class Program
         ["cluster"] = static seed => new ClusterRun(seed).Run(),
         ["control-plane"] = static seed => new ControlPlaneRun(seed).Run(),
         ["machines"] = static seed => new ControlPlaneRun(seed) { IsAboutMachines = true }.Run(),
+        ["devices"] = static seed => new ControlPlaneRun(seed) { IsAboutDevices = true }.Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
         ["watches"] = static seed => new WatchRun(seed).Run(),

@@ -27,10 +27,13 @@ public abstract class ClusterFixture
 
     protected virtual TimeSpan WaitTimeout => TimeSpan.FromMinutes(2);
 
+    protected virtual int DevicesPerNode => 0;
+
     [SetUp]
     public async Task StartClusterAsync() => Cluster = await TestCluster.StartAsync(new()
     {
         WaitTimeout = WaitTimeout,
+        DevicesPerNode = DevicesPerNode,
         LoggerFactory = new LoggerFactory([_errors], new LoggerFilterOptions { MinLevel = LogLevel.Error }),
     });
 

@@ -52,7 +52,7 @@ internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
             right.Value.IsZero ? left.IsInteger : right.IsInteger && (left.IsInteger || left.Value.IsZero));
     }
 
-    private static CelValue Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string error)
+    public static CelValue Parse(string text) => QuantityText.TryParse(text, out Quantity value, out string error)
         ? new CelQuantity(value, IsWrittenAsInteger(text.AsSpan().TrimStart("+-").TrimStart('0')))
         : new CelError(error);
 

@@ -58,7 +58,7 @@ internal sealed class CelSemver(ulong[] numbers, string[] prerelease) : CelValue
             : Parse(string.Join('.', parts.Concat(["0", "0"]).Take(3)));
     }
 
-    private static CelValue Parse(string text)
+    public static CelValue Parse(string text)
     {
         if (text.Split('.', 3) is not [var major, var minor, var rest])
         {

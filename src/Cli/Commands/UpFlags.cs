@@ -6,6 +6,7 @@ using Keelson.Controllers.Balancers;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Scheduling;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer.Options;
 
@@ -47,6 +48,13 @@ internal static class UpFlags
         DefaultValueFactory = static result => result.GetValue(Runtime) is { Length: > 0 } ? 0 : SimulatedNodes,
     }.Between(0, ComponentFlags.SimulatedNodesMax, $"0 to {ComponentFlags.SimulatedNodesMax}");
 
+    private static readonly Option<int> Devices = Define.Flag<int>(
+        "--simulated-devices", $"Number of devices of the class {SimulatedDevices.Driver} on each simulated node.")
+        .Between(0, SimulatedDevices.CountMax, $"0 to {SimulatedDevices.CountMax}");
+
+    private static readonly Option<string?> Scheduling = Define.Flag<string?>(
+        "--scheduler-config", "Path to a KubeSchedulerConfiguration. Give every master the same.");
+
     private static readonly Option<bool> WithoutControllers =
         Define.Flag<bool>("--disable-controllers", "Do not run the controllers.").Shared(FlagSharing.Masters);
 
@@ -70,6 +78,7 @@ internal static class UpFlags
         command.AddFlags(HelpGroup.Network, Pods, Balancers, AddressTrackingFlag.JoinedDirectory);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
+        command.AddFlags(HelpGroup.Controllers, Scheduling, Devices);
         command.AddFlags(HelpGroup.Store, StorePort);
         ApiFlags.AddTo(command);
         Network.AddTo(command);
@@ -102,6 +111,8 @@ internal static class UpFlags
             HasScheduler = !flags.GetValue(WithoutScheduler),
             HasProvisioner = !flags.GetValue(WithoutProvisioner),
             SimulatedNodes = flags.GetValue(Nodes),
+            SimulatedDevices = flags.GetValue(Devices),
+            Scheduling = flags.GetValue(Scheduling) is { } file ? SchedulerSetup.Read(file).Configuration : null,
             Node = flags.GetRequiredValue(Runtime) is { Length: > 0 } runtime ? ReadNode(flags, runtime) : null,
             PodRanges = flags.GetValue(Pods) ?? [ControlPlaneOptions.DefaultPodRange],
             BalancerPool = flags.GetValue(Balancers) ?? DefaultPool(flags.GetRequiredValue(Runtime)),

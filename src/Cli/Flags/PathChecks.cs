@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Keelson.Hosting.Cloud;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Scheduling;
 
 namespace Keelson.Cli.Flags;
 
@@ -28,6 +29,7 @@ internal static class PathChecks
         ["--resolv-conf"] = ValidateFile,
         ["--container-runtime-endpoint"] = ValidateRuntime,
         ["--cloud-config"] = ValidateCloud,
+        ["--scheduler-config"] = ValidateScheduler,
         ["--kubeconfig"] = ValidateFile,
         [NodeAccessFlags.Bootstrap] = ValidateOptionalFile,
         ["--token-auth-file"] = ValidateFile,
@@ -153,6 +155,19 @@ internal static class PathChecks
             ? null
             : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
                 + $"(usually {string.Join(" or ", ContainerRuntimes.DefaultSockets.Take(2))})";
+    }
+
+    private static string? ValidateScheduler(string path)
+    {
+        try
+        {
+            _ = SchedulerSetup.Read(path);
+            return null;
+        }
+        catch (FormatException exception)
+        {
+            return ValidateFile(path) ?? $"a valid KubeSchedulerConfiguration: {exception.Message}";
+        }
     }
 
     private static string? ValidateCloud(string path)

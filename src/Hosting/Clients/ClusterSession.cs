@@ -61,9 +61,15 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
     /// <param name="prepare">Gets the client for the leader's writes, and returns the work.</param>
     /// <param name="cancellation">Ends the wait or the work.</param>
     public Task LeadAsync(
-        string lease, Func<ApiClient, Func<CancellationToken, Task>> prepare, CancellationToken cancellation)
+        string lease, Func<ApiClient, Func<CancellationToken, Task>> prepare, CancellationToken cancellation) =>
+        LeadAsync(Elections.For(lease), prepare, cancellation);
+
+    public Task LeadAsync(
+        LeaderElectionOptions election,
+        Func<ApiClient, Func<CancellationToken, Task>> prepare,
+        CancellationToken cancellation)
     {
-        var elector = new LeaderElector(Client, Elections.For(lease), Access.Time, Logger);
+        var elector = new LeaderElector(Client, election, Access.Time, Logger);
         return elector.LeadAsync(prepare(Client.Of(elector)), cancellation);
     }
 

@@ -170,6 +170,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             Meter = _metrics?.Scheduler.Meter,
             Informers = _informers,
             Random = new SystemRandom(),
+            Configuration = options.Scheduling,
             Time = Time,
             Logger = _schedulerLogger,
         });
@@ -199,7 +200,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _informers.Start();
         await Task.WhenAll(
             runtime is null ? Task.CompletedTask : StartMachineAsync(options, runtime, retries),
-            simulated is null ? Task.CompletedTask : StartSimulatedAsync(options.SimulatedNodes, simulated, retries));
+            simulated is null ? Task.CompletedTask : StartSimulatedAsync(options, simulated, retries));
     }
 
     private async Task StartMachineAsync(ControlPlaneOptions options, RuntimeCheck runtime, StartRetries retries)
@@ -217,9 +218,11 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         }
     }
 
-    private async Task StartSimulatedAsync(int count, NodePods pods, StartRetries retries)
+    private async Task StartSimulatedAsync(ControlPlaneOptions options, NodePods pods, StartRetries retries)
     {
-        foreach (int index in Enumerable.Range(0, count))
+        await retries.RunAsync(
+            "simulated devices", () => SimulatedDevices.PrepareAsync(Admin, options.SimulatedDevices));
+        foreach (int index in Enumerable.Range(0, options.SimulatedNodes))
         {
             string name = $"simulated-{index}";
             await retries.RunAsync(name, async () =>
@@ -230,6 +233,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
                 _nodes.Add(machine);
                 _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
             });
+            await retries.RunAsync(name, () => SimulatedDevices.OfferAsync(Admin, name, options.SimulatedDevices));
         }
     }
 

@@ -9,6 +9,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
+using Keelson.Scheduler.Configuration;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Hosting.ControlPlane;
@@ -69,6 +70,12 @@ internal sealed record ControlPlaneOptions
     public string? CloudConfig { get; init; }
 
     public int SimulatedNodes { get; init; }
+
+    /// <summary>Of each simulated node.</summary>
+    public int SimulatedDevices { get; init; }
+
+    /// <summary>Null for the defaults.</summary>
+    public SchedulerConfiguration? Scheduling { get; init; }
 
     /// <summary>The addresses of all pods, a network for each family.</summary>
     public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [DefaultPodRange];

@@ -1,6 +1,7 @@
 using Keelson.Client;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Selection;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Volumes;
 
@@ -32,9 +33,9 @@ internal sealed class ClusterState
     public NodeResults ResultsOf(PodNeeds needs) =>
         _results = _results?.Needs.HasSameNodeRules(needs) == true ? _results : new NodeResults(needs, Nodes);
 
-    public PodProfile ProfileOf(Pod pod, LabelSelector? siblings)
+    public PodProfile ProfileOf(Pod pod, LabelSelector? siblings, SchedulerProfile? rules = null)
     {
-        PodProfile profile = _profiles.Of(pod, siblings, Nodes.Resources);
+        PodProfile profile = _profiles.Of(pod, siblings, Nodes.Resources, rules ?? SchedulerProfile.Default);
         Nodes.AddColumns();
         return profile;
     }

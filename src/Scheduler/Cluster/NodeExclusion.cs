@@ -9,4 +9,5 @@ internal enum NodeExclusion : byte
     Cordoned = 2,
     Taint = 4,
     Selector = 8,
+    Profile = 16,
 }

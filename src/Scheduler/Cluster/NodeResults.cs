@@ -1,3 +1,4 @@
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Cluster;
@@ -31,10 +32,14 @@ internal sealed class NodeResults(PodNeeds needs, NodeTable nodes)
             return new NodeResult(this, NodeExclusion.Missing, 0, 0);
         }
 
-        NodeExclusion exclusions = node.Spec.Unschedulable && !needs.Tolerations.AdmitsCordoned
-            ? NodeExclusion.Cordoned
-            : NodeExclusion.None;
-        exclusions |= needs.Tolerations.FindUntolerated(node) is null ? NodeExclusion.None : NodeExclusion.Taint;
+        bool isCordoned = node.Spec.Unschedulable && !needs.Tolerations.AdmitsCordoned
+            && needs.Rules.Filters(SchedulerPlugins.NodeUnschedulable);
+        bool isTainted =
+            needs.Tolerations.FindUntolerated(node) is not null && needs.Rules.Filters(
+                SchedulerPlugins.TaintToleration);
+        NodeExclusion exclusions = isCordoned ? NodeExclusion.Cordoned : NodeExclusion.None;
+        exclusions |= isTainted ? NodeExclusion.Taint : NodeExclusion.None;
+        exclusions |= needs.Nodes.IsAllowed(node) ? NodeExclusion.None : NodeExclusion.Profile;
         exclusions |= needs.Nodes.Admits(node) ? NodeExclusion.None : NodeExclusion.Selector;
         return new NodeResult(this, exclusions, needs.Nodes.Weigh(node), needs.Tolerations.CountUntolerated(node));
     }

@@ -17,6 +17,9 @@ internal sealed class NodeTable
     /// <summary>The column index of each resource.</summary>
     public Dictionary<string, int> Resources { get; } = Amounts.NewIndexes();
 
+    /// <summary>Extended resources that a node which lacks them may get from a DeviceClass.</summary>
+    public HashSet<string> DeviceResources { get; private set; } = [];
+
     /// <summary>Slots in use are below this; some of them may be empty.</summary>
     public int Length { get; private set; }
 
@@ -108,6 +111,23 @@ internal sealed class NodeTable
         ReplaceImages(slot, node, null);
         ReleaseIfEmpty(slot);
         return slot;
+    }
+
+    /// <returns>False if they are the same as before.</returns>
+    public bool PutDeviceResources(IReadOnlyCollection<string> resources)
+    {
+        if (DeviceResources.SetEquals(resources))
+        {
+            return false;
+        }
+
+        DeviceResources = [.. resources];
+        for (int slot = 0; slot < Length; slot++)
+        {
+            Changes.Mark(slot);
+        }
+
+        return true;
     }
 
     public void Add(PodRow pod)

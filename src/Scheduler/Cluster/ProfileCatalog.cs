@@ -1,4 +1,5 @@
 using Keelson.Objects.MetaV1;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Cluster;
@@ -11,7 +12,7 @@ internal sealed class ProfileCatalog
     private readonly Dictionary<string, WeakReference<PodProfile>> _profiles = new(StringComparer.Ordinal);
     private int _pruneAt = PruneMin;
 
-    public PodProfile Of(Pod pod, LabelSelector? siblings, Dictionary<string, int> indexes)
+    public PodProfile Of(Pod pod, LabelSelector? siblings, Dictionary<string, int> indexes, SchedulerProfile rules)
     {
         string key = KeyOf(pod);
         if (_profiles.TryGetValue(key, out WeakReference<PodProfile>? found)
@@ -20,7 +21,7 @@ internal sealed class ProfileCatalog
             return profile;
         }
 
-        profile = new PodProfile(new PodNeeds(pod, siblings, indexes));
+        profile = new PodProfile(new PodNeeds(pod, siblings, indexes, rules));
         _profiles[key] = new WeakReference<PodProfile>(profile);
         if (_profiles.Count > _pruneAt)
         {

@@ -1,5 +1,7 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Devices;
 using Keelson.Scheduler.Volumes;
+using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 
 namespace Keelson.Scheduler.Decisions;
 
@@ -12,7 +14,16 @@ internal abstract record Decision(Pod Pod)
     /// <summary>Reserve volumes for its claims on the node; the pod is bound once its claims are bound.</summary>
     public sealed record Reserve(Reservation Reservation) : Decision(Reservation.Pod);
 
-    /// <summary>Its claims did not get their volumes, and it is tried again.</summary>
+    /// <summary>Write its devices into its ResourceClaims; the pod is bound after that.</summary>
+    public sealed record Claim(DeviceReservation Reservation) : Decision(Reservation.Pod);
+
+    /// <summary>Release the devices of one of its claims, so that others can be chosen.</summary>
+    public sealed record Deallocate(Pod Pod, ResourceClaim Target, string Reason) : Decision(Pod);
+
+    /// <summary>Ask the extenders, and resume the attempt with their response.</summary>
+    public sealed record Consult(Pod Pod, Consultation Asked, Func<TimeSpan, Decision> Conclude) : Decision(Pod);
+
+    /// <summary>The attempt has failed, and it is tried again.</summary>
     public sealed record GiveUp(Pod Pod, string Reason) : Decision(Pod);
 
     /// <summary>It waits until the victims have left the node.</summary>

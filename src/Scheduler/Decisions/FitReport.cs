@@ -15,6 +15,9 @@ internal static class FitReport
     /// </summary>
     public const string NoDevices = "no new claims to deallocate,";
 
+    public const string NotDeallocated = "still not schedulable,";
+    public const string Deallocated = "deallocation of ResourceClaim completed";
+
     public const string PreemptionNotHelpful = "Preemption is not helpful for scheduling";
 
     public const string NoVictims = "No preemption victims found for incoming pod";

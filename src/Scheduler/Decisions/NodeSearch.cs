@@ -6,8 +6,7 @@ using Keelson.Scheduler.Filters;
 namespace Keelson.Scheduler.Decisions;
 
 /// <summary>Collects nodes that can run a pod, from all over the cluster or a part of it.</summary>
-/// <param name="limit">Of the nodes that one <see cref="Add"/> finds.</param>
-internal sealed class NodeSearch(NodeTable nodes, int limit)
+internal sealed class NodeSearch(NodeTable nodes)
 {
     /// <summary>The golden ratio: however many such steps are taken, they cover the slots evenly.</summary>
     private const double StrideShare = 0.6180339887;
@@ -19,6 +18,7 @@ internal sealed class NodeSearch(NodeTable nodes, int limit)
     private long[] _triedIn = [];
 
     private long _number;
+    private int _limit;
 
     /// <summary>Each search goes on where the last one ended, so that all nodes get their turn.</summary>
     private int _next;
@@ -28,11 +28,12 @@ internal sealed class NodeSearch(NodeTable nodes, int limit)
     /// <summary>The number of nodes that the filters were asked about.</summary>
     public int Tried { get; private set; }
 
-    public void Begin(NodeFilter[] filters)
+    /// <param name="limit">Of the nodes that one <see cref="Add"/> finds.</param>
+    public void Begin(NodeFilter[] filters, int limit)
     {
         Array.Resize(ref _triedIn, nodes.Objects.Length);
         _found.Clear();
-        (_filters, Tried) = (filters, 0);
+        (_filters, _limit, Tried) = (filters, limit, 0);
         _number++;
     }
 
@@ -41,9 +42,9 @@ internal sealed class NodeSearch(NodeTable nodes, int limit)
     public bool Add(NodeSubset? among)
     {
         int length = among?.Count ?? nodes.Length;
-        int stride = length > limit ? StrideOf(length) : 1;
+        int stride = length > _limit ? StrideOf(length) : 1;
         (int before, int left, int next) = (_found.Count, length, _next % Math.Max(1, length));
-        for (; left > 0 && _found.Count - before < limit; left--)
+        for (; left > 0 && _found.Count - before < _limit; left--)
         {
             Try(among?[next] ?? next);
             next += next + stride < length ? stride : stride - length;

@@ -1,5 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Filters;
 using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Scores;
@@ -17,18 +18,28 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     /// </summary>
     public const int CandidatesMax = 500;
 
-    private readonly NodeSearch _search = new(cluster.Nodes, CandidatesMax);
+    /// <summary>However small the configured percentage is.</summary>
+    private const int CandidatesMin = 100;
+
+    private readonly NodeSearch _search = new(cluster.Nodes);
     private readonly RecentList<NodesWithRoom> _scarce = new();
     private long[] _sums = [];
     private long[] _scores = [];
 
     /// <returns>The node's slot; -1 if no node can run the pod.</returns>
-    public int Find(PodProfile pod, NodeFilter[] volumes, out NodeFilter[] filters)
+    public int Find(PodProfile pod, NodeFilter[] own, out NodeFilter[] filters)
     {
-        filters = NodeFilters.For(pod, cluster, volumes);
+        filters = NodeFilters.For(pod, cluster, own);
         Search(pod.Needs, filters);
         ReadOnlySpan<int> found = _search.Found;
-        return found.IsEmpty ? -1 : found.Length == 1 ? found[0] : Choose(pod, found);
+        return found.IsEmpty ? -1 : found.Length == 1 ? found[0] : Choose(pod, found, own);
+    }
+
+    /// <summary>The nodes that <see cref="Find"/> would choose among.</summary>
+    public int[] FindAll(PodProfile pod, NodeFilter[] own)
+    {
+        Search(pod.Needs, NodeFilters.For(pod, cluster, own));
+        return _search.Found.ToArray();
     }
 
     private void Search(PodNeeds needs, NodeFilter[] filters)
@@ -36,7 +47,9 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         NodeSubset? possible = NodeSubset.Smallest(filters.Select(filter => filter.FindNodes(cluster)));
         bool areMany = possible is not { Count: <= CandidatesMax };
         NodesWithRoom? withRoom = areMany ? _scarce.Find(known => known.Needs.NeedsSameRoom(needs)) : null;
-        _search.Begin(filters);
+        int percentage = needs.Rules.PercentageOfNodesToScore;
+        _search.Begin(
+            filters, percentage == 0 ? CandidatesMax : Math.Max(CandidatesMin, cluster.Nodes.Count * percentage / 100));
         bool isComplete = _search.Add(NodeSubset.Smallest(possible, withRoom?.Read(filters)));
         if (areMany && withRoom is null && 2 * _search.Found.Length < _search.Tried)
         {
@@ -57,7 +70,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
             let pods = cluster.Counts.Of(term.Group)
             select new DomainCounts(cluster, pods, cluster.TopologyOf(term.TopologyKey)).FindNodes());
 
-    private int Choose(PodProfile pod, ReadOnlySpan<int> nodes)
+    private int Choose(PodProfile pod, ReadOnlySpan<int> nodes, NodeFilter[] own)
     {
         int count = nodes.Length;
         if (_sums.Length < count)
@@ -67,13 +80,24 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
 
         Span<long> sums = _sums.AsSpan(0, count);
         Span<long> scores = _scores.AsSpan(0, count);
-        sums.Clear();
-        foreach (NodeScore score in NodeScores.For(pod, cluster))
+        ExtenderFilter? extenders = own.OfType<ExtenderFilter>().FirstOrDefault();
+        for (int index = 0; index < count; index++)
         {
+            sums[index] = extenders?.ScoreOf(nodes[index]) ?? 0;
+        }
+
+        foreach ((SchedulerPlugins plugin, NodeScore score) in
+            NodeScores.For(pod, cluster, own.OfType<DeviceFilter>().FirstOrDefault()))
+        {
+            if (!pod.Needs.Rules.Weights.TryGetValue(plugin, out int weight))
+            {
+                continue;
+            }
+
             score.Score(nodes, scores);
             for (int index = 0; index < count; index++)
             {
-                sums[index] += score.Weight * scores[index];
+                sums[index] += weight * scores[index];
             }
         }
 

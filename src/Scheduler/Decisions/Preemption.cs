@@ -11,7 +11,7 @@ namespace Keelson.Scheduler.Decisions;
 /// </summary>
 /// <param name="budgets">Of a namespace.</param>
 internal sealed class Preemption(
-    ClusterState cluster, Func<string, IReadOnlyList<PodDisruptionBudget>> budgets, NodeFilter[] volumes)
+    ClusterState cluster, Func<string, IReadOnlyList<PodDisruptionBudget>> budgets, NodeFilter[] own)
 {
     /// <summary>The search ends at this many plans, as upstream's does in a cluster of up to 1,000 nodes.</summary>
     private const int PlansMax = 100;
@@ -21,8 +21,8 @@ internal sealed class Preemption(
 
     /// <param name="filters">Prepared for the pod; no node passes them.</param>
     /// <param name="random">Chooses the node to begin with, so that not always the same ones are tried.</param>
-    /// <returns>The node and the pods to delete; null if that would not help.</returns>
-    public PreemptionPlan? Find(PodProfile pod, NodeFilter[] filters, NodeRefusals refusals, ulong random)
+    /// <returns>Nodes, each with the pods to delete; none if that would not help.</returns>
+    public List<PreemptionPlan> Find(PodProfile pod, NodeFilter[] filters, NodeRefusals refusals, ulong random)
     {
         _reasons = refusals.PreemptionReasons.Copy();
         IReadOnlyList<int> nodes = refusals.PreemptionCandidates.Slots;
@@ -44,7 +44,7 @@ internal sealed class Preemption(
             }
         }
 
-        return plans.Order(PreemptionPlan.ByCost).FirstOrDefault();
+        return plans;
     }
 
     /// <summary>Whether the pod would fit on the node if pods of lower priority left.</summary>
@@ -95,7 +95,10 @@ internal sealed class Preemption(
                 }
             }
 
-            return new PreemptionPlan(node, [.. removed]) { Violations = removed.Count(violating.Contains) };
+            // No victim is needed where only an extender refuses the pod.
+            _reasons.Add(removed.Count == 0 ? [FitReport.NoVictims] : []);
+            return removed.Count == 0 ? null
+                : new PreemptionPlan(node, [.. removed]) { Violations = removed.Count(violating.Contains) };
         }
         finally
         {
@@ -104,7 +107,7 @@ internal sealed class Preemption(
     }
 
     private NodeFilter? FindFailedFilter(PodProfile pod, int node) =>
-        NodeFilters.FindRefusing(NodeFilters.For(pod, cluster, volumes), node);
+        NodeFilters.FindRefusing(NodeFilters.For(pod, cluster, own), node);
 
     /// <summary>Higher priority comes first, then the older pod.</summary>
     private static (int, DateTimeOffset) Importance(PodRow pod) =>

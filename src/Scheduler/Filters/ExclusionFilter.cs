@@ -22,6 +22,8 @@ internal sealed class ExclusionFilter(NodeResults results) : NodeFilter
         results[node].Exclusions.HasFlag(NodeExclusion.Cordoned) ? "node(s) were unschedulable"
             // Do not name the taint: a user who may read the pod may not be allowed to read nodes.
             : results[node].Exclusions.HasFlag(NodeExclusion.Taint) ? "node(s) had untolerated taint(s)"
+            : results[node].Exclusions.HasFlag(NodeExclusion.Profile)
+                ? "node(s) didn't match scheduler-enforced node affinity"
             : "node(s) didn't match Pod's node affinity/selector",
     ];
 }

@@ -8,6 +8,9 @@ internal abstract class NodeFilter
     /// <summary>Whether it reads only the node and its pods. Such filters come first.</summary>
     public virtual bool IsLocal => false;
 
+    /// <summary>Whether it is so costly that it comes after all others.</summary>
+    public virtual bool IsLate => false;
+
     public abstract bool Admits(int node);
 
     /// <summary>At least the nodes that it admits; null if only a pass over all nodes would tell.</summary>

@@ -1,4 +1,5 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 using Keelson.Scheduler.Volumes;
 
@@ -11,42 +12,53 @@ internal static class NodeFilters
     /// <param name="claims">Null if it has none.</param>
     /// <param name="cluster">The nodes and their pods.</param>
     /// <param name="storage">With what was written for other pods.</param>
-    public static NodeFilter[] ForVolumes(Pod pod, PodClaims? claims, ClusterState cluster, StorageLookup storage)
+    /// <param name="rules">Null for the default profile.</param>
+    public static NodeFilter[] ForVolumes(
+        Pod pod, PodClaims? claims, ClusterState cluster, StorageLookup storage, SchedulerProfile? rules = null)
     {
-        NodeFilter[] disks = DiskFilter.AppliesTo(pod) ? [new DiskFilter(pod, cluster.Nodes)] : [];
+        NodeFilter[] Unless(SchedulerPlugins disabled, NodeFilter filter) =>
+            rules?.Filters(disabled) == false ? [] : [filter];
+        NodeFilter[] disks = !DiskFilter.AppliesTo(pod) ? []
+            : Unless(SchedulerPlugins.VolumeRestrictions, new DiskFilter(pod, cluster.Nodes));
         return claims is null ? disks :
         [
             .. disks,
-            new ExclusiveClaimFilter(claims, cluster),
-            new VolumeLimitFilter(claims, cluster.Nodes, storage),
+            .. Unless(SchedulerPlugins.VolumeRestrictions, new ExclusiveClaimFilter(claims, cluster)),
+            .. Unless(SchedulerPlugins.NodeVolumeLimits, new VolumeLimitFilter(claims, cluster.Nodes, storage)),
             new VolumeBindingFilter(claims, cluster.Nodes),
-            new VolumeZoneFilter(claims, cluster.Nodes),
+            .. Unless(SchedulerPlugins.VolumeZone, new VolumeZoneFilter(claims, cluster.Nodes)),
         ];
     }
 
-    public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] volumes)
+    /// <param name="own">The filters that pods of one template do not share.</param>
+    public static NodeFilter[] For(PodProfile pod, ClusterState cluster, params NodeFilter[] own)
     {
         PodNeeds needs = pod.Needs;
         List<NodeFilter> filters = [new ExclusionFilter(cluster.ResultsOf(needs))];
-        if (needs.Ports.Length > 0)
+        if (needs.Ports.Length > 0 && needs.Rules.Filters(SchedulerPlugins.NodePorts))
         {
             filters.Add(new PortFilter(needs, cluster.Nodes));
         }
 
-        filters.Add(new ResourceFilter(needs, cluster.Nodes));
-        filters.AddRange(volumes);
-        if (needs.RequiredSpread.Length > 0)
+        if (needs.Rules.Filters(SchedulerPlugins.NodeResourcesFit))
+        {
+            filters.Add(new ResourceFilter(needs, cluster.Nodes));
+        }
+
+        filters.AddRange(Array.FindAll(own, static filter => !filter.IsLate));
+        if (needs.RequiredSpread.Length > 0 && needs.Rules.Filters(SchedulerPlugins.PodTopologySpread))
         {
             filters.Add(new SpreadFilter(pod, cluster));
         }
 
-        if (needs.PodAffinity.Affinity.Length + needs.PodAffinity.AntiAffinity.Length > 0
-            || cluster.Counts.TermsAbout(needs).Any(static term => term.Kind == TermKind.AntiAffinity))
+        if (needs.Rules.Filters(SchedulerPlugins.InterPodAffinity)
+            && (needs.PodAffinity.Affinity.Length + needs.PodAffinity.AntiAffinity.Length > 0
+                || cluster.Counts.TermsAbout(needs).Any(static term => term.Kind == TermKind.AntiAffinity)))
         {
             filters.Add(new PodAffinityFilter(needs, cluster));
         }
 
-        return [.. filters];
+        return [.. filters, .. Array.FindAll(own, static filter => filter.IsLate)];
     }
 
     public static bool Admit(this NodeFilter[] filters, int node) => FindRefusing(filters, node) is null;

@@ -1,4 +1,5 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Filters;
@@ -7,15 +8,20 @@ namespace Keelson.Scheduler.Filters;
 internal sealed class ResourceFilter : NodeFilter
 {
     private readonly NodeTable _nodes;
-    private readonly (int Resource, long Amount)[] _requests;
+    private readonly Request[] _requests;
 
     public ResourceFilter(PodNeeds needs, NodeTable nodes)
     {
         _nodes = nodes;
+        bool hasDevices = needs.Rules.Filters(SchedulerPlugins.DynamicResources);
         _requests =
         [
-            .. needs.Requests.Index().Where(static request => request.Item > 0)
-                .Select(static request => (request.Index, request.Item)),
+            .. needs.Requests.Take(Amounts.Storage + 1).Select(
+                static (amount, index) => new Request(index, amount, false))
+                .Where(static request => request.Amount > 0),
+            .. needs.Extended.Where(resource => !needs.Rules.Ignores(resource.Name)).Select(resource => new Request(
+                resource.Index, needs.Requests[resource.Index], hasDevices && nodes.DeviceResources.Contains(
+                    resource.Name))),
         ];
     }
 
@@ -23,9 +29,9 @@ internal sealed class ResourceFilter : NodeFilter
 
     public override bool Admits(int node)
     {
-        foreach ((int resource, long amount) in _requests)
+        foreach (Request request in _requests)
         {
-            if (amount > FreeOf(resource, node))
+            if (!Fits(request, node, _nodes.Requested[request.Resource][node]))
             {
                 return false;
             }
@@ -36,7 +42,7 @@ internal sealed class ResourceFilter : NodeFilter
 
     /// <summary>Preemption cannot help on a node that is too small even when empty.</summary>
     public override bool IsResolvable(int node) =>
-        Array.TrueForAll(_requests, request => request.Amount <= _nodes.Allocatable[request.Resource][node]);
+        Array.TrueForAll(_requests, request => Fits(request, node, 0));
 
     public override IEnumerable<string> Explain(int node)
     {
@@ -45,15 +51,19 @@ internal sealed class ResourceFilter : NodeFilter
             yield return "Too many pods";
         }
 
-        foreach ((int resource, long amount) in _requests)
+        foreach (Request request in _requests)
         {
-            if (amount > FreeOf(resource, node))
+            if (!Fits(request, node, _nodes.Requested[request.Resource][node]))
             {
-                yield return $"Insufficient {_nodes.Resources.First(entry => entry.Value == resource).Key}";
+                yield return $"Insufficient {_nodes.Resources.First(entry => entry.Value == request.Resource).Key}";
             }
         }
     }
 
-    private long FreeOf(int resource, int node) =>
-        _nodes.Allocatable[resource][node] - _nodes.Requested[resource][node];
+    private bool Fits(Request request, int node, long taken) =>
+        _nodes.Allocatable[request.Resource][node] is var allocatable
+        && (request.Amount <= allocatable - taken || (allocatable == 0 && request.HasDeviceClass));
+
+    /// <param name="HasDeviceClass">On a node without the resource, the filter for devices decides.</param>
+    private readonly record struct Request(int Resource, long Amount, bool HasDeviceClass);
 }

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Client;
 using Keelson.Objects.Selection;
 using Keelson.Scheduler.Cluster;
@@ -6,7 +7,7 @@ using Keelson.Scheduler.Volumes;
 namespace Keelson.Scheduler.Queue;
 
 /// <summary>Pods that wait for a node, in the order in which they are tried (scheduler, backend/queue).</summary>
-internal sealed class PodQueue
+internal sealed class PodQueue(ExponentialBackoff backoff)
 {
     /// <summary>Even without a change that may help, pods are tried again after this time.</summary>
     private static readonly TimeSpan UnschedulableMax = TimeSpan.FromMinutes(5);
@@ -22,6 +23,9 @@ internal sealed class PodQueue
 
     /// <summary>Unschedulable pods with claims, so that a storage change need not scan all pods.</summary>
     private readonly HashSet<QueuedPod> _claimants = [];
+
+    /// <summary>The same for those that need devices.</summary>
+    private readonly HashSet<QueuedPod> _deviceUsers = [];
 
     private readonly SetMap<PodProfile, QueuedPod> _unschedulable = new();
     private long _sequence;
@@ -40,7 +44,7 @@ internal sealed class PodQueue
     {
         if (!_pods.TryGetValue(pod.Metadata.Uid, out QueuedPod? queued))
         {
-            queued = new QueuedPod(pod, profile, now);
+            queued = new QueuedPod(pod, profile, now, backoff);
             _pods[queued.Uid] = queued;
         }
         else if (queued.Queue == QueueKind.None)
@@ -49,7 +53,8 @@ internal sealed class PodQueue
             return;
         }
 
-        bool isChanged = queued.Queue is QueueKind.None or QueueKind.Gated || queued.Profile != profile;
+        bool isChanged = queued.Queue is QueueKind.None or QueueKind.Gated || queued.Profile != profile
+            || (queued.UsesDevices && !DeviceClaims.NamesOf(queued.Pod).SequenceEqual(DeviceClaims.NamesOf(pod)));
         if (isChanged || pod.Spec.SchedulingGates is { Count: > 0 })
         {
             _unschedulable.Remove(queued.Profile, queued);
@@ -72,6 +77,7 @@ internal sealed class PodQueue
         {
             queued.Queue = QueueKind.None;
             _claimants.Remove(queued);
+            _deviceUsers.Remove(queued);
             _unschedulable.Remove(queued.Profile, queued);
         }
     }
@@ -135,7 +141,19 @@ internal sealed class PodQueue
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>
     public void AddUnschedulable(QueuedPod queued, TimeSpan now)
     {
+        queued.BackOff(now);
+        Postpone(queued, now);
+    }
+
+    /// <summary>The same without a failed attempt, so that it is tried as soon as the change has come.</summary>
+    public void Postpone(QueuedPod queued, TimeSpan now)
+    {
         queued.MarkUnschedulable(now);
+        if (queued.UsesDevices)
+        {
+            _deviceUsers.Add(queued);
+        }
+
         _unschedulable.Add(queued.Profile, queued);
         _flushAt ??= now + UnschedulableMax;
         if (PodClaims.HasAny(queued.Pod))
@@ -145,22 +163,26 @@ internal sealed class PodQueue
     }
 
     /// <summary>Claims or volumes have changed: the pods that have such a claim are tried again.</summary>
-    public void WakeClaimants(Func<ObjectKey, bool> helps, TimeSpan now)
-    {
-        foreach (QueuedPod queued in _claimants.Where(
-            pod => pod.Queue == QueueKind.Unschedulable && PodClaims.KeysOf(pod.Pod).Any(helps)))
-        {
-            Ready(queued, now);
-        }
+    public void WakeClaimants(Func<ObjectKey, bool> helps, TimeSpan now) =>
+        WakeAmong(_claimants, queued => PodClaims.KeysOf(queued.Pod).Any(helps), now);
 
-        _claimants.RemoveWhere(static pod => pod.Queue != QueueKind.Unschedulable);
-    }
+    public void WakeDeviceUsers(Func<QueuedPod, bool> helps, TimeSpan now) => WakeAmong(_deviceUsers, helps, now);
 
     /// <summary>How long until a pod that is not ready now may become ready; null if none is waiting.</summary>
     public TimeSpan? NextIn(TimeSpan now)
     {
         TimeSpan? next = _backoff.TryPeek(out _, out TimeSpan until) && !(_flushAt < until) ? until : _flushAt;
         return _active.Count > 0 || next < now ? TimeSpan.Zero : next - now;
+    }
+
+    private void WakeAmong(HashSet<QueuedPod> pods, Func<QueuedPod, bool> helps, TimeSpan now)
+    {
+        foreach (QueuedPod queued in pods.Where(pod => pod.Queue == QueueKind.Unschedulable && helps(pod)))
+        {
+            Ready(queued, now);
+        }
+
+        pods.RemoveWhere(static pod => pod.Queue != QueueKind.Unschedulable);
     }
 
     private void Flush(TimeSpan now)

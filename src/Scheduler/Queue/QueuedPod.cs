@@ -4,11 +4,8 @@ using Keelson.Scheduler.Cluster;
 namespace Keelson.Scheduler.Queue;
 
 /// <summary>A pod that waits for a node.</summary>
-internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
+internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added, ExponentialBackoff backoff)
 {
-    /// <summary>kube-scheduler's podInitialBackoffSeconds and podMaxBackoffSeconds.</summary>
-    private static readonly ExponentialBackoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
-
     public Pod Pod { get; set; } = pod;
 
     public PodProfile Profile { get; set; } = profile;
@@ -32,17 +29,19 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added)
     /// <summary>The uids of the pods that are being deleted for it, even if they do not show that yet.</summary>
     public HashSet<string>? Victims { get; set; }
 
+    /// <summary>At its last attempt, it needed devices.</summary>
+    public bool UsesDevices { get; set; }
+
     /// <summary>Each consecutive failure doubles the backoff.</summary>
     public void BackOff(TimeSpan now)
     {
         Attempts++;
-        BackoffUntil = now + Backoff.AfterFailures(Attempts);
+        BackoffUntil = now + backoff.AfterFailures(Attempts);
     }
 
     /// <summary>No node can run the pod: it waits for a change that may help.</summary>
     public void MarkUnschedulable(TimeSpan now)
     {
-        BackOff(now);
         UnschedulableAt = now;
         Queue = QueueKind.Unschedulable;
     }

@@ -4,29 +4,39 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Scores;
 
 /// <summary>
-/// Upstream's NodeResourcesBalancedAllocation: CPU and memory should run out together, so that neither is left over.
+/// Upstream's NodeResourcesBalancedAllocation: resources should run out together, so that none is left over.
 /// </summary>
 internal sealed class BalanceScore(PodNeeds needs, NodeTable nodes) : NodeScore
 {
-    public override int Weight => 1;
-
     public override void Score(ReadOnlySpan<int> candidates, Span<long> scores)
     {
+        ResourceColumn[] columns = ResourceColumn.Of(
+            needs.Rules.BalancedResources.Select(static name => (name, 1)), needs, nodes, countsDefaults: false);
+        double[] shares = new double[columns.Length];
         for (int index = 0; index < candidates.Length; index++)
         {
-            int node = candidates[index];
-            double cpu = ShareOf(Amounts.Cpu, node);
-            double memory = ShareOf(Amounts.Memory, node);
-            // The standard deviation of two numbers; a resource that the node does not have is left out.
-            double deviation = cpu < 0 || memory < 0 ? 0 : Math.Abs((cpu - memory) / 2);
-            scores[index] = (long)((1 - deviation) * ScoreMax);
+            (int node, int count) = (candidates[index], 0);
+            foreach (ResourceColumn column in columns)
+            {
+                // A resource that the node does not have is left out.
+                if (column.Allocatable[node] > 0)
+                {
+                    shares[count++] = Math.Min(1, (double)column.RequestedOn(node) / column.Allocatable[node]);
+                }
+            }
+
+            scores[index] = (long)((1 - DeviationOf(shares, count)) * ScoreMax);
         }
     }
 
-    private double ShareOf(int resource, int node)
+    private static double DeviationOf(double[] shares, int count)
     {
-        long allocatable = nodes.Allocatable[resource][node];
-        long requested = nodes.Requested[resource][node] + needs.Requests[resource];
-        return allocatable == 0 ? -1 : Math.Min(1, (double)requested / allocatable);
+        if (count <= 2)
+        {
+            return count < 2 ? 0 : Math.Abs((shares[0] - shares[1]) / 2);
+        }
+
+        double mean = shares.Take(count).Average();
+        return Math.Sqrt(shares.Take(count).Average(share => (share - mean) * (share - mean)));
     }
 }

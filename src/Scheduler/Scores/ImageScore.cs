@@ -25,8 +25,6 @@ internal sealed class ImageScore(PodNeeds needs, NodeTable nodes) : NodeScore
     /// <summary>No node has any of the images.</summary>
     public bool IsEmpty => _shares.Length == 0;
 
-    public override int Weight => 1;
-
     public override void Score(ReadOnlySpan<int> candidates, Span<long> scores)
     {
         long max = BytesMax * needs.Images.Length;

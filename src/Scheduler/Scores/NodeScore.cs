@@ -5,9 +5,6 @@ internal abstract class NodeScore
 {
     public const long ScoreMax = 100;
 
-    /// <summary>How much it counts beside the others.</summary>
-    public abstract int Weight { get; }
-
     /// <summary>Scores the nodes from 0 to <see cref="ScoreMax"/>.</summary>
     /// <param name="nodes">Those that can run the pod.</param>
     /// <param name="scores">One for each of them.</param>

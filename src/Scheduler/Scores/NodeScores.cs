@@ -1,45 +1,53 @@
 using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Configuration;
+using Keelson.Scheduler.Filters;
 using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Scores;
 
-/// <summary>The scores that can tell nodes apart for a pod, with upstream's weights.</summary>
+/// <summary>The scores that can tell nodes apart for a pod, each with the plugin whose weight it has.</summary>
 internal static class NodeScores
 {
-    private const int TaintWeight = 3;
-    private const int PreferenceWeight = 2;
-
     /// <param name="cluster">Without the pod.</param>
-    public static IEnumerable<NodeScore> For(PodProfile pod, ClusterState cluster)
+    /// <param name="devices">Null if the pod needs none.</param>
+    public static IEnumerable<(SchedulerPlugins, NodeScore)> For(
+        PodProfile pod, ClusterState cluster, DeviceFilter? devices)
     {
         PodNeeds needs = pod.Needs;
-        yield return new FreeResourceScore(needs, cluster.Nodes);
+        yield return (SchedulerPlugins.NodeResourcesFit, new ResourceScore(needs, cluster.Nodes));
         // Pods without requests would all go to the same node.
         if (!needs.RequestsNothing)
         {
-            yield return new BalanceScore(needs, cluster.Nodes);
+            yield return (SchedulerPlugins.NodeResourcesBalancedAllocation, new BalanceScore(needs, cluster.Nodes));
         }
 
         NodeResults results = cluster.ResultsOf(needs);
-        yield return new ColumnScore(node => results[node].UntoleratedTaints, TaintWeight) { IsReversed = true };
+        yield return (
+            SchedulerPlugins.TaintToleration,
+            new ColumnScore(node => results[node].UntoleratedTaints) { IsReversed = true });
         if (needs.Nodes.Preferred.Length > 0)
         {
-            yield return new ColumnScore(node => results[node].Preference, PreferenceWeight);
+            yield return (SchedulerPlugins.NodeAffinity, new ColumnScore(node => results[node].Preference));
         }
 
         if (new ImageScore(needs, cluster.Nodes) is { IsEmpty: false } images)
         {
-            yield return images;
+            yield return (SchedulerPlugins.ImageLocality, images);
         }
 
         if (needs.PreferredSpread.Length > 0)
         {
-            yield return new SpreadScore(pod, cluster);
+            yield return (SchedulerPlugins.PodTopologySpread, new SpreadScore(pod, cluster));
         }
 
         if (new PodAffinityScore(needs, cluster) is { IsEmpty: false } affinity)
         {
-            yield return affinity;
+            yield return (SchedulerPlugins.InterPodAffinity, affinity);
+        }
+
+        if (devices?.HasAlternatives == true)
+        {
+            yield return (SchedulerPlugins.DynamicResources, new ColumnScore(devices.PreferenceFor));
         }
     }
 }

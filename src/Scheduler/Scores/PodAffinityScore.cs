@@ -10,9 +10,6 @@ namespace Keelson.Scheduler.Scores;
 /// </summary>
 internal sealed class PodAffinityScore : NodeScore
 {
-    /// <summary>What a requirement of an existing pod counts (InterPodAffinityArgs: hardPodAffinityWeight).</summary>
-    private const int RequirementWeight = 1;
-
     private readonly List<(DomainCounts Counts, int Weight)> _terms = [];
 
     public PodAffinityScore(PodNeeds needs, ClusterState cluster)
@@ -23,11 +20,13 @@ internal sealed class PodAffinityScore : NodeScore
             Add(counts.Of(term.Group), term, term.Weight);
         }
 
-        foreach (TermTally tally in counts.TermsAbout(needs))
+        bool ignoresOthers = needs.Rules.IgnoresTermsOfExistingPods && needs.PodAffinity.Preferred.Length == 0;
+        foreach (TermTally tally in ignoresOthers ? [] : counts.TermsAbout(needs))
         {
             if (tally.Kind != TermKind.AntiAffinity)
             {
-                Add(tally, tally.Term, tally.Kind == TermKind.Affinity ? RequirementWeight : tally.Term.Weight);
+                bool isRequired = tally.Kind == TermKind.Affinity;
+                Add(tally, tally.Term, isRequired ? needs.Rules.HardPodAffinityWeight : tally.Term.Weight);
             }
         }
 
@@ -42,8 +41,6 @@ internal sealed class PodAffinityScore : NodeScore
 
     /// <summary>No pod anywhere makes a difference.</summary>
     public bool IsEmpty => _terms.Count == 0;
-
-    public override int Weight => 2;
 
     public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
     {

@@ -12,8 +12,6 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
 {
     private const int StackMax = 512;
 
-    public override int Weight => 2;
-
     public override void Score(ReadOnlySpan<int> nodes, Span<long> scores)
     {
         SpreadRule[] rules = pod.Needs.PreferredSpread;

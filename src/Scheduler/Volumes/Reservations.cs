@@ -9,13 +9,10 @@ namespace Keelson.Scheduler.Volumes;
 /// </summary>
 internal sealed class Reservations
 {
-    /// <summary>Upstream's bindTimeoutSeconds.</summary>
-    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(10);
-
     private readonly StorageLookup _stored;
     private readonly Dictionary<string, LinkedListNode<(Reservation Value, TimeSpan Until)>> _byPod = [];
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>By deadline.</summary>
     private readonly LinkedList<(Reservation Value, TimeSpan Until)> _all = [];
 
     /// <summary>By claims, and by volumes, whose keys have no namespace.</summary>
@@ -40,9 +37,16 @@ internal sealed class Reservations
 
     public Reservation? Find(string uid) => _byPod.GetValueOrDefault(uid)?.Value.Value;
 
-    public void Add(Reservation reservation, TimeSpan now)
+    public void Add(Reservation reservation, TimeSpan until)
     {
-        _byPod[reservation.Pod.Metadata.Uid] = _all.AddLast((reservation, now + WaitMax));
+        LinkedListNode<(Reservation Value, TimeSpan Until)>? earlier = _all.Last;
+        while (earlier?.Value.Until > until)
+        {
+            earlier = earlier.Previous;
+        }
+
+        _byPod[reservation.Pod.Metadata.Uid] =
+            earlier is null ? _all.AddFirst((reservation, until)) : _all.AddAfter(earlier, (reservation, until));
         foreach (ObjectKey key in reservation.Keys)
         {
             (CollectionsMarshal.GetValueRefOrAddDefault(_byObject, key, out _) ??= []).Add(reservation);

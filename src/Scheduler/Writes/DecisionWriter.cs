@@ -2,6 +2,7 @@ using Keelson.Client;
 using Keelson.Client.Events;
 using Keelson.Scheduler.Cluster;
 using Keelson.Scheduler.Decisions;
+using Keelson.Scheduler.Devices;
 using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Writes;
@@ -10,15 +11,20 @@ namespace Keelson.Scheduler.Writes;
 internal sealed class DecisionWriter : IAsyncDisposable
 {
     private readonly SchedulerOptions _options;
-    private readonly EventRecorder _events;
+    private readonly Dictionary<string, EventRecorder> _events;
+    private readonly ExtenderChain _extenders;
+    private readonly ClaimWriter _claims;
     private readonly SemaphoreSlim _slots;
 
-    public DecisionWriter(SchedulerOptions options)
+    public DecisionWriter(SchedulerOptions options, ExtenderChain extenders)
     {
-        _options = options;
+        (_options, _extenders, _claims) = (options, extenders, new ClaimWriter(options.Client, options.Time));
         _slots = new SemaphoreSlim(options.WritesMax);
-        _events = new EventRecorder(
-            options.Client, new EventSource { Component = options.Name }, options.Time, options.Logger);
+        _events = options.Settings.Profiles.ToDictionary(
+            static profile => profile.Name,
+            profile => new EventRecorder(
+                options.Client, new EventSource { Component = profile.Name }, options.Time, options.Logger),
+            StringComparer.Ordinal);
     }
 
     /// <summary>Waits for a free write slot, then returns while the decision is being written.</summary>
@@ -48,7 +54,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
             await _slots.WaitAsync();
         }
 
-        await _events.DisposeAsync();
+        await Task.WhenAll(_events.Values.Select(static events => events.DisposeAsync().AsTask()));
         _slots.Dispose();
     }
 
@@ -57,33 +63,18 @@ internal sealed class DecisionWriter : IAsyncDisposable
         Pod pod = decision.Pod;
         try
         {
-            switch (decision)
+            await (decision switch
             {
-                case Decision.Bind bind:
-                    await BindAsync(pod, bind.Node);
-                    _events.Normal(
-                        pod,
-                        "Scheduled",
-                        $"Successfully assigned {pod.Metadata.Namespace}/{pod.Metadata.Name} to {bind.Node}");
-                    break;
-                case Decision.Reserve reserve:
-                    await ReserveAsync(reserve.Reservation);
-                    break;
-                case Decision.GiveUp failure:
-                    _events.Warning(pod, "FailedScheduling", failure.Reason);
-                    await SendAsync(PodStatusPatch.Failed(pod, failure.Reason, _options.Time));
-                    break;
-                case Decision.Preempt preempt:
-                    _events.Warning(pod, "FailedScheduling", preempt.Reason);
-                    await SendAsync(PodStatusPatch.Waiting(pod, preempt.Reason, preempt.Node, _options.Time));
-                    await Task.WhenAll(preempt.Victims.Select(victim => DeleteAsync(victim, preempt)));
-                    break;
-                case Decision.Wait wait:
-                    _events.Warning(pod, "FailedScheduling", wait.Reason);
-                    await SendAsync(PodStatusPatch.Waiting(pod, wait.Reason, wait.Node, _options.Time));
-                    break;
-            }
-
+                Decision.Bind bind => BindAsync(pod, bind.Node),
+                Decision.Reserve reserve => ReserveAsync(reserve.Reservation),
+                Decision.Claim claim => ClaimAsync(claim.Reservation),
+                Decision.Deallocate release => DeallocateAsync(release),
+                Decision.GiveUp failure =>
+                    WarnAsync(pod, failure.Reason, PodStatusPatch.Failed(pod, failure.Reason, _options.Time)),
+                Decision.Preempt preempt => PreemptAsync(preempt),
+                Decision.Wait wait => WaitAsync(pod, wait.Reason, wait.Node),
+                _ => throw new ArgumentOutOfRangeException(nameof(decision)),
+            });
             ended(true);
         }
         catch (Exception exception)
@@ -101,6 +92,29 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
     }
 
+    private EventRecorder EventsOf(Pod pod) => _events[pod.Spec.SchedulerName];
+
+    private Task WarnAsync(Pod pod, string reason, ApiRequest? status)
+    {
+        EventsOf(pod).Warning(pod, "FailedScheduling", reason);
+        return SendAsync(status);
+    }
+
+    private Task WaitAsync(Pod pod, string reason, string node) =>
+        WarnAsync(pod, reason, PodStatusPatch.Waiting(pod, reason, node, _options.Time));
+
+    private async Task PreemptAsync(Decision.Preempt preempt)
+    {
+        await WaitAsync(preempt.Pod, preempt.Reason, preempt.Node);
+        await Task.WhenAll(preempt.Victims.Select(victim => DeleteAsync(victim, preempt)));
+    }
+
+    private async Task DeallocateAsync(Decision.Deallocate release)
+    {
+        await _claims.DeallocateAsync(release.Target);
+        await WaitAsync(release.Pod, release.Reason, "");
+    }
+
     private async Task ReserveAsync(Reservation reservation)
     {
         try
@@ -112,25 +126,43 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
         catch (ApiException refusal) when (!refusal.IsConflict)
         {
-            _events.Warning(
-                reservation.Pod, "FailedScheduling", $"running PreBind plugin \"VolumeBinding\": {refusal.Message}");
+            await WarnAsync(reservation.Pod, $"running PreBind plugin \"VolumeBinding\": {refusal.Message}", null);
+            throw;
+        }
+    }
+
+    private async Task ClaimAsync(DeviceReservation reservation)
+    {
+        try
+        {
+            await _claims.ReserveAsync(reservation);
+        }
+        catch (Exception refusal) when (refusal is SchedulingException or ApiException { IsConflict: false })
+        {
+            string reason = $"running PreBind plugin \"DynamicResources\": {refusal.Message}";
+            await WarnAsync(reservation.Pod, reason, PodStatusPatch.Failed(reservation.Pod, reason, _options.Time));
             throw;
         }
     }
 
     private async Task BindAsync(Pod pod, string node)
     {
+        ExtenderClient? binder = _extenders.FindBinder(pod);
         try
         {
-            await SendBindingAsync(pod, node);
+            await (binder?.BindAsync(pod, node) ?? SendBindingAsync(pod, node));
         }
-        catch (ApiException refusal) when (!refusal.IsConflict && !refusal.IsNotFound)
+        catch (Exception refusal) when (binder is not null
+            ? ExtenderClient.IsFailure(refusal)
+            : refusal is ApiException { IsConflict: false, IsNotFound: false })
         {
-            string reason = $"running Bind plugin \"DefaultBinder\": {refusal.Message}";
-            _events.Warning(pod, "FailedScheduling", reason);
-            await SendAsync(PodStatusPatch.NotBound(pod, reason, _options.Time));
+            string reason =
+                binder is null ? $"running Bind plugin \"DefaultBinder\": {refusal.Message}" : refusal.Message;
+            await WarnAsync(pod, reason, PodStatusPatch.NotBound(pod, reason, _options.Time));
             throw;
         }
+
+        EventsOf(pod).Normal(pod, "Scheduled", $"Successfully assigned {ObjectKey.Of(pod)} to {node}");
     }
 
     private Task<ApiDocument> SendBindingAsync(Pod pod, string node)
@@ -157,13 +189,14 @@ internal sealed class DecisionWriter : IAsyncDisposable
         bool isMarked = false;
         try
         {
-            await SendAsync(PodStatusPatch.Preempted(pod, _options.Name, _options.Time));
+            await SendAsync(PodStatusPatch.Preempted(pod, preempt.Pod.Spec.SchedulerName, _options.Time));
             isMarked = true;
             await _options.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions
             {
                 Preconditions = new Objects.MetaV1.Preconditions { Uid = pod.Metadata.Uid },
             });
-            _events.Normal(pod, "Preempted", $"Preempted by pod {preempt.Pod.Metadata.Uid} on node {preempt.Node}");
+            EventsOf(preempt.Pod).Normal(
+                pod, "Preempted", $"Preempted by pod {preempt.Pod.Metadata.Uid} on node {preempt.Node}");
         }
         catch (ApiException exception) when (exception.IsNotFound || (exception.IsConflict && isMarked))
         {

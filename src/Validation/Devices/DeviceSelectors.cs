@@ -1,6 +1,5 @@
 using Keelson.Cel;
 using Keelson.Cel.Costs;
-using Keelson.Cel.Functions;
 using Keelson.Cel.Types;
 
 namespace Keelson.Validation.Devices;
@@ -13,14 +12,8 @@ internal static class DeviceSelectors
     private const int ValueLengthMax = 64;
     private const int EntriesMax = 32;
 
-    private static readonly CelEnvironment Environment = CelEnvironment.ForNew.WithBind().With(
-        "device",
-        CelType.Object("kubernetes.DRADevice", new Dictionary<string, CelType>
-        {
-            ["driver"] = CelType.String,
-            ["attributes"] = ByDomainAndName(CelType.Dyn),
-            ["capacity"] = ByDomainAndName(CelQuantity.Self),
-        }));
+    private static readonly CelEnvironment Environment =
+        DeviceExpressions.Extend(CelEnvironment.ForNew, knowsSharing: false);
 
     public static void Check(string expression, FieldPath field, FieldFaults errors)
     {
@@ -40,9 +33,6 @@ internal static class DeviceSelectors
             errors.Forbidden(field, "too complex, exceeds cost limit");
         }
     }
-
-    private static CelType ByDomainAndName(CelType value) =>
-        CelType.MapOf(CelType.String, CelType.MapOf(CelType.String, value));
 
     private static Estimate? SizeAt(string[] path) => path switch
     {

@@ -19,7 +19,7 @@ internal static class ReferenceRules
         ["Client"] = ["Base", "Objects", "Rpc"],
         ["ApiServer"] = ["Base", "Objects", "Cel", "Validation", "Client", "Rpc", "Etcd"],
         ["Controllers"] = ["Base", "Client", "Objects"],
-        ["Scheduler"] = ["Base", "Client", "Objects"],
+        ["Scheduler"] = ["Base", "Cel", "Client", "Objects"],
         ["Network"] = ["Base", "Objects"],
         ["NodeAgent"] = ["Base", "Client", "Network", "Objects", "Rpc"],
         ["Hosting"] =

@@ -56,6 +56,9 @@ internal sealed class ControlPlaneRun(ulong seed)
     /// <summary>Instead of most workloads: certificates and tokens, a driver's volumes, and a cloud.</summary>
     public bool IsAboutMachines { get; init; }
 
+    /// <summary>Instead of most workloads: pods with ResourceClaims.</summary>
+    public bool IsAboutDevices { get; init; }
+
     /// <summary>Runs to the end without shutting anything down, as if the power failed.</summary>
     public SeedReport Run()
     {
@@ -80,7 +83,9 @@ internal sealed class ControlPlaneRun(ulong seed)
         _server = await ApiServerCore.StartAsync(OptionsOf(seed), _store, http, time, NullLogger.Instance);
         var outages = new NodeOutages(NewUser(), await StartNodesAsync());
         var rollouts = new RolloutScenario(NewUser(), verdict, outages);
-        IScenario[] scenarios = [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
+        IScenario[] scenarios = IsAboutDevices
+            ? [rollouts, new DeviceScenario(NewUser(), verdict)]
+            : [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
         _store.OnChange = change => Observe(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)
         {
@@ -235,7 +240,8 @@ internal sealed class ControlPlaneRun(ulong seed)
 
     private async Task RunSchedulerAsync(SimulatedProcess process, string identity)
     {
-        var client = new ApiClient(process);
+        var client = new ApiClient(
+            Fault == ControllerFault.AllocationsOverlooked ? new FaultyController(process, Fault) : process);
         LeaderElector elector = Elect(process, "kube-scheduler", identity);
         var scheduler = new PodScheduler(new SchedulerOptions
         {

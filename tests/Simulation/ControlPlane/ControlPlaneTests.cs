@@ -27,6 +27,13 @@ public sealed class ControlPlaneTests
     }
 
     [Test]
+    public void Run_ASeedAboutDevices_KeepsAllPromises([Range(1, 3)] int seed)
+    {
+        SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutDevices = true }.Run();
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
+    }
+
+    [Test]
     public void Run_TheSameSeedTwice_KeepsAllPromises_AndDoesTheSame()
     {
         SeedReport first = new ControlPlaneRun(1).Run();
@@ -42,7 +49,11 @@ public sealed class ControlPlaneTests
     public void Run_WithAFaultInTheControllers_IsFoundOut(
         [ValueSource(nameof(PlantedFaults))] ControllerFault fault) =>
         AssertIsFoundOut(
-            seed => new ControlPlaneRun(seed) { Fault = fault },
+            seed => new ControlPlaneRun(seed)
+            {
+                Fault = fault,
+                IsAboutDevices = fault == ControllerFault.AllocationsOverlooked,
+            },
             fault switch
             {
                 ControllerFault.OwnerNotCompared => [23],

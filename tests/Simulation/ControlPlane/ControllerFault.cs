@@ -19,4 +19,7 @@ public enum ControllerFault
 
     /// <summary>They ignore the pods that a disruption budget lists as evicted.</summary>
     EvictionsOverlooked,
+
+    /// <summary>The scheduler does not see which devices the claims have.</summary>
+    AllocationsOverlooked,
 }

@@ -64,6 +64,11 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
             budget.Status.DisruptedPods = null;
         }
 
+        if (fault == ControllerFault.AllocationsOverlooked && value is Objects.ResourceV1.ResourceClaim claim)
+        {
+            claim.Status.Allocation?.Devices.Results = null;
+        }
+
         if (fault != ControllerFault.OwnerNotCompared)
         {
             return;

@@ -29,6 +29,7 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
         ["persistentvolumes"] = new(PersistentVolume.Definition),
         ["pods"] = new(Pod.Definition),
         ["replicasets"] = new(ReplicaSet.Definition),
+        ["resourceclaims"] = new(Objects.ResourceV1.ResourceClaim.Definition),
         ["secrets"] = new(Secret.Definition),
     };
 

@@ -1,0 +1,120 @@
+using Keelson.Base.Seams;
+using Keelson.Scheduler.Cluster;
+using Keelson.Scheduler.Devices;
+using Keelson.Scheduler.Pods;
+using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
+
+namespace Keelson.Scheduler.Filters;
+
+/// <summary>
+/// Upstream's DynamicResources: the node must reach the devices that the pod's claims have, and offer those that they
+/// lack.
+/// </summary>
+internal sealed class DeviceFilter(
+    PodDevices devices, PodNeeds needs, NodeTable nodes, (DeviceCatalog Catalog, ClaimBook Book) state, IRandom random)
+    : NodeFilter
+{
+    /// <summary>A request has at most this many alternatives.</summary>
+    private const int RanksMax = 8;
+
+    /// <summary>Beyond this many nodes with devices, listing them costs more than a search saves.</summary>
+    private const int NamedMax = 500;
+
+    private readonly Dictionary<int, Outcome> _outcomes = [];
+
+    public override bool IsLate => true;
+
+    public SearchBudget Budget { get; } = new();
+
+    /// <summary>Claims whose devices have kept the pod from a node that would have taken it otherwise.</summary>
+    public HashSet<ClaimUse> Unreachable { get; } = [];
+
+    public bool HasAlternatives => Array.Exists(devices.Requests, static ways => ways.Length > 1);
+
+    public override bool Admits(int node) => OutcomeOn(node).Refusal is null;
+
+    public override NodeSubset? FindNodes(ClusterState cluster) => NodeSubset.Smallest(
+        devices.Allocated.Select(claim => cluster.MayMatch(claim.Reach.Selector)).Append(
+            devices.Requests.Length > 0
+                && state.Catalog.Nodes is { Count: <= NamedMax } some ? cluster.Named(some) : null));
+
+    /// <summary>A victim's devices are released only some time after it has gone.</summary>
+    public override bool IsResolvable(int node) => false;
+
+    public override IEnumerable<string> Explain(int node) => [OutcomeOn(node).Refusal!];
+
+    /// <summary>Higher where the pod gets more of what it prefers.</summary>
+    public int PreferenceFor(int node) =>
+        OutcomeOn(node).Chosen.Select(static choice => choice.Ask).Distinct().Sum(
+            static ask => RanksMax - ask.Rank ?? 0);
+
+    /// <summary>What the pod gets on a node that admits it; null if it needs no claim there.</summary>
+    public DeviceReservation? Reserve(int node)
+    {
+        Outcome outcome = OutcomeOn(node);
+        ILookup<ResourceClaim, DeviceChoice> chosen = outcome.Chosen.ToLookup(static choice => choice.Ask.Claim);
+        ClaimUse[] claims =
+        [
+            .. devices.Allocated.Select(static claim => claim.Use),
+            .. devices.Pending.Append(outcome.Extended?.Claim).OfType<ResourceClaim>().Select(claim =>
+                new ClaimUse(claim, AllocationResults.Of(claim, [.. chosen[claim]], nodes.Names[node], random), true)),
+        ];
+        return claims.Length == 0 ? null : new(devices.Pod, nodes.Names[node], claims, outcome.Extended?.Status)
+        {
+            Timeout = needs.Rules.DeviceTimeout,
+        };
+    }
+
+    private Outcome OutcomeOn(int node)
+    {
+        if (!_outcomes.TryGetValue(node, out Outcome? outcome))
+        {
+            _outcomes[node] = outcome = Search(nodes.Objects[node]!, FindExtended(node));
+        }
+
+        return outcome;
+    }
+
+    private Outcome Search(Node node, ExtendedClaim? extended)
+    {
+        ClaimUse[] away =
+            [.. devices.Allocated.Where(claim => !claim.Reach.Has(node)).Select(static claim => claim.Use)];
+        DeviceAsk[][] requests =
+            extended is null ? devices.Requests : [.. devices.Requests, .. DeviceAsk.Of(extended.Claim, state.Catalog)];
+        DevicePool[] pools = requests.Length == 0 ? [] : state.Catalog.PoolsOn(node);
+        Budget.BeginNode();
+        if (new DeviceSearch(requests, node, pools, state.Book.Usage, Budget).Find() is not { } chosen)
+        {
+            return new(Budget.IsExhausted ? "timed out trying to allocate devices"
+                : Array.Exists(pools, static pool => pool is { IsComplete: true, IsValid: false })
+                    ? "invalid resource pools were encountered"
+                : "cannot allocate all claims");
+        }
+
+        Unreachable.UnionWith(away);
+        return away.Length > 0 ? new("resourceclaim not available on the node")
+            : new(null) { Chosen = chosen, Extended = extended };
+    }
+
+    /// <summary>Null if the node itself has the pod's extended resources.</summary>
+    private ExtendedClaim? FindExtended(int node)
+    {
+        KeyValuePair<string, string>[] classes =
+        [
+            .. from resource in needs.Extended
+               where nodes.Allocatable[resource.Index][node] == 0
+               let found = state.Catalog.ExtendedResources.GetValueOrDefault(resource.Name)
+               where found is not null
+               select KeyValuePair.Create(resource.Name, found),
+        ];
+        return classes.Length == 0 ? null : new(devices.Pod, classes, $"{random.Next() % 0x100000:x5}");
+    }
+
+    /// <param name="Refusal">Null if the node admits the pod.</param>
+    private sealed record Outcome(string? Refusal)
+    {
+        public IReadOnlyList<DeviceChoice> Chosen { get; init; } = [];
+
+        public ExtendedClaim? Extended { get; init; }
+    }
+}
