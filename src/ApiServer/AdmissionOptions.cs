@@ -6,7 +6,7 @@ public sealed record AdmissionOptions
     public const int DefaultTolerationSeconds = 300;
 
     /// <summary>
-    /// On unless they are disabled. The last three belong to features that are off, and do nothing, as upstream.
+    /// On unless they are disabled. The last three do nothing in versions whose features they lack, as upstream.
     /// </summary>
     public static IReadOnlyList<string> DefaultPlugins { get; } =
     [

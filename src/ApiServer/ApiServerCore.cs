@@ -56,6 +56,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <summary>The served kinds; they can change while the server runs.</summary>
     public KindCatalog Kinds => _storage.Kinds;
 
+    public KubernetesVersion Version => _context.Version.Current;
+
     public WatchCache.Cacher Cacher => _storage.Cacher;
 
     public System.Diagnostics.Metrics.Meter Meter => _context.Meter;
@@ -134,6 +136,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _storage.Cacher.Start(
             _admission.Quotas.Listener,
             _admission.Dynamic.Listener,
+            _admission.Topologies,
             _filters.Flows.Listener,
             _authorization.Nodes,
             _authorization.Rbac,
@@ -156,6 +159,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private async Task InitializeAsync(CancellationToken stopping)
     {
+        await _storage.Version.StartAsync(stopping);
+
         // Some default roles belong to these namespaces.
         bool isComplete = await SystemObjects.CreateAsync(Writer, _storage.BuiltIn, _context.Time, stopping);
         await _admission.Addresses.StartAsync(stopping);
@@ -169,6 +174,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
                 ? Task.CompletedTask
                 : _loops.RunAsync(
                     stop => SystemObjects.TrackTokensAsync(Writer, _storage.BuiltIn, _context.Time, stop)),
+            _loops.RunAsync(stop => _storage.Version.RunAsync(_filters.Access.AddRolesAsync, stop)),
             _authorization.RunAsync(_loops),
             _filters.Flows.RunAsync(_loops),
             _loops.RunAsync(stop => _filters.Limits.RunAsync(_context.Time, stop)),

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Certificates;
-using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Pipeline;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -63,8 +62,11 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The CA certificates, in PEM form, by which clients verify the server.</summary>
     public string RootCertificates { get => Issuer?.ServerCAs.Pem ?? field; }
 
-    /// <summary>The version of Kubernetes that is served, as /version has it.</summary>
-    public static string Version => ServedApi.Version;
+    /// <summary>The newest version of Kubernetes that can be served, as /version has it.</summary>
+    public static string Version => KubernetesVersion.Newest.ToGitVersion();
+
+    /// <summary>The cluster's version, which can rise while the server runs.</summary>
+    public KubernetesVersion EffectiveVersion => _core!.Version;
 
     /// <inheritdoc cref="ServerKeys.Issuer"/>
     public CertificateFiles? Issuer => _keys.Issuer;

@@ -91,6 +91,12 @@ public sealed record ApiServerOptions
     /// <summary>Issuers of tokens, webhooks and proxies; by default there are none.</summary>
     public AccessOptions Access { get; init; } = new();
 
+    /// <summary>
+    /// The version of Kubernetes for a new cluster, or to which an existing one is raised once all its masters can
+    /// serve it. With null a new cluster gets the newest, and an existing one keeps its own.
+    /// </summary>
+    public KubernetesVersion? EmulatedVersion { get; init; }
+
     public AdmissionOptions Admission { get; init; } = new();
 
     /// <summary>/healthz and /readyz fail until this completes, so that clients wait for other components.</summary>
@@ -133,6 +139,15 @@ public sealed record ApiServerOptions
 
     /// <summary>A new node gets no pods until the node controller, which has to run, has seen it ready.</summary>
     public bool TaintsNewNodes { get; init; }
+
+    /// <summary>Null unless this server is one of <see cref="ListMasters"/>.</summary>
+    internal string? MasterName { get; init; }
+
+    /// <summary>
+    /// The names of all masters, also of those that are down; may throw an <see cref="IOException"/>.
+    /// </summary>
+    internal Func<Task<IReadOnlyList<string>>> ListMasters { get; init; } =
+        static () => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>How many threads may work for one flow at a time.</summary>
     internal int ThreadsPerFlow { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);

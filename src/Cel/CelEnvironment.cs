@@ -3,17 +3,21 @@ using Keelson.Cel.Checking;
 using Keelson.Cel.Evaluation;
 using Keelson.Cel.Functions;
 using Keelson.Cel.Syntax;
+using Keelson.Objects;
 
 namespace Keelson.Cel;
 
 /// <summary>The functions and variables that expressions may use (apiserver, pkg/cel/environment). Immutable.</summary>
 internal sealed class CelEnvironment
 {
-    /// <summary>For new expressions: Kubernetes 1.34 allows them only what 1.33 can evaluate.</summary>
+    /// <summary>For new expressions in Kubernetes 1.34.</summary>
     public static readonly CelEnvironment ForNew = new(Library.Version133, Macros.Extras.None, []);
 
     /// <summary>For stored expressions: it also has CEL's list extension.</summary>
     public static readonly CelEnvironment ForStored = new(Library.Version134, Macros.Extras.SortBy, []);
+
+    /// <summary>For mutations, which may construct objects and patches.</summary>
+    public static readonly CelEnvironment ForMutations = new(Library.Mutations, Macros.Extras.SortBy, []);
 
     private readonly Library _library;
     private readonly Macros.Extras _macros;
@@ -25,6 +29,10 @@ internal sealed class CelEnvironment
         _macros = macros;
         _variables = variables;
     }
+
+    /// <summary>A version allows new expressions what the one before it can evaluate.</summary>
+    public static CelEnvironment ForNewIn(KubernetesVersion version) =>
+        version > KubernetesVersion.V134 ? ForStored : ForNew;
 
     /// <param name="name">May have dots, as authorizer.requestResource has.</param>
     /// <param name="type">Dyn for JSON without a schema.</param>

@@ -104,6 +104,8 @@ public sealed class ControllerHost : IAsyncDisposable
             "resource-claim-controller", static (watches, _) => new ClaimTemplateController(watches)),
         ["resourceclaim-release-controller"] = new(
             "resource-claim-controller", static (watches, _) => new ClaimReleaseController(watches)),
+        ["device-taint-eviction-controller"] = new(
+            "device-taint-eviction-controller", static (watches, _) => new DeviceEvictionController(watches)),
         ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
         ["directory-creation-controller"] = new(Provisioner, static (watches, _) => new CreationController(watches)),
         ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),

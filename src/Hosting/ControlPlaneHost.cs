@@ -4,6 +4,7 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
@@ -150,6 +151,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 UnsentAnswers = store.UnsentAnswers,
                 StoreSpace = store.Space,
                 HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
+                MasterName = _options.Address is null ? null : _options.Name,
+                ListMasters = async () =>
+                    _options.Address is null ? [] : await MasterNames.ListAsync(
+                        Directory, store.KeyValues!, _context.Time),
             },
             store.KeyValues!);
     }

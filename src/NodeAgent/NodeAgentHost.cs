@@ -29,8 +29,7 @@ namespace Keelson.NodeAgent;
 public sealed class NodeAgentHost : IAsyncDisposable
 {
     /// <summary>The version of Kubernetes whose node agent this stands in for.</summary>
-    public static readonly string Version =
-        $"v1.34.0+keelson.{typeof(NodeAgentHost).Assembly.GetName().Version?.ToString(3)}";
+    public static readonly string Version = KubernetesVersion.Newest.ToGitVersion();
 
     private readonly NodeAgentOptions _options;
     private readonly AgentContext _agent;
@@ -81,6 +80,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             FindLogins = async (image, cancellation) =>
                 [.. await logins.FindAsync(image, cancellation), .. registries.FindLogins(image)],
             RuntimeName = version.Name,
+            RuntimeVersion = version.Version,
             Addresses = options.Node.Addresses,
         };
         _workers = new PodWorkers(_agent);
@@ -243,7 +243,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
     private Task ServePluginsAsync()
     {
-        _agent.Devices.Plugins.Changed = _reports!.Hasten;
+        _agent.Devices.Plugins.Changed = (Action)_reports!.Hasten + _workers.WakeAll;
         var loops = new ServerLoops(_agent.Time, _agent.Logger, _stopPlugins.Token);
         var sockets = new DeviceSockets(_agent, _workers);
         return Task.WhenAll(

@@ -31,6 +31,11 @@ public abstract class ApiDocument
     {
     }
 
+    /// <summary>Removes what only later versions of Kubernetes serve.</summary>
+    internal virtual void DropNewerThan(KubernetesVersion version)
+    {
+    }
+
     /// <summary>Checks the fields that have limits of their own.</summary>
     /// <param name="path">The path in the surrounding object; null at the top.</param>
     /// <param name="errors">Receives the errors.</param>

@@ -25,6 +25,12 @@ internal static class DeviceClaims
     /// <summary>The most devices that a claim can get.</summary>
     public const int DevicesMax = 32;
 
+    /// <summary>A name with a domain that is not Kubernetes' own, and that fits into the name of a quota.</summary>
+    public static bool IsExtendedResource(string name) => name.Contains('/', StringComparison.Ordinal)
+        && !name.Contains("kubernetes.io/", StringComparison.Ordinal)
+        && !name.StartsWith("requests.", StringComparison.Ordinal)
+        && Names.FaultsOfQualifiedName($"requests.{name}").Count == 0;
+
     public static bool HasAny(Pod pod) =>
         pod.Spec.ResourceClaims is { Count: > 0 } || pod.Status.ExtendedResourceClaimStatus is not null;
 

@@ -54,6 +54,9 @@ public sealed class KindDescription
     /// </summary>
     public required string Shape { get; init; }
 
+    /// <summary>The first version of Kubernetes that serves it; less than any if all do.</summary>
+    internal KubernetesVersion Since { get; init; }
+
     /// <summary>Descriptions of the fields.</summary>
     public required TypeTable Table { get; init; }
 

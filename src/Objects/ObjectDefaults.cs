@@ -6,6 +6,16 @@ namespace Keelson.Objects;
 /// </summary>
 public static class ObjectDefaults
 {
-    /// <summary>Applies the defaults of Kubernetes v1.34; idempotent.</summary>
+    /// <summary>Applies the defaults of the newest version of Kubernetes; idempotent.</summary>
     public static void Apply(ApiDocument value) => value.SetDefaults();
+
+    /// <summary>The same for an older version, which also drops the fields that it does not serve.</summary>
+    public static void Apply(ApiDocument value, KubernetesVersion version)
+    {
+        value.SetDefaults();
+        if (version < KubernetesVersion.Newest)
+        {
+            value.DropNewerThan(version);
+        }
+    }
 }

@@ -70,15 +70,20 @@ public sealed class PodScheduler
                 // The failure is logged.
             }
 
-            Func<Task> step = () => StepAsync(writer, extenders, cancellation);
-            while (true)
-            {
-                await TryAsync(step, cancellation);
-            }
+            await ScheduleAsync(writer, extenders, cancellation);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // Another scheduler leads, or the process ends.
+        }
+    }
+
+    private async Task ScheduleAsync(DecisionWriter writer, ExtenderChain extenders, CancellationToken cancellation)
+    {
+        Func<Task> step = () => StepAsync(writer, extenders, cancellation);
+        while (true)
+        {
+            await TryAsync(step, cancellation);
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed partial class SchedulerCore
     {
         if (settings.Extenders.Count == 0
             || !settings.Extenders.Any(
-                each => each.FilterVerb + each.PrioritizeVerb != "" && each.Concerns(queued.Pod)))
+                each => each is not { FilterVerb: "", PrioritizeVerb: "" } && each.Concerns(queued.Pod)))
         {
             return null;
         }
@@ -150,7 +150,8 @@ internal sealed partial class SchedulerCore
         QueuedPod queued, List<PreemptionPlan> plans, Func<IEnumerable<PreemptionPlan>, TimeSpan, Decision> conclude)
     {
         NodeTable nodes = _cluster.Nodes;
-        if (plans.Count == 0 || !settings.Extenders.Any(each => each.PreemptVerb != "" && each.Concerns(queued.Pod)))
+        if (plans.Count == 0 || !settings.Extenders.Any(
+            each => each.PreemptVerb is not "" && each.Concerns(queued.Pod)))
         {
             return null;
         }

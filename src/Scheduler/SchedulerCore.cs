@@ -242,7 +242,12 @@ internal sealed partial class SchedulerCore(
     private static bool HasAntiAffinity(PodProfile pod) => pod.Needs.PodAffinity.AntiAffinity.Length > 0;
 
     private static NodeStatus ResourcesOf(Node node) =>
-        new() { Allocatable = node.Status.Allocatable, Capacity = node.Status.Capacity };
+        new()
+        {
+            Allocatable = node.Status.Allocatable,
+            Capacity = node.Status.Capacity,
+            DeclaredFeatures = node.Status.DeclaredFeatures,
+        };
 
     private PodProfile ProfileOf(Pod pod, LabelSelector? siblings) =>
         _cluster.ProfileOf(pod, siblings, _rules.GetValueOrDefault(pod.Spec.SchedulerName));

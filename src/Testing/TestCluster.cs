@@ -58,6 +58,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         options ??= new();
         ArgumentOutOfRangeException.ThrowIfNegative(options.NodeCount);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.NodeCount, ushort.MaxValue);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Version, KubernetesVersion.Oldest);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Version, KubernetesVersion.Newest);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, Timeout.InfiniteTimeSpan);
         // The cluster must not run on the synchronization context of a test framework.
         return Task.Run(() => StartOnPoolAsync(options, cancellation), cancellation);
@@ -147,7 +149,7 @@ public sealed partial class TestCluster : IAsyncDisposable
         Store = new() { IsInMemory = true },
         SimulatedNodes = options.NodeCount,
         SimulatedDevices = options.DevicesPerNode,
-        ConfigureApiServer = api => api with { TokenFile = folder.Tokens },
+        ConfigureApiServer = api => api with { TokenFile = folder.Tokens, EmulatedVersion = options.Version },
         // The limit would count real seconds, which an advance does not wait for.
         Evictions = new() { NodeEvictionRate = double.PositiveInfinity },
     };

@@ -11,6 +11,9 @@ public sealed record TestClusterOptions
     /// <summary>How many devices of the DeviceClass <c>gpu.simulated.keelson</c> each node offers; up to 128.</summary>
     public int DevicesPerNode { get; init; }
 
+    /// <summary>The version of Kubernetes that it serves.</summary>
+    public KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
+
     /// <summary>How long a wait may take, in real time; may be <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
     public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -21,6 +21,8 @@ public static class KindRules
 
     private static readonly Dictionary<KindDescription, IKindRules> ByKind = new()
     {
+        [AdmissionregistrationV1.MutatingAdmissionPolicy.Definition] = new MutatingPolicyRules(),
+        [AdmissionregistrationV1.MutatingAdmissionPolicyBinding.Definition] = new MutatingBindingRules(),
         [AdmissionregistrationV1.MutatingWebhookConfiguration.Definition] = new MutatingWebhookRules(),
         [AdmissionregistrationV1.ValidatingAdmissionPolicy.Definition] = new AdmissionPolicyRules(),
         [AdmissionregistrationV1.ValidatingAdmissionPolicyBinding.Definition] = new PolicyBindingRules(),
@@ -85,9 +87,17 @@ public static class KindRules
     /// <param name="before">The object to replace; null for a new one.</param>
     /// <param name="faultsOfName">The rule for names of this kind.</param>
     public static IReadOnlyList<FieldFault> Check(
-        KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName)
+        KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName) =>
+        Check(value, before, faultsOfName, KubernetesVersion.Newest);
+
+    /// <summary>The same by the rules of a version, for an object with the defaults of that version.</summary>
+    public static IReadOnlyList<FieldFault> Check(
+        KubernetesObject value,
+        KubernetesObject? before,
+        Func<string, IReadOnlyList<string>> faultsOfName,
+        KubernetesVersion version)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = version };
         bool isLast = before is null && MetadataProfiles.IsCheckedLast(value);
         if (before is not null)
         {

@@ -9,7 +9,12 @@ internal static class EveryKind
     private static readonly string[] Verbs =
         ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-    public static ServedGroups Served { get; } = new(
-        Scheme.Kinds.Where(kind => kind.Plural.Length > 0 && kind.Group != "metrics.k8s.io")
+    public static ServedGroups Served { get; } = In(KubernetesVersion.Newest);
+
+    /// <summary>Those of the version that the reference files describe.</summary>
+    public static ServedGroups Recorded { get; } = In(KubernetesVersion.V134);
+
+    private static ServedGroups In(KubernetesVersion version) => new(
+        Scheme.Kinds.Where(kind => kind.Plural.Length > 0 && kind.Group != "metrics.k8s.io" && kind.Since <= version)
             .Select(kind => new ServedResource(kind, Verbs, _ => true)));
 }

@@ -24,6 +24,13 @@ internal static class KindSamples
     /// <summary>By "resource" or "resource.group"; kinds that need no fields are missing.</summary>
     private static readonly Dictionary<string, string> Fields = new()
     {
+        ["mutatingadmissionpolicies.admissionregistration.k8s.io"] =
+            """
+            {"spec":{"mutations":[{"patchType":"ApplyConfiguration","applyConfiguration":{"expression":"Object{}"}}],
+              "reinvocationPolicy":"Never","matchConstraints":{"resourceRules":
+              [{"apiGroups":["example.com"],"apiVersions":["v1"],"resources":["boats"],"operations":["CREATE"]}]}}}
+            """,
+        ["mutatingadmissionpolicybindings.admissionregistration.k8s.io"] = """{"spec":{"policyName":"sample"}}""",
         ["validatingadmissionpolicies.admissionregistration.k8s.io"] =
             """
             {"spec":{"validations":[{"expression":"true"}],"matchConstraints":{"resourceRules":

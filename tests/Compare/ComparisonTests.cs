@@ -20,7 +20,8 @@ internal sealed class ComparisonTests
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        (_server, _other) = (await TestServer.StartAsync(), await TestServer.StartAsync());
+        (_server, _other) =
+            (await TestServer.StartAsync(DescribedKinds.Version), await TestServer.StartAsync(DescribedKinds.Version));
         (_http, _otherHttp) = (_server.ConnectPlainly(), _other.ConnectPlainly());
         await Server.PrepareAsync();
         await new ComparedServer(_otherHttp, new Uri(_other.Address)).PrepareAsync();

@@ -61,7 +61,7 @@ internal sealed class FilledDocument
             FieldType.Bytes => Convert.ToBase64String([1, 2, 3]),
             FieldType.Time => "2026-01-02T03:04:05Z",
             FieldType.MicroTime => "2026-01-02T03:04:05.000006Z",
-            FieldType.Quantity => $"{number}m",
+            FieldType.Quantity => $"{number}1m",
             FieldType.IntOrString => number % 2 == 0 ? number : $"{number}%",
             FieldType.Strings => new JsonArray("a", "b"),
             // Hand-written types appear as arbitrary JSON; all of them are schemas, but for a duration.

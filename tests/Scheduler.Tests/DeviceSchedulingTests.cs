@@ -1,4 +1,3 @@
-using Keelson.Objects.ResourceV1;
 using Keelson.Scheduler.Decisions;
 using Keelson.Scheduler.Devices;
 using static Keelson.Scheduler.Tests.DeviceCluster;

@@ -157,7 +157,7 @@ public sealed class DeviceSearchTests
             """);
         string[] claims = [.. ((string[])["5", "", "3", "1"]).Select(
             speed =>
-                _cluster.Claim(Request("r", speed == "" ? "" : $"'capacity':{{'requests':{{'speed':'{speed}'}}}}")))];
+                _cluster.Claim(Request("r", speed is "" ? "" : $"'capacity':{{'requests':{{'speed':'{speed}'}}}}")))];
         Assert.That(claims.Select(claim => _cluster.Place(claim)), Is.EqualTo(["r:nic", "r:nic", NoDevices, "r:nic"]));
         DeviceRequestAllocationResult[] shares = [.. claims.Select(_cluster.Find).SelectMany(DeviceClaims.ResultsOf)];
         Assert.That(shares.Select(static share => share.ConsumedCapacity!["speed"].Value), Is.EqualTo([6, 2, 2]));

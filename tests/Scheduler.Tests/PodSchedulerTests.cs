@@ -97,7 +97,7 @@ public sealed class PodSchedulerTests
         await _client.DeleteAsync(lesser, new DeleteOptions { GracePeriodSeconds = 0 });
         Pod bound = await WaitAsync(urgent, static seen => seen.Spec.NodeName.Length > 0);
         Assert.That((nominated.Status.NominatedNodeName, bound.Spec.NodeName), Is.EqualTo(("only", "only")));
-        Assert.That(bound.Status.NominatedNodeName, Is.EqualTo("only"));
+        Assert.That(bound.Status.NominatedNodeName, Is.Empty, "the binding clears it");
     }
 
     [Test]

@@ -25,7 +25,8 @@ public sealed class ProfileTests
             {
                 Scoring = scoring,
                 Weights = new Dictionary<SchedulerPlugins,
-                int> { [SchedulerPlugins.NodeResourcesFit] = 1 },
+                int>
+                { [SchedulerPlugins.NodeResourcesFit] = 1 },
             },
             "a",
             "b",

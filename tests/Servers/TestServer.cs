@@ -37,7 +37,7 @@ public sealed class TestServer : IAsyncDisposable
 
     public string Address => _node.Address;
 
-    public static async Task<TestServer> StartAsync()
+    public static async Task<TestServer> StartAsync(Objects.KubernetesVersion? version = null)
     {
         string directory = Directory.CreateTempSubdirectory("keelson-client-").FullName;
         var socket = EndpointUrl.Unix(Path.Combine(directory, "store.sock"));
@@ -55,6 +55,7 @@ public sealed class TestServer : IAsyncDisposable
                 Listen = new IPEndPoint(IPAddress.Loopback, 0),
                 Certificates = certificates,
                 DataDirectory = directory,
+                EmulatedVersion = version,
             },
             store.KeyValues!,
             NullLogger.Instance);

@@ -46,4 +46,49 @@ public sealed class DeviceTests : ClusterFixture
         await Cluster.WaitForConditionAsync<Job>("default", "train", "Complete");
         Assert.That((await Client.ListAsync<ResourceClaim>()).Items, Is.Empty);
     }
+
+    [Test]
+    public async Task TaintedDevice_EvictsItsPod_WhenTheTolerationEnds()
+    {
+        const string Slice = """
+            apiVersion: resource.k8s.io/v1
+            kind: ResourceSlice
+            metadata: {name: card}
+            spec: {driver: d.io, nodeName: simulated-1, pool: {name: p, resourceSliceCount: 1}, devices: [{name: a}]}
+            """;
+        await Cluster.ApplyAsync(Slice);
+        await Cluster.ApplyAsync("""
+            {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: card},
+             spec: {selectors: [{cel: {expression: "device.driver == 'd.io'"}}]}}
+            ---
+            {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: card}, spec: {devices: {requests: [
+              {name: r, exactly: {deviceClassName: card, tolerations: [{operator: Exists, tolerationSeconds: 60}]}}]}}}
+            ---
+            {apiVersion: v1, kind: Pod, metadata: {name: user},
+             spec: {resourceClaims: [{name: c, resourceClaimName: card}], containers: [{name: main, image: any}]}}
+            """);
+        await Cluster.WaitForConditionAsync<Pod>("default", "user", "Ready");
+
+        await Cluster.ApplyAsync(Slice.Replace("{name: a}", "{name: a, taints: [{key: hot, effect: NoExecute}]}"));
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(30));
+        Assert.That((await Client.ListAsync<Pod>()).Items, Has.Count.EqualTo(1));
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(35));
+        Assert.That((await Client.ListAsync<Pod>()).Items, Is.Empty);
+    }
+
+    [Test]
+    public async Task ExtendedResource_OfADeviceClass_GetsAClaim()
+    {
+        await Cluster.ApplyAsync("""
+            {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: any},
+             spec: {extendedResourceName: example.com/gpu}}
+            ---
+            {apiVersion: v1, kind: Pod, metadata: {name: user},
+             spec: {containers: [{name: main, image: any, resources: {limits: {example.com/gpu: 2}}}]}}
+            """);
+        await Cluster.WaitForConditionAsync<Pod>("default", "user", "Ready");
+
+        ResourceClaim claim = (await Client.ListAsync<ResourceClaim>()).Items.Single();
+        Assert.That(claim.Status.Allocation?.Devices.Results, Has.Count.EqualTo(2));
+    }
 }

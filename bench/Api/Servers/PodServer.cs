@@ -71,11 +71,12 @@ internal sealed class PodServer : IDisposable
     }
 
     /// <summary>Starts on an empty directory.</summary>
-    public static ServerProcess StartEmpty(string program, string root, ServerProcess? store = null) =>
+    public static ServerProcess StartEmpty(
+        string program, string root, ServerProcess? store = null, params string[] flags) =>
         ServerProcess.StartFresh(() =>
         {
             ApiServerPlan plan = new(store?.Client);
-            ServerProcess process = new(new ServerKind("keelson", program, [plan.Command]), root, plan);
+            ServerProcess process = new(new ServerKind("keelson", program, [plan.Command, .. flags]), root, plan);
             ApiServerPlan.WriteTokens(process.Folder);
             return process;
         });

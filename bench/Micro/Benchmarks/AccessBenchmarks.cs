@@ -3,6 +3,7 @@ using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Authorization.Bootstrap;
 using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Requests;
+using Keelson.Objects;
 
 namespace Keelson.Bench.Micro.Benchmarks;
 
@@ -11,7 +12,8 @@ public class AccessBenchmarks
 {
     private const int Bindings = 1_000;
 
-    private readonly RbacPolicy _policy = BootstrapText.Load().Concat(BootstrapText.Parse(Enumerable
+    private readonly RbacPolicy _policy =
+        BootstrapText.Load(KubernetesVersion.Newest).Concat(BootstrapText.Parse(Enumerable
             .Range(0, Bindings)
             .SelectMany(static user => new[]
             {

@@ -63,6 +63,7 @@ internal sealed class ClassEmitter
             EmitEquality();
             EmitFieldValues();
             DefaultsEmitter.Emit(_code, _catalog, _type, _members);
+            VersionsEmitter.Emit(_code, _catalog, _type, _members);
             ChecksEmitter.Emit(_code, _catalog, _type, _members);
             if (IsKind && _type.HasObjectMeta)
             {
@@ -101,6 +102,7 @@ internal sealed class ClassEmitter
         _code.Line($"    Verbs = [{string.Join(", ", names.Verbs.Select(CodeText.Literal))}],");
         _code.Line($"    Subresources = [{string.Join(", ", names.Subresources.Select(CodeText.Literal))}],");
         _code.Line($"    SelectableFields = [{string.Join(", ", SelectableCode.Of(_catalog, _type, names))}],");
+        _code.Line($"    Since = {VersionsEmitter.Literal(_type.Since)},");
         _code.Line("    Table = OwnTable,");
         _code.Line($"    HasJsonByHand = {(IsWrittenByHand ? "true" : "false")},");
         _code.Line($"    Shape = {CodeText.Literal(KindShape.Of(_catalog, _type))},");

@@ -24,7 +24,7 @@ internal static class DefaultsEmitter
             foreach (Member member in members.Where(
                 member => member.Object is not null && catalog.HasDefaults(member.Object)))
             {
-                Descend(code, member);
+                Descend(code, member, "SetDefaults()");
             }
 
             if (type.DefaultsByHand is not null)
@@ -71,16 +71,17 @@ internal static class DefaultsEmitter
         code.Block($"if ({isAbsent})", () => code.Line($"{member.Name} = {(isList ? $"[{value}]" : value)};"));
     }
 
-    private static void Descend(CodeText code, Member member)
+    /// <summary>Calls a method of the objects in a field.</summary>
+    public static void Descend(CodeText code, Member member, string call)
     {
         if (member.Field.Shape == FieldShape.Single)
         {
-            code.Line($"{member.Name}{(member.IsNeverNull ? "" : "?")}.SetDefaults();");
+            code.Line($"{member.Name}{(member.IsNeverNull ? "" : "?")}.{call};");
             return;
         }
 
         string items = member.Field.Shape == FieldShape.Map ? $"{member.Name}.Values" : member.Name;
         code.Block($"if ({member.Name} is not null)", () =>
-            code.Block($"foreach ({member.Object!.FullName} item in {items})", () => code.Line("item.SetDefaults();")));
+            code.Block($"foreach ({member.Object!.FullName} item in {items})", () => code.Line($"item.{call};")));
     }
 }

@@ -78,6 +78,7 @@ internal static class TableEmitter
         Add(merging.RetainsKeys, "RetainsKeys = true");
         Add(merging.IsReplaced, "IsReplaced = true");
         Add(merging.ListKeys.Count > 0, $"ListKeys = [{string.Join(", ", merging.ListKeys.Select(CodeText.Literal))}]");
+        Add(field.KnownSince > 0, $"KnownSince = {VersionsEmitter.Literal(field.KnownSince)}");
         Add(merging.IsSet, "IsSet = true");
         Add(merging.IsAtomic, "IsAtomic = true");
         Add(field.Documentation.Length > 0, $"Documentation = {CodeText.Literal(field.Documentation)}");

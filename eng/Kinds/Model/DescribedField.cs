@@ -42,6 +42,15 @@ internal sealed record DescribedField : IDocumented
     /// <summary>Belongs to a disabled feature; values from clients are dropped.</summary>
     public bool IsDisabled { get; init; }
 
+    /// <summary>The first minor version whose types have the field, served or not; 0 for all.</summary>
+    public int KnownSince { get; init; }
+
+    /// <summary>The first minor version that keeps its values; 0 for all.</summary>
+    public int ServedSince { get => Math.Max(field, KnownSince); init; }
+
+    /// <summary>Some versions serve the field, and older ones drop it.</summary>
+    public bool IsNewer => ServedSince > 0 && !IsDisabled;
+
     /// <summary>Applying defaults changes the field.</summary>
     public bool HasDefault => Default is not null || IsRoundedToMilli || IsDisabled;
 

@@ -26,6 +26,12 @@ internal sealed class DescribedType : IDocumented
     /// <summary>The class in Keelson.Objects.Defaults that computes defaults from other fields; may be null.</summary>
     public string? DefaultsByHand { get; set; }
 
+    /// <summary>The class there that drops values which older versions do not have; may be null.</summary>
+    public string? OlderByHand { get; set; }
+
+    /// <summary>The first minor version that serves the kind; 0 for all.</summary>
+    public int Since { get; set; }
+
     /// <summary>
     /// Incremented if stored objects must be decoded again for a reason other than a changed default.
     /// </summary>

@@ -56,6 +56,10 @@ internal sealed class TypeCatalog
     /// <summary>The type or a nested one has defaults.</summary>
     public bool HasDefaults(DescribedType type) => Reachable(type).Any(each => each.HasOwnDefaults);
 
+    /// <summary>The type or a nested one has something that older versions drop.</summary>
+    public bool HasNewerFields(DescribedType type) => Reachable(type).Any(
+        static each => each.OlderByHand is not null || each.Fields.Exists(static field => field.IsNewer));
+
     /// <summary>The type or a nested one has limits.</summary>
     public bool HasChecks(DescribedType type) => Reachable(type).Any(each => each.HasOwnChecks);
 

@@ -126,6 +126,12 @@ internal sealed class DescriptionParser
             case ["defaults", var name]:
                 type.DefaultsByHand = name;
                 break;
+            case ["older", var name]:
+                type.OlderByHand = name;
+                break;
+            case ["since", var version] when type.Resource is not null:
+                type.Since = ReadMinor(version);
+                break;
             case ["details", .. var names]:
                 type.Details.AddRange(names);
                 break;
@@ -153,8 +159,9 @@ internal sealed class DescriptionParser
             default:
                 throw Error(
                     "expected a field (\"NUMBER NAME TYPE\"), \"column\", \"json-by-hand\", \"atomic\", "
-                    + "\"defaults CLASS\", \"details FIELD...\" or \"shape NUMBER\"; of a kind with a plural also "
-                    + "\"cluster\", \"categories\", \"verbs\", \"subresources\", \"select\" or \"stored KIND\"");
+                    + "\"defaults CLASS\", \"older CLASS\", \"details FIELD...\" or \"shape NUMBER\"; of a kind with a "
+                    + "plural also \"cluster\", \"since VERSION\", \"categories\", \"verbs\", \"subresources\", "
+                    + "\"select\" or \"stored KIND\"");
         }
     }
 
@@ -205,6 +212,8 @@ internal sealed class DescriptionParser
             ("default", [_, ..]) => field with { Default = string.Join(',', arguments) },
             ("milli", []) => field with { IsRoundedToMilli = true },
             ("off", []) => field with { IsDisabled = true },
+            ("new", [var version]) => field with { KnownSince = ReadMinor(version) },
+            ("since", [var version]) => field with { ServedSince = ReadMinor(version) },
             ("nonempty", []) => field with { Checks = field.Checks with { IsNeeded = true } },
             ("enum", [_, ..]) => field with { Checks = field.Checks with { Allowed = arguments } },
             ("min", [var min]) => field with { Checks = field.Checks with { Minimum = ReadNumber(min) } },
@@ -224,10 +233,15 @@ internal sealed class DescriptionParser
             ("atomic", []) => field with { Merging = field.Merging with { IsAtomic = true } },
             _ => throw Error(
                 $"\"{word}\" says nothing about a field: expected default(VALUE), milli, off, nonempty, "
-                + "enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, omitzero, always, required, "
-                + "optional, merge, merge(KEY), retain, replace, keys(KEY,...), set or atomic"),
+                + "new(VERSION), since(VERSION), enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, "
+                + "omitzero, always, required, optional, merge, merge(KEY), retain, replace, keys(KEY,...), set or "
+                + "atomic"),
         };
     }
+
+    private int ReadMinor(string version) => version.Split('.') is ["1", var minor]
+        ? (int)ReadNumber(minor)
+        : throw Error("expected a version such as 1.36");
 
     private long ReadNumber(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number)
         ? number

@@ -7,26 +7,28 @@ namespace Keelson.ApiServer.Authorization;
 /// Lets a user act as another. Needs the permission to "impersonate" the user, each group, the uid and each extra value
 /// (apiserver, pkg/endpoints/filters/impersonation.go).
 /// </summary>
-internal sealed class Impersonation(Authorizer authorizer)
+internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion version)
 {
+    public const string Group = "authentication.k8s.io";
+
     private const string AnyHeader = "Impersonate-";
     private const string UserHeader = $"{AnyHeader}User";
     private const string GroupHeader = $"{AnyHeader}Group";
     private const string UidHeader = $"{AnyHeader}Uid";
     private const string ExtraHeader = $"{AnyHeader}Extra-";
-    private const string IdentityGroup = "authentication.k8s.io";
 
     /// <summary>Returns the impersonated user, or the client's own if the headers name none.</summary>
     /// <param name="user">The client's own user.</param>
     public ValueTask<ApiResult<UserInfo>> ApplyAsync(
-        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
-        headers.Any(static header => header.Key.StartsWith(AnyHeader, StringComparison.OrdinalIgnoreCase))
-            ? ApplyCoreAsync(user, headers, cancellation)
+        UserInfo user, RequestInfo info, HttpRequest http, CancellationToken cancellation) =>
+        http.Headers.Any(static header => header.Key.StartsWith(AnyHeader, StringComparison.OrdinalIgnoreCase))
+            ? ApplyCoreAsync(AccessRequest.Of(user, info, http.Parameter("labelSelector")), http.Headers, cancellation)
             : new(user);
 
     private async ValueTask<ApiResult<UserInfo>> ApplyCoreAsync(
-        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation)
+        AccessRequest asked, IHeaderDictionary headers, CancellationToken cancellation)
     {
+        UserInfo user = asked.User;
         string name = headers[UserHeader].ToString();
         List<string> groups = [.. headers[GroupHeader].OfType<string>()];
         string uid = headers[UidHeader].ToString();
@@ -38,14 +40,29 @@ internal sealed class Impersonation(Authorizer authorizer)
                 : StatusErrors.BadRequest("requested groups, uid or extra without impersonating a user name");
         }
 
-        IEnumerable<AccessRequest> questions =
+        AccessRequest[] questions =
         [
             RequestForUser(user, name),
             .. groups.Select(group => RequestFor(user, "", "groups", group)),
             .. from pair in extra from value in pair.Value
-               select RequestFor(user, IdentityGroup, "userextras", value) with { Subresource = pair.Key },
-            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, IdentityGroup, "uids", uid)],
+               select RequestFor(user, Group, "userextras", value) with { Subresource = pair.Key },
+            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, Group, "uids", uid)],
         ];
+        var wanted = new UserInfo(name, groups) { Uid = uid, Extra = extra };
+        if (await FindRefusalAsync(questions, cancellation) is not { } refusal)
+        {
+            return wanted with { Groups = Complete(name, groups) };
+        }
+
+        // Tried last, so that those who may impersonate without constraints get the same groups in every version.
+        bool isAllowed = version.Current >= KubernetesVersion.V136
+            && await new ConstrainedImpersonation(authorizer).AllowsAsync(asked, wanted, questions, cancellation);
+        groups = ConstrainedImpersonation.NodeOf(name) is null ? groups : [NodeUser.Group];
+        return isAllowed ? wanted with { Groups = Complete(name, groups) } : refusal;
+    }
+
+    private async ValueTask<StatusError?> FindRefusalAsync(AccessRequest[] questions, CancellationToken cancellation)
+    {
         foreach (AccessRequest request in questions)
         {
             if (await authorizer.DecideAsync(request, cancellation) is { IsAllowed: false } decision)
@@ -54,7 +71,7 @@ internal sealed class Impersonation(Authorizer authorizer)
             }
         }
 
-        return new UserInfo(name, Complete(name, groups)) { Uid = uid, Extra = extra };
+        return null;
     }
 
     private static AccessRequest RequestFor(UserInfo user, string group, string resource, string name) =>
@@ -62,7 +79,7 @@ internal sealed class Impersonation(Authorizer authorizer)
         {
             IsResource = true,
             Group = group,
-            Version = group == IdentityGroup ? "v1" : "",
+            Version = group == Group ? "v1" : "",
             Resource = resource,
             Name = name,
         };

@@ -13,6 +13,9 @@ namespace Keelson.ApiServer.Handlers;
 /// </summary>
 internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAdmission review) : IResourceHandler
 {
+    /// <summary>Null for proxies, which are the same in every version.</summary>
+    public EffectiveVersion? Version { get; init; }
+
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
         HttpRequest request = call.Http.Request;
@@ -23,6 +26,13 @@ internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAd
             Audit = AuditNotes.Of(call.Http),
             Cancellation = call.Cancellation,
         };
+        if (call.Info.Verb == "get" && Version?.Current >= KubernetesVersion.V135
+            && await call.Authorize(call.User, call.Info with { Verb = "create" }, call.Cancellation) is not null)
+        {
+            // Kubernetes refuses this; here no request fails because a cluster was raised.
+            write.Warnings.Add($"Kubernetes 1.35 requires the verb \"create\" for pods/{call.Info.Subresource}");
+        }
+
         ApiDocument options = Read(request, call.Info);
         var attributes =
             new AdmissionAttributes(write, new(kind, call.Info.Subresource), "CONNECT") { Value = options };

@@ -16,7 +16,6 @@ internal sealed class AccessControl : IAsyncDisposable
     private readonly RequestAuthenticator _authentication;
     private readonly Authorizer _authorizer;
     private readonly Impersonation _impersonation;
-    private readonly BootstrapRoles _bootstrap;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
@@ -24,22 +23,24 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <param name="rbac">Grants nothing until the watch cache has read the roles.</param>
     /// <param name="authorizer">Decides by the policy, among others.</param>
     /// <param name="authentication">Identifies clients.</param>
-    /// <param name="bootstrap">Writes the default roles.</param>
+    /// <param name="version">Decides which forms of impersonation there are.</param>
     /// <param name="time">Limits how long the start may take.</param>
     public AccessControl(
         RbacCache rbac,
         Authorizer authorizer,
         RequestAuthenticator authentication,
-        BootstrapRoles bootstrap,
+        EffectiveVersion version,
         TimeProvider time)
     {
         _rbac = rbac;
         _authentication = authentication;
         _authorizer = authorizer;
-        _impersonation = new Impersonation(_authorizer);
-        _bootstrap = bootstrap;
+        _impersonation = new Impersonation(_authorizer, version);
         _time = time;
     }
+
+    /// <summary>Gives the default roles of the version that is served by then.</summary>
+    public required Func<BootstrapRoles> DefaultRoles { get; init; }
 
     /// <summary>
     /// Waits until the policy has been read, and adds missing default roles. No request can be authorized before that.
@@ -49,17 +50,26 @@ internal sealed class AccessControl : IAsyncDisposable
     {
         using var timeout = new CancellationTokenSource(StartTimeout, _time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
+        BootstrapRoles roles = DefaultRoles();
         try
         {
             await _rbac.WaitAsync(limit.Token);
-            await _bootstrap.WriteAsync(isNewCluster: ReferenceEquals(_rbac.Current, RbacPolicy.Empty), limit.Token);
+            await roles.WriteAsync(isNewCluster: ReferenceEquals(_rbac.Current, RbacPolicy.Empty), limit.Token);
         }
         catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
         {
             throw new IOException("the store does not respond: permissions cannot be loaded", exception);
         }
 
-        _running = _bootstrap.RunAsync(_stop.Token);
+        _running = roles.RunAsync(_stop.Token);
+    }
+
+    /// <summary>Adds the default roles of a version to which the cluster was raised.</summary>
+    public async Task AddRolesAsync(CancellationToken stop)
+    {
+        BootstrapRoles roles = DefaultRoles();
+        await roles.WriteAsync(isNewCluster: false, stop);
+        await roles.RunAsync(stop);
     }
 
     /// <summary>Returns the user whose credentials a request has.</summary>
@@ -68,8 +78,8 @@ internal sealed class AccessControl : IAsyncDisposable
 
     /// <inheritdoc cref="Impersonation.ApplyAsync"/>
     public ValueTask<ApiResult<UserInfo>> ImpersonateAsync(
-        UserInfo user, IHeaderDictionary headers, CancellationToken cancellation) =>
-        _impersonation.ApplyAsync(user, headers, cancellation);
+        UserInfo user, RequestInfo info, HttpRequest http, CancellationToken cancellation) =>
+        _impersonation.ApplyAsync(user, info, http, cancellation);
 
     /// <summary>Null if a further step of a request is allowed.</summary>
     public ValueTask<StatusError?> CheckAsync(UserInfo user, RequestInfo info, CancellationToken cancellation) =>

@@ -135,7 +135,7 @@ internal sealed class ApiApplication(
         ApiResult<UserInfo> client = await access.AuthenticateAsync(context, cancellation);
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
         ApiResult<UserInfo> user =
-            client.IsOK ? await access.ImpersonateAsync(client.Value, request.Headers, cancellation) : client;
+            client.IsOK ? await access.ImpersonateAsync(client.Value, info, request, cancellation) : client;
         user = user.IsOK && Gate.Check(context, info) is { } closed ? closed : user;
         if (!user.IsOK)
         {

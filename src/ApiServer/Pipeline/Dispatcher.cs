@@ -51,6 +51,8 @@ internal sealed class Dispatcher
 
     public required DefinitionCatalog Definitions { get; init; }
 
+    private KubernetesVersion Version => _services.Writer.Version.Current;
+
     public bool IsCustom(RequestInfo info) =>
         info.Group.Contains('.', StringComparison.Ordinal) && Find(info)?.Description.Custom is not null;
 
@@ -138,7 +140,7 @@ internal sealed class Dispatcher
         ];
         return new ServedDocuments(
             new ServedGroups([.. resources, .. ResourceMetricsApi.Resources]),
-            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache));
+            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache) { Served = Version });
     }
 
     private async ValueTask<Response> DescribeAsync(ApiCall call)
@@ -160,7 +162,7 @@ internal sealed class Dispatcher
         return call.Info.Path.Trim('/') switch
         {
             "" => discovery.DescribePaths(),
-            "version" => ServedApi.Describe(),
+            "version" => ServedApi.Describe(Version),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),

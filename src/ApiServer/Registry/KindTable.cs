@@ -49,7 +49,7 @@ internal static class KindTable
     {
         ServedKind[] stored =
         [
-            .. Core(time, eventTtl), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(),
+            .. Core(time, eventTtl), .. Extensions(time), .. Workloads(), .. Network(), .. Storage(), .. Devices(time),
             .. Cluster(time), .. Admission(),
         ];
         var kinds = new ServedKinds(stored);
@@ -105,6 +105,8 @@ internal static class KindTable
 
     private static IEnumerable<ServedKind> Admission() =>
     [
+        new(MutatingAdmissionPolicy.Definition, Configuration),
+        new(MutatingAdmissionPolicyBinding.Definition, Configuration),
         new(MutatingWebhookConfiguration.Definition, Configuration),
         new(ValidatingWebhookConfiguration.Definition, Configuration),
         new(ValidatingAdmissionPolicyBinding.Definition, Configuration),
@@ -175,12 +177,12 @@ internal static class KindTable
         new(VolumeAttributesClass.Definition, ReturnDeleted),
     ];
 
-    private static IEnumerable<ServedKind> Devices() =>
+    private static IEnumerable<ServedKind> Devices(TimeProvider time) =>
     [
         new(DeviceClass.Definition, new() { HasGeneration = true, ReturnsDeleted = true }),
         new(Objects.ResourceV1.ResourceClaim.Definition, new ResourceClaimStrategy()),
         new(ResourceClaimTemplate.Definition, ReturnDeleted),
-        new(ResourceSlice.Definition, new() { HasGeneration = true, ReturnsDeleted = true }),
+        new(ResourceSlice.Definition, new ResourceSliceStrategy(time)),
     ];
 
     private static IEnumerable<ServedKind> Cluster(TimeProvider time) =>

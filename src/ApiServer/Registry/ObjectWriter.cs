@@ -27,6 +27,8 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get => _commit.Claims; init => _commit.Claims = value; }
 
+    public EffectiveVersion Version { get; init; } = new(KubernetesVersion.Newest);
+
     /// <summary>Call it before the first write.</summary>
     public void AddObservers(params IEnumerable<IWriteObserver> observers) => _commit.Observers.AddRange(observers);
 
@@ -139,6 +141,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
     private async ValueTask<ApiResult<WriteResult>> RetryAsync(WriteIntent intent, WriteRequest request)
     {
+        request = request.Version == Version.Current ? request : request with { Version = Version.Current };
         StoredValue? current = null;
         if (!intent.IsCreation)
         {

@@ -2,6 +2,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry;
 
@@ -18,8 +19,21 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
         Validate(binding.Target) is { } error
             ? new StatusError(FailureCode, "", error)
             : request.Name.Length == 0 ? StatusErrors.BadRequest("Name parameter required.")
+            : ValidateLabels(binding) is { } invalid ? invalid
             : await writer.UpdateAsync(
                 before => Bind(binding, (Pod)before), request with { Subresource = Subresource, Manager = null });
+
+    /// <summary>From 1.35 on they become the pod's.</summary>
+    private StatusError? ValidateLabels(Binding binding)
+    {
+        var errors = new FieldFaults();
+        if (writer.Version.Current >= KubernetesVersion.V135)
+        {
+            Validation.LabelRules.Check(binding.Metadata.Labels, FieldPath.Of("metadata", "labels"), errors);
+        }
+
+        return StatusErrors.InvalidIfAny(binding, errors.All);
+    }
 
     /// <summary>kubernetes, pkg/apis/core/validation: ValidatePodBinding.</summary>
     private static string? Validate(ObjectReference target)
@@ -69,6 +83,15 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
         foreach ((string key, string value) in binding.Metadata.Annotations ?? [])
         {
             (pod.Metadata.Annotations ??= [])[key] = value;
+        }
+
+        if (writer.Version.Current >= KubernetesVersion.V135)
+        {
+            pod.Status.NominatedNodeName = "";
+            foreach ((string key, string value) in binding.Metadata.Labels ?? [])
+            {
+                (pod.Metadata.Labels ??= [])[key] = value;
+            }
         }
 
         pod.Spec.NodeName = binding.Target.Name;

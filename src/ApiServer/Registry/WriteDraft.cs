@@ -26,7 +26,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         }
 
         KubernetesObject value = asked.Value;
-        ObjectDefaults.Apply(value);
+        ObjectDefaults.Apply(value, request.Version);
         if (shown is null)
         {
             ObjectLifecycle.Wipe(value.Metadata);
@@ -86,7 +86,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {
-            ObjectDefaults.Apply(converted.Value);
+            ObjectDefaults.Apply(converted.Value, request.Version);
             converted.Value.Metadata.ManagedFields = view is ScaleView
                 ? ScaleManagedFields.FromScale(shown, before!, request.Kind.Codec)
                 : shown.Metadata.ManagedFields;

@@ -79,7 +79,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
 
         if (request.Subresource.Length > 0)
         {
-            return strategy.PrepareSubresource(request.Subresource, value, before);
+            return strategy.PrepareSubresource(request, value, before);
         }
 
         strategy.PrepareUpdate(value, before);

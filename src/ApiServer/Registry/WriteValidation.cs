@@ -44,12 +44,13 @@ internal static class WriteValidation
         KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         ObjectStrategy strategy = request.Kind.Strategy;
-        return before is null ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value), .. strategy.Warn(value)]
+        return before is null
+            ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value), .. strategy.Warn(value, request.Version)]
             : request.Subresource == "status" ? KindWarnings.OfStatus(value)
             : request.Subresource.Length > 0 ? []
             : value is CustomObject
                 ? DefinitionWarnings.OfFinalizers(
                     (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
-            : KindWarnings.OfUpdate(value, before).Concat(strategy.Warn(value));
+            : KindWarnings.OfUpdate(value, before).Concat(strategy.Warn(value, request.Version));
     }
 }

@@ -98,4 +98,14 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1090, LogLevel.Error, "audit events are lost; apiserver_audit_error_total counts them")]
     public static partial void AuditEventsLost(this ILogger logger, string output, string reason);
+
+    [LoggerMessage(1141, LogLevel.Information, "the cluster's version of Kubernetes was raised")]
+    public static partial void VersionRaised(this ILogger logger, string version);
+
+    [LoggerMessage(
+        1142, LogLevel.Warning, "--emulated-version is refused while masters are too old: upgrade or remove them")]
+    public static partial void VersionNotRaised(this ILogger logger, string version, string masters);
+
+    [LoggerMessage(1143, LogLevel.Warning, "--emulated-version is ignored: a cluster's version cannot be lowered")]
+    public static partial void VersionNotLowered(this ILogger logger, string version, string served);
 }

@@ -3,7 +3,7 @@ namespace Keelson.ApiServer.Requests;
 /// <summary>Which node a user is (kubernetes, pkg/auth/nodeidentifier/default.go).</summary>
 internal static class NodeUser
 {
-    private const string Group = "system:nodes";
+    public const string Group = "system:nodes";
     private const string Prefix = "system:node:";
 
     /// <summary>

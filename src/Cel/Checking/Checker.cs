@@ -50,7 +50,7 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         {
             Expr.Literal literal => literal.Value.Type,
             Expr.Identifier identifier => Undeclared(node, identifier.Name),
-            Expr.Message message => Undeclared(node, message.Name),
+            Expr.Message message => CheckMessage(message),
             Expr.Selection { IsTest: true } test => CheckPresenceTest(test),
             Expr.Selection selection => CheckField(node, selection.Field.Value),
             Expr.Call call => CheckCall(call),
@@ -218,6 +218,28 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         }
 
         return [.. joined.Select(type => type ?? _unifier.NewParameter())];
+    }
+
+    private CelType CheckMessage(Expr.Message message)
+    {
+        if ((library.HasStructs ? CelStruct.FindType(message.Name.TrimStart('.')) : null) is not { } type)
+        {
+            return Undeclared(message, message.Name);
+        }
+
+        for (int index = 1; index < message.Parts.Length; index += 2)
+        {
+            CheckPart(message, index - 1);
+            (Expr name, CelType given) = (message.Parts[index - 1], CheckPart(message, index));
+            CelType wanted = type.FindField($"{name.Constant}") ?? Fail(name, $"undefined field '{name.Constant}'");
+            wanted = message.Optional[index] ? CelType.OptionalOf(wanted) : wanted;
+            if (!_unifier.Unify(wanted, given))
+            {
+                Fail(name, $"expected type of field '{name.Constant}' is '{wanted}' but provided type is '{given}'");
+            }
+        }
+
+        return type;
     }
 
     private CelType CheckLoop(Expr.Comprehension loop)

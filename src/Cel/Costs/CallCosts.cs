@@ -9,6 +9,7 @@ internal static class CallCosts
     public const double PerPatternCharacter = 0.25;
     public const int List = 10;
     public const int Map = 30;
+    public const int Struct = 40;
 
     public static readonly CallCost Unit = Fixed(1);
 

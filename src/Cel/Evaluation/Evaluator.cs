@@ -87,7 +87,8 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker
             Expr.Selection selection => Select(selection),
             Expr.Comprehension loop => Loop(loop),
             Expr.ListLiteral list => Charged(MakeList(list), CallCosts.List),
-            Expr.MapLiteral map => Charged(MakeMap(map), CallCosts.Map),
+            Expr.MapLiteral map => Charged(MakeMap(map, map.Optional), CallCosts.Map),
+            Expr.Message message => Charged(MakeStruct(message), CallCosts.Struct),
             _ => throw new UnreachableException(),
         };
     }
@@ -217,7 +218,13 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker
         return new CelList.Built(items);
     }
 
-    private CelValue MakeMap(Expr.MapLiteral literal)
+    private CelValue MakeStruct(Expr.Message message) => MakeMap(message, message.Optional) switch
+    {
+        CelMap fields => new CelStruct(message.Type, fields),
+        var error => error,
+    };
+
+    private CelValue MakeMap(Expr literal, bool[] optional)
     {
         var map = new CelMap.Built();
         tracker.AllocateValues(literal.Parts.Length / 2);
@@ -225,14 +232,14 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker
         {
             CelValue key = Evaluate(literal.Parts[index - 1]);
             CelValue value = key is CelError ? key : Evaluate(literal.Parts[index]);
-            if (value is CelError || (literal.Optional[index] && value is not CelOptional))
+            if (value is CelError || (optional[index] && value is not CelOptional))
             {
                 return value as CelError
                     ?? new CelError($"cannot initialize optional entry '{key}' from non-optional value {value}");
             }
 
             tracker.Read(key.Size);
-            if ((literal.Optional[index] ? ((CelOptional)value).Value : value) is { } present)
+            if ((optional[index] ? ((CelOptional)value).Value : value) is { } present)
             {
                 map.Entries[key] = present;
             }

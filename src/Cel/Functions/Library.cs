@@ -1,3 +1,5 @@
+using Keelson.Cel.Costs;
+
 namespace Keelson.Cel.Functions;
 
 /// <summary>The functions of a version of Kubernetes (apiserver, pkg/cel/environment/base.go).</summary>
@@ -26,6 +28,13 @@ internal sealed class Library
     public static readonly Library Version134 =
         new([.. Version133._overloads.Values.SelectMany(static overloads => overloads), .. ListExtension.All()]);
 
+    /// <summary>For the expressions of mutations (apiserver, pkg/cel/library/jsonpatch.go).</summary>
+    public static readonly Library Mutations = new(
+    [
+        .. Version134._overloads.Values.SelectMany(static overloads => overloads),
+        Overload.Global("jsonpatch.escapeKey", [CelType.String, CelType.String], EscapeKey, KubernetesCosts.Rewrite),
+    ]);
+
     private static readonly Dictionary<string, CelType> Types = OrderedTypes
         .Concat([CelType.AnyList, CelType.AnyMap, CelType.AnyOptional, CelType.Null, CelType.Type])
         .Concat([CelAddress.AddressType, CelCidr.CidrType])
@@ -36,8 +45,18 @@ internal sealed class Library
     private Library(Overload[] overloads) => _overloads = overloads.GroupBy(static overload => overload.Function)
         .ToDictionary(static group => group.Key, static group => group.ToArray());
 
+    /// <summary>Expressions may construct a <see cref="CelStruct"/>.</summary>
+    public bool HasStructs => this == Mutations;
+
     /// <summary>Of the types that expressions can name, as in type(x) == int.</summary>
     public static CelType? FindType(string name) => Types.GetValueOrDefault(name);
 
     public Overload[] Find(string function) => _overloads.GetValueOrDefault(function.TrimStart('.'), []);
+
+    private static CelString EscapeKey(Operands operands)
+    {
+        string key = operands.Text(0);
+        operands.Tracker.AllocateText(2L * key.Length);
+        return new(key.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal));
+    }
 }

@@ -102,12 +102,13 @@ internal abstract class Expr
         public bool[] Optional => optional;
     }
 
-    /// <summary>
-    /// Name{field: value}. The syntax allows it, but no environment has a type that can be constructed this way.
-    /// </summary>
-    public sealed class Message(int offset, string name) : Expr(offset)
+    /// <summary>Name{field: value}, which only mutating policies may use.</summary>
+    /// <param name="entries">Its parts, as those of a map with the fields' names as keys.</param>
+    public sealed class Message(int offset, string name, Expr[] entries, bool[] optional) : Expr(offset, entries)
     {
         public string Name => name;
+
+        public bool[] Optional => optional;
     }
 
     /// <summary>The one loop, to which all macros expand.</summary>

@@ -65,15 +65,18 @@ internal sealed partial class Parser
         string name = dot + string.Concat(_tokens.GetRange(_position, length).Select(static token => token.Text));
         _position += length;
         int offset = Open("}");
+        (List<Expr> parts, List<bool> optional, int height) = ([], [], 0);
         while (!Next.Is("}") && !Next.Is(","))
         {
-            Take("?");
+            optional.AddRange(false, Take("?"));
+            Token field = Next;
             _position += Next.Kind is TokenKind.Name or TokenKind.QuotedName
                 ? 1
                 : throw Unexpected("{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}", Ahead(1).Is("}"));
             _closers.Add(":");
             Close();
-            ReadExpression();
+            parts.AddRange(new Expr.Literal(field.Offset, new CelString(field.Text.Trim('`'))), ReadExpression());
+            height = Math.Max(height, _height);
             if (!Take(","))
             {
                 break;
@@ -81,8 +84,9 @@ internal sealed partial class Parser
         }
 
         Take(",");
+        _height = height;
         Close();
-        return new Expr.Message(offset, name);
+        return new Expr.Message(offset, name, [.. parts], [.. optional]);
     }
 
     private Expr ReadAggregate(bool isMap)

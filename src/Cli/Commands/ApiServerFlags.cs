@@ -6,6 +6,7 @@ using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Objects;
 
 namespace Keelson.Cli.Commands;
 
@@ -92,6 +93,7 @@ internal static class ApiServerFlags
             RequestTimeout = flags.ReadDuration(Timeout),
             NodeAddressTypes = flags.ReadList(AddressTypes),
         }.WithFlags(flags).WithKeyFiles(flags);
+        FeatureGateFlags.Check(flags, options.EmulatedVersion ?? KubernetesVersion.Newest);
         IReadOnlyList<string> modes = options.Access.AuthorizationModes;
         // envtest asks for RBAC alone, which grants nodes nothing.
         bool lacksNode = components is { SimulatedNodes: > 0 } && modes.Count > 0 && !modes.Contains("Node");

@@ -38,20 +38,21 @@ internal static class SchedulerCommand
 
     private static Task RunAsync(ClusterSession session, SchedulerSetup setup, CancellationToken stop)
     {
-        Func<CancellationToken, Task> Prepare(ApiClient client) => new PodScheduler(new SchedulerOptions
+        PodScheduler Create(ApiClient client) => new(new SchedulerOptions
         {
             Client = client,
             Informers = session.Informers,
             Random = new SystemRandom(),
             Configuration = setup.Configuration,
             Logger = session.Logger,
-        }).RunAsync;
+        });
 
         // A second scheduler must not wait for the lease of the first.
         string[] names = [.. setup.Configuration.Profiles.Select(static profile => profile.Name)];
-        LeaderElectionOptions? election =
-            setup.Elect(
-                Elections.For(names.Contains(SchedulerProfile.DefaultName) ? Elections.SchedulerLease : names[0]));
-        return election is null ? Prepare(session.Client)(stop) : session.LeadAsync(election, Prepare, stop);
+        LeaderElectionOptions? election = setup.Elect(
+            Elections.For(names.Contains(SchedulerProfile.DefaultName) ? Elections.SchedulerLease : names[0]));
+        return election is null
+            ? Create(session.Client).RunAsync(stop)
+            : session.LeadAsync(election, client => Create(client).RunAsync, stop);
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Keelson.ApiServer;
 using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
+using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
 
@@ -14,6 +15,14 @@ internal static class ApiFlags
         "--token-auth-file", "CSV file of static tokens: token,user,uid,\"group1,group2\".")
         .Shared(FlagSharing.ComparedFile);
 
+    private static readonly Option<string> Version = Define.Flag<string>(
+        "--emulated-version",
+        $"Kubernetes version to serve, {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}. A new cluster "
+        + "defaults to the newest; an existing one is raised to it, for good.")
+        .Accepting(
+            static text => ParseVersion(text) is not null,
+            $"a version from {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}");
+
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, ApiAddressFlags.Bound, ApiAddressFlags.Advertised, ApiAddressFlags.Names);
@@ -24,16 +33,25 @@ internal static class ApiFlags
         RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
         AdmissionFlags.AddTo(command);
-        command.AddFlags(HelpGroup.Api, ApiAddressFlags.InsecureNodes);
+        command.AddFlags(HelpGroup.Api, Version, ApiAddressFlags.InsecureNodes);
         EncryptionFlags.AddTo(command);
     }
 
     public static ApiServerOptions WithFlags(this ApiServerOptions options, ParseResult flags) => (options with
     {
+        EmulatedVersion = ReadVersion(flags),
         TokenFile = flags.GetValue(TokenFile),
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         Encryption = EncryptionFlags.Read(flags),
         Admission = AdmissionFlags.Read(flags),
     }).WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags).WithRetention(flags);
+
+    private static KubernetesVersion? ReadVersion(ParseResult flags) =>
+        flags.GetValue(Version) is { } text ? ParseVersion(text) : null;
+
+    /// <summary>kube-apiserver also takes "kube=1.36".</summary>
+    private static KubernetesVersion? ParseVersion(string text) =>
+        KubernetesVersion.TryParse(text.Replace("kube=", "", StringComparison.Ordinal), out KubernetesVersion version)
+        && version.IsSupported ? version : null;
 }

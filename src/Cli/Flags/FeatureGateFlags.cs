@@ -1,12 +1,13 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
 using Keelson.Cli.Help;
+using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
 
 /// <summary>
-/// --feature-gates and --runtime-config. Keelson has one set of features and APIs, so it accepts the settings that
-/// describe that set. The gates are those of kube-apiserver 1.34's metric kubernetes_feature_enabled.
+/// --feature-gates and --runtime-config. Keelson has one set of features and APIs for each version, so it accepts the
+/// settings that describe that set. Gates are named as in kube-apiserver's metric kubernetes_feature_enabled.
 /// </summary>
 internal static class FeatureGateFlags
 {
@@ -34,16 +35,26 @@ internal static class FeatureGateFlags
 
     private const string Off = """
         APIServerIdentity AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth
-        AllowServiceLBStatusOnNonLB CBORServingAndStorage ClearingNominatedNodeNameAfterBinding ClusterTrustBundle
-        ClusterTrustBundleProjection ComponentFlagz ComponentSLIs ComponentStatusz ContainerRestartRules
-        ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRAConsumableCapacity
-        DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource DRAPartitionableDevices
-        DeploymentReplicaSetTerminatingReplicas EnvFiles HPAConfigurableTolerance HPAScaleToZero HostnameOverride
-        ImageVolume KMSv1 MaxUnavailableStatefulSet MutableCSINodeAllocatableCount MutatingAdmissionPolicy
-        NominatedNodeNameForExpectation OpenAPIEnums PodCertificateRequest PodLogsQuerySplitStreams
-        PodTopologyLabelsAdmission RelaxedServiceNameValidation ResourceHealthStatus SELinuxMount StorageVersionAPI
-        StorageVersionMigrator StrictIPCIDRValidation UnknownVersionInteroperabilityProxy
-        UserNamespacesPodSecurityStandards
+        AllowServiceLBStatusOnNonLB AuthorizePodWebsocketUpgradeCreatePermission CBORServingAndStorage
+        ClusterTrustBundle ClusterTrustBundleProjection ComponentFlagz ComponentSLIs ComponentStatusz
+        ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules
+        DRAResourceClaimGranularStatusAuthorization GenericWorkload HPAScaleToZero KMSv1
+        ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet NominatedNodeNameForExpectation OpenAPIEnums
+        PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount StorageVersionAPI StorageVersionMigrator
+        StrictIPCIDRValidation UnknownVersionInteroperabilityProxy UserNamespacesPodSecurityStandards
+        """;
+
+    private const string OnSince135 = """
+        CSIServiceAccountTokenSecrets ClearingNominatedNodeNameAfterBinding ContainerRestartRules
+        DeploymentReplicaSetTerminatingReplicas EnvFiles HPAConfigurableTolerance HostnameOverride ImageVolume
+        MutableCSINodeAllocatableCount PodTopologyLabelsAdmission
+        """;
+
+    private const string OnSince136 = """
+        ConstrainedImpersonation DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource
+        DRAPartitionableDevices InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers
+        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy
+        NodeDeclaredFeatures RelaxedServiceNameValidation ResourceHealthStatus RestartAllContainersOnContainerExits
         """;
 
     /// <summary>These only tune kube-apiserver, belong to other components, or need a flag that is refused.</summary>
@@ -92,21 +103,43 @@ internal static class FeatureGateFlags
 
     public static void AddTo(Command command) => command.AddFlags(HelpGroup.Api, Gates, Apis);
 
-    private static string? CheckGate(string setting)
+    /// <summary>Checks the gates that are on in some versions only.</summary>
+    /// <exception cref="FormatException">One of them is set otherwise than the version has it.</exception>
+    public static void Check(ParseResult flags, KubernetesVersion version)
     {
-        string pair = setting.StartsWith("kube:", StringComparison.Ordinal) ? setting["kube:".Length..] : setting;
-        if (pair.Split('=', StringSplitOptions.TrimEntries) is not [{ Length: > 0 } name, var text]
-            || GoBoolean.Parse(text) is not { } isWanted)
+        foreach (string setting in flags.ReadList(Gates))
         {
-            return "expected NAME=true or NAME=false";
-        }
+            if (ParseGate(setting) is not { } gate || FirstVersionOf(gate.Name) is not { } first)
+            {
+                continue;
+            }
 
-        return On.Split().Contains(name) ? (isWanted ? null : "Keelson cannot turn this feature off")
-            : Off.Split().Contains(name) ? (isWanted ? "Keelson does not have this feature" : null)
-            : WithoutEffect.Split().Contains(name) ? null
-            : name == "AllBeta" ? "Keelson has the beta features that are on by default, and no others"
-            : "Kubernetes 1.34 has no such feature gate";
+            if (gate.IsWanted ? version < first : version >= first)
+            {
+                throw new FormatException(
+                    $"{Gates.Name} has {setting}, but the feature is on from Kubernetes {first}, and {version} is "
+                    + "served: remove the setting, or choose another --emulated-version");
+            }
+        }
     }
+
+    private static KubernetesVersion? FirstVersionOf(string gate) =>
+        OnSince135.Split().Contains(gate) ? new(35) : OnSince136.Split().Contains(gate) ? new(36) : null;
+
+    private static GateSetting? ParseGate(string setting) =>
+        (setting.StartsWith("kube:", StringComparison.Ordinal) ? setting["kube:".Length..] : setting)
+            .Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var text]
+        && GoBoolean.Parse(text) is { } isWanted ? new(name, isWanted) : null;
+
+    private static string? CheckGate(string setting) =>
+        ParseGate(setting) is { } gate ? CheckGate(gate.Name, gate.IsWanted) : "expected NAME=true or NAME=false";
+
+    private static string? CheckGate(string name, bool isWanted) =>
+        On.Split().Contains(name) ? (isWanted ? null : "Keelson cannot turn this feature off")
+        : Off.Split().Contains(name) ? (isWanted ? "Keelson does not have this feature" : null)
+        : WithoutEffect.Split().Contains(name) || FirstVersionOf(name) is not null ? null
+        : name == "AllBeta" ? "Keelson has the beta features that are on by default, and no others"
+        : "Keelson knows no such feature gate";
 
     private static string? CheckApi(string setting)
     {
@@ -119,6 +152,8 @@ internal static class FeatureGateFlags
             || version.Contains("beta", StringComparison.Ordinal);
         return isWanted is null || version.Length == 0 ? "expected GROUP/VERSION=true or GROUP/VERSION=false"
             : (isWanted.Value ? isServed : isUnstable) ? null
-            : "Keelson serves all stable APIs of Kubernetes 1.34, and no alpha or beta ones";
+            : "Keelson serves all stable APIs of Kubernetes, and no alpha or beta ones";
     }
+
+    private sealed record GateSetting(string Name, bool IsWanted);
 }

@@ -1,6 +1,6 @@
 namespace Keelson.Cli.Flags;
 
-/// <summary>The flags of kube-apiserver 1.34 that change nothing in Keelson, by their names without dashes.</summary>
+/// <summary>The flags of kube-apiserver that change nothing in Keelson, by their names without dashes.</summary>
 internal static class UnusedApiFlags
 {
     /// <summary>They tune caches, batches, timeouts, logs and metrics that work differently here.</summary>
@@ -41,7 +41,6 @@ internal static class UnusedApiFlags
         ["audit-webhook-mode"] = ["batch"],
         ["audit-webhook-version"] = ["audit.k8s.io/v1"],
         ["disable-http2-serving"] = ["false"],
-        ["emulated-version"] = ["1.34", "kube=1.34"],
         ["emulation-forward-compatible"] = ["false"],
         ["enable-garbage-collector"] = ["true"],
         ["enable-logs-handler"] = ["false"],

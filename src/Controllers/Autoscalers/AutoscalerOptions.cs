@@ -9,6 +9,6 @@ public sealed record AutoscalerOptions
     /// <summary>The scale-down stabilization window, unless an autoscaler sets its own.</summary>
     public TimeSpan ScaleDownWindow { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The fraction by which a metric may differ from its target before any scaling.</summary>
+    /// <summary>The fraction by which a metric may differ from its target before any scaling, by default.</summary>
     public double Tolerance { get; init; } = 0.1;
 }

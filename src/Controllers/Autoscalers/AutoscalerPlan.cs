@@ -143,7 +143,9 @@ internal sealed class AutoscalerPlan
     /// </summary>
     private MetricResult? FindHighest(IReadOnlyList<MetricReading> readings, ScaledPods pods)
     {
-        var calculator = new ReplicaCalculator(pods, _options.Tolerance, _now);
+        double ToleranceOf(HPAScalingRules? rules) => rules?.Tolerance?.MilliValue / 1000.0 ?? _options.Tolerance;
+        var calculator = new ReplicaCalculator(
+            pods, (ToleranceOf(Spec.Behavior?.ScaleDown), ToleranceOf(Spec.Behavior?.ScaleUp)), _now);
         MetricResult[] all =
             [.. (Spec.Metrics ?? []).Zip(readings, (spec, reading) => MetricResult.Of(spec, reading, calculator))];
         MetricResult[] failed = Array.FindAll(all, static result => result.Proposal.Error is not null);

@@ -10,8 +10,8 @@ namespace Keelson.Controllers.Autoscalers;
 /// pkg/controller/podautoscaler/replica_calculator.go).
 /// </summary>
 /// <param name="pods">Of the autoscaler's target.</param>
-/// <param name="tolerance">See <see cref="AutoscalerOptions.Tolerance"/>.</param>
-internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Moment now)
+/// <param name="tolerance">In each direction; see <see cref="AutoscalerOptions.Tolerance"/>.</param>
+internal sealed class ReplicaCalculator(ScaledPods pods, (double Down, double Up) tolerance, Moment now)
 {
     private const string NoPods = "no pods returned by selector while calculating replica count";
 
@@ -100,7 +100,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, double tolerance, Momen
     private static Quantity AmountOf(long milli, string resource) =>
         Quantity.OfMilli(milli, resource == "memory" ? QuantityFormat.BinarySI : QuantityFormat.DecimalSI);
 
-    private bool IsTolerated(double ratio) => 1 - tolerance <= ratio && ratio <= 1 + tolerance;
+    private bool IsTolerated(double ratio) => 1 - tolerance.Down <= ratio && ratio <= 1 + tolerance.Up;
 
     /// <summary>
     /// Pods without a usable value are assumed to dampen the change: idle when scaling up, fully used when scaling

@@ -59,7 +59,11 @@ internal static class DeploymentWrites
     private static IEnumerable<Write> WriteStatus(Deployment deployment, DeploymentStatus status, string? revision)
     {
         string? known = deployment.Metadata.Annotations?.GetValueOrDefault(DeploymentAnnotations.Revision);
-        if (status.DeepEquals(deployment.Status) && (revision is null || revision == known))
+
+        // Kubernetes 1.34 drops the number of terminating pods, so its absence alone causes no write.
+        DeploymentStatus kept = status.Clone();
+        kept.TerminatingReplicas = deployment.Status.TerminatingReplicas is null ? null : status.TerminatingReplicas;
+        if (kept.DeepEquals(deployment.Status) && (revision is null || revision == known))
         {
             return [];
         }

@@ -82,6 +82,7 @@ internal sealed class RolloutStatus(Rollout rollout, Moment now)
             ReadyReplicas = rollout.All.Sum(static set => set.Status.ReadyReplicas),
             AvailableReplicas = available,
             UnavailableReplicas = Math.Max(0, rollout.Total - available),
+            TerminatingReplicas = rollout.All.Sum(static set => set.Status.TerminatingReplicas ?? 0),
             CollisionCount = rollout.Deployment.Status.CollisionCount,
             Conditions = [.. rollout.Deployment.Status.Conditions ?? []],
         };

@@ -21,10 +21,11 @@ internal static class ReplicaPlan
         ControllerRefManager<Pod> claims =
             ControllerRefManager<Pod>.Of(owner.Object, owner.Selector, pods.Where(PodStates.IsActive));
         int missing = owner.Object.Metadata.DeletionTimestamp is null ? owner.Replicas - claims.Kept.Count : 0;
+        IEnumerable<Write> WriteStatus(ReplicaSetStatus status) => WriteIfChanged(owner, status, pods);
         return missing == 0
             ? new Plan
             {
-                Writes = [.. claims.Writes, .. WriteStatus(owner, ReplicaCounts.Of(owner, claims.Kept, now))],
+                Writes = [.. claims.Writes, .. WriteStatus(ReplicaCounts.Of(owner, claims.Kept, now))],
                 RequeueAfter = NextAvailability(owner, claims.Kept, now),
             }
             // The changes come back as events, and the status is written when they have.
@@ -33,7 +34,7 @@ internal static class ReplicaPlan
                 Writes = [.. claims.Writes, .. Change(owner, claims.Kept, related, now)],
                 WhenRefused = refusal => new Plan
                 {
-                    Writes = [.. WriteStatus(owner, ReplicaCounts.WithFailure(owner, claims.Kept, refusal, now))],
+                    Writes = [.. WriteStatus(ReplicaCounts.WithFailure(owner, claims.Kept, refusal, now))],
                 },
             };
     }
@@ -47,8 +48,16 @@ internal static class ReplicaPlan
             : DeletionOrder.Sort(pods, related, now).Take(Math.Min(pods.Count - owner.Replicas, ChangesMax))
                 .Select(pod => PodWrites.Delete(owner.Object, pod));
 
-    private static IEnumerable<Write> WriteStatus(ReplicaOwner owner, ReplicaSetStatus status) =>
-        status.DeepEquals(owner.Status) ? [] : [new Write.UpdateStatus(owner.WithStatus(status))];
+    /// <summary>Kubernetes 1.34 drops the number of terminating pods, so its absence alone causes no write.</summary>
+    private static IEnumerable<Write> WriteIfChanged(ReplicaOwner owner, ReplicaSetStatus status, IEnumerable<Pod> pods)
+    {
+        int terminating = pods.Count(pod => pod.Metadata.DeletionTimestamp is not null && !PodStates.HasEnded(pod)
+            && OwnerReferences.ControllerOf(pod)?.Uid == owner.Object.Metadata.Uid);
+        status.TerminatingReplicas = owner.Status.TerminatingReplicas is null ? null : terminating;
+        bool isSame = status.DeepEquals(owner.Status);
+        status.TerminatingReplicas = terminating;
+        return isSame ? [] : [new Write.UpdateStatus(owner.WithStatus(status))];
+    }
 
     /// <summary>No event fires when a pod has been ready for long enough, so a requeue has to be scheduled.</summary>
     private static TimeSpan? NextAvailability(ReplicaOwner owner, IEnumerable<Pod> pods, Moment now) =>

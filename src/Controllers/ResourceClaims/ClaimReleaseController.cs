@@ -1,4 +1,3 @@
-using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;

@@ -30,16 +30,18 @@ internal static class ClaimReleasePlan
         (List<Write> checks, List<ResourceClaimConsumerReference> kept) = ([], []);
         foreach (ResourceClaimConsumerReference user in claim.Status.ReservedFor ?? [])
         {
-            bool isPod = user is { ApiGroup: "", Resource: "pods" };
-            Pod? pod = isPod && find(user.Name) is { } found && found.Metadata.Uid == user.Uid ? found : null;
-            if (isPod && pod is null)
+            if (user is not { ApiGroup: "", Resource: "pods" })
+            {
+                kept.Add(user);
+            }
+            else if (find(user.Name) is { } pod && pod.Metadata.Uid == user.Uid)
+            {
+                kept.AddRange(IsDone(pod) ? [] : [user]);
+            }
+            else
             {
                 checks.Add(new Write.ConfirmAbsence(
                     new Pod { Metadata = { Namespace = claim.Metadata.Namespace, Name = user.Name, Uid = user.Uid } }));
-            }
-            else if (pod is null || !IsDone(pod))
-            {
-                kept.Add(user);
             }
         }
 

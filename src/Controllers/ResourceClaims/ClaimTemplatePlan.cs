@@ -73,8 +73,8 @@ internal static class ClaimTemplatePlan
 
     private static ResourceClaim From(ResourceClaimTemplate template, Pod pod, PodResourceClaim entry) =>
         new ResourceClaim
-    {
-        Metadata =
+        {
+            Metadata =
         {
             Namespace = pod.Metadata.Namespace,
             GenerateName = PrefixOf(pod.Metadata.Name, entry.Name),
@@ -83,8 +83,8 @@ internal static class ClaimTemplatePlan
                 new(template.Spec.Metadata.Annotations ?? []) { [DeviceClaims.PodClaimAnnotation] = entry.Name },
             OwnerReferences = [OwnerReferences.ReferenceTo(pod)],
         },
-        Spec = template.Spec.Spec,
-    }.Clone();
+            Spec = template.Spec.Spec,
+        }.Clone();
 
     /// <summary>Both names are shortened, so that each can still be recognized.</summary>
     private static string PrefixOf(string pod, string entry)

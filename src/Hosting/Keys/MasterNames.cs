@@ -6,7 +6,7 @@ using Keelson.Hosting.Stores;
 
 namespace Keelson.Hosting.Keys;
 
-/// <summary>Who has to take part in a rotation.</summary>
+/// <summary>Who has to take part in a rotation, and to know a new version of Kubernetes.</summary>
 internal static class MasterNames
 {
     /// <summary>

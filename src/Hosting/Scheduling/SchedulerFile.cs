@@ -10,8 +10,8 @@ namespace Keelson.Hosting.Scheduling;
 internal sealed record SchedulerFile(
     string ApiVersion,
     string Kind,
-    IReadOnlyList<SchedulerFile.Profile>? Profiles = null,
-    IReadOnlyList<SchedulerFile.Extender>? Extenders = null,
+    IReadOnlyList<SchedulerFile.ProfileSection>? Profiles = null,
+    IReadOnlyList<SchedulerFile.ExtenderSection>? Extenders = null,
     int PercentageOfNodesToScore = 0,
     int PodInitialBackoffSeconds = 1,
     int PodMaxBackoffSeconds = 10,
@@ -22,7 +22,7 @@ internal sealed record SchedulerFile(
     bool EnableContentionProfiling = false,
     bool DelayCacheUntilActive = false)
 {
-    internal sealed record Profile(
+    internal sealed record ProfileSection(
         string? SchedulerName = null,
         int? PercentageOfNodesToScore = null,
         IReadOnlyDictionary<string, PluginSet?>? Plugins = null,
@@ -61,7 +61,7 @@ internal sealed record SchedulerFile(
 
     internal sealed record Point(int Utilization = 0, int Score = 0);
 
-    internal sealed record Extender(
+    internal sealed record ExtenderSection(
         string UrlPrefix,
         string FilterVerb = "",
         string PrioritizeVerb = "",

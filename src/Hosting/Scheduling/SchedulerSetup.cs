@@ -42,7 +42,7 @@ internal sealed record SchedulerSetup(SchedulerConfiguration Configuration)
 
     private static SchedulerConfiguration ConfigurationOf(SchedulerFile file)
     {
-        IReadOnlyList<SchedulerFile.Extender> extenders = file.Extenders ?? [];
+        IReadOnlyList<SchedulerFile.ExtenderSection> extenders = file.Extenders ?? [];
         string[] ignored =
         [
             .. extenders.SelectMany(static each => each.ManagedResources ?? [])
@@ -70,7 +70,7 @@ internal sealed record SchedulerSetup(SchedulerConfiguration Configuration)
         };
     }
 
-    private static SchedulerProfile ProfileOf(SchedulerFile.Profile given, SchedulerFile file, string[] ignored)
+    private static SchedulerProfile ProfileOf(SchedulerFile.ProfileSection given, SchedulerFile file, string[] ignored)
     {
         var profile = new SchedulerProfile
         {
@@ -83,7 +83,7 @@ internal sealed record SchedulerSetup(SchedulerConfiguration Configuration)
         return profile with { IgnoredResources = [.. profile.IgnoredResources, .. ignored] };
     }
 
-    private static Extender ExtenderOf(SchedulerFile.Extender given)
+    private static Extender ExtenderOf(SchedulerFile.ExtenderSection given)
     {
         Settings.Require(
             Uri.TryCreate(given.UrlPrefix, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https",

@@ -186,8 +186,12 @@ internal static class MachineDiagnosis
         string text = all is [var only]
             ? only.Key
             : string.Join("; ", all.Select(static same => $"{same.Key} on {Finding.List(same)}"));
+
+        // Before the plus, servers name the cluster's version, and nodes the newest that they know.
+        IEnumerable<string> releases = all.Select(static same => same.Key.Split('+')[^1])
+            .Where(static build => build.StartsWith("keelson", StringComparison.Ordinal)).Distinct();
         return all.Length == 0 ? []
-            : all.Count(static same => same.Key.Contains("keelson", StringComparison.Ordinal)) > 1
+            : releases.Count() > 1
                 ? [Finding.Warn(Topic, text, "finish the upgrade: masters first, one after the other, then nodes")]
             : [Finding.Ok(Topic, text)];
     }

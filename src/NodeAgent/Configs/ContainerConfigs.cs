@@ -69,8 +69,8 @@ internal static class ContainerConfigs
     };
 
     private static string TypeOf(Pod pod, Container container) =>
-        ContainerRules.IsSidecar(container) ? "sidecar"
-        : pod.Spec.InitContainers?.Contains(container) == true ? ContainerLabels.Init
+        pod.Spec.InitContainers?.Contains(container) == true
+            ? (ContainerRules.IsSidecar(container) ? "sidecar" : ContainerLabels.Init)
         : pod.Spec.Containers?.Contains(container) == true && IsOfJob(pod) ? ContainerLabels.Task
         : "main";
 

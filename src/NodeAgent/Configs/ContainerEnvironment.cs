@@ -90,6 +90,10 @@ internal static class ContainerEnvironment
             TextOf(PodReferences.Find(inputs.Secrets, "secret", key.Name, key.Optional), key.Key),
             key.Optional,
             $"{key.Key} in Secret {pod.Metadata.Namespace}/{key.Name}"),
+        { FileKeyRef: { } key } when inputs.EnvFiles is { } files => Found(
+            EnvFile.Find(files.GetValueOrDefault((key.VolumeName, key.Path)) ?? "", key.Key),
+            key.Optional,
+            $"{key.Key} in file {key.Path} of volume {key.VolumeName}"),
         _ => "",
     };
 

@@ -23,7 +23,8 @@ internal static class OutOfMemoryScore
     /// <summary>A sidecar is killed no sooner than the containers that it serves.</summary>
     private static double RequestOf(PodSpec spec, Container container)
     {
-        double min = ContainerRules.IsSidecar(container) ? (spec.Containers ?? []).Min(OwnRequestOf) : 0;
+        bool isSidecar = ContainerRules.IsSidecar(container) && spec.InitContainers?.Contains(container) == true;
+        double min = isSidecar ? (spec.Containers ?? []).Min(OwnRequestOf) : 0;
         return Math.Max(OwnRequestOf(container), min) + ShareOfPod(spec);
     }
 

@@ -9,11 +9,13 @@ internal static class PodHostname
     public static string ShortOf(Pod pod)
     {
         string name = pod.Spec.Hostname.Length > 0 ? pod.Spec.Hostname : pod.Metadata.Name;
-        return name.Length <= LabelLengthMax ? name : name[..LabelLengthMax].TrimEnd('-', '.');
+        return pod.Spec.HostnameOverride
+            ?? (name.Length <= LabelLengthMax ? name : name[..LabelLengthMax].TrimEnd('-', '.'));
     }
 
-    /// <summary>Null for a pod without a subdomain.</summary>
-    public static string? FullOf(Pod pod, string clusterDomain) => pod.Spec.Subdomain.Length > 0
+    /// <summary>Null for a pod without a subdomain, or with a name of its own choice.</summary>
+    public static string? FullOf(Pod pod, string clusterDomain) =>
+        pod.Spec is { Subdomain.Length: > 0, HostnameOverride: null }
         ? $"{ShortOf(pod)}.{pod.Spec.Subdomain}.{pod.Metadata.Namespace}.svc.{clusterDomain}"
         : null;
 

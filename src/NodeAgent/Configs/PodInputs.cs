@@ -17,6 +17,14 @@ internal sealed record PodInputs
     /// <summary>Tokens of the pod's service account, by what they are for.</summary>
     public IReadOnlyDictionary<TokenPurpose, string> Tokens { get; init; } = new Dictionary<TokenPurpose, string>();
 
+    /// <summary>
+    /// The files that the container's variables come from, if they exist; null on a node without files.
+    /// </summary>
+    public IReadOnlyDictionary<(string Volume, string Path), string?>? EnvFiles { get; init; }
+
+    /// <summary>The ids of the images that the container mounts, by volume.</summary>
+    public IReadOnlyDictionary<string, string> VolumeImages { get; init; } = new Dictionary<string, string>();
+
     /// <summary>From device plugins.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> DeviceVariables { get; init; } = [];
 

@@ -79,6 +79,8 @@ internal sealed record AgentContext
     /// <summary>"containerd", for example.</summary>
     public required string RuntimeName { get; init; }
 
+    public string RuntimeVersion { get; init; } = "";
+
     /// <summary>The node's addresses, the main one first.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 }

@@ -16,6 +16,11 @@ internal sealed class OwnNode(ApiClient client, string name)
         set => Volatile.Write(ref _latest, value);
     }
 
+    /// <summary>
+    /// The API server serves 1.36 or later: before that, it drops the features that the node declares.
+    /// </summary>
+    public bool KeepsNewFields => Latest.Status.DeclaredFeatures is not null;
+
     public async Task<Node> ReadAsync(CancellationToken cancellation) =>
         Latest = await client.GetAsync<Node>("", name, cancellation);
 

@@ -46,6 +46,8 @@ internal static class ContainerMessages
     {
         HostPath = mount.HostPath,
         ContainerPath = mount.ContainerPath,
+        Image = mount.Image.Length > 0 ? new ImageSpec { Image = mount.Image } : null,
+        ImageSubPath = mount.ImageSubPath,
         Readonly = mount.IsReadOnly,
         RecursiveReadOnly = mount.IsRecursivelyReadOnly,
         SelinuxRelabel = mount.IsRelabelled,

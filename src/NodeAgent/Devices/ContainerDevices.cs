@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Devices;
 /// <summary>What one container has of its pod's devices.</summary>
 internal sealed class ContainerDevices(Pod pod, Container container, DeviceRecord record)
 {
-    public IEnumerable<DeviceRecord.Assignment> Assignments =>
+    public IEnumerable<DeviceRecord.PluginDevices> Assignments =>
         record.Assignments.Where(each => each.Container == container.Name);
 
     /// <summary>The claims that it names, each with the devices of the requests that it names.</summary>

@@ -25,7 +25,7 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
     private readonly KeyedLock _registering = new();
     private readonly Lock _saving = new();
 
-    /// <summary>Called when the numbers of devices have changed.</summary>
+    /// <summary>Called when the number or the health of devices has changed.</summary>
     public Action? Changed { get; set; }
 
     public IEnumerable<(string Resource, ConnectedPlugin Plugin)> Connected =>
@@ -42,11 +42,7 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
         !versions.Contains(Version)
             ? $"requested API version \"{string.Join(' ', versions)}\" is not supported by kubelet. Supported version "
                 + $"is [\"{Version}\"]"
-        : !resource.Contains('/', StringComparison.Ordinal) || resource.Contains(
-            "kubernetes.io/", StringComparison.Ordinal)
-            || resource.StartsWith("requests.", StringComparison.Ordinal)
-            || Names.FaultsOfQualifiedName($"requests.{resource}").Count > 0
-            ? $"the ResourceName \"{resource}\" is invalid"
+        : !DeviceClaims.IsExtendedResource(resource) ? $"the ResourceName \"{resource}\" is invalid"
         : null;
 
     public void Load()
@@ -58,6 +54,11 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
     }
 
     public bool Offers(string resource) => _resources.ContainsKey(resource);
+
+    /// <summary>Healthy, Unhealthy, or Unknown while its plugin is gone.</summary>
+    public string HealthOf(string resource, string id) => _resources.GetValueOrDefault(resource)?.Plugin is { } plugin
+        ? plugin.Healthy.Contains(id) ? "Healthy" : "Unhealthy"
+        : "Unknown";
 
     /// <exception cref="IOException">It is not connected.</exception>
     public ConnectedPlugin Get(string resource) => _resources.GetValueOrDefault(resource)?.Plugin
@@ -147,7 +148,8 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
             logger.DevicesRegistered(name);
         }
 
-        if (before?.Count != plugin?.Devices.Count || before?.Plugin?.Healthy.Count() != plugin?.Healthy.Count())
+        if (before?.Count != plugin?.Devices.Count
+            || before?.Plugin?.Healthy.SequenceEqual(plugin?.Healthy ?? []) != true)
         {
             Changed?.Invoke();
         }

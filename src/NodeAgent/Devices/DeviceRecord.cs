@@ -4,13 +4,13 @@ namespace Keelson.NodeAgent.Devices;
 
 /// <summary>The devices that a pod holds on its node (docs/formats/machine.md).</summary>
 internal sealed record DeviceRecord(
-    IReadOnlyList<DeviceRecord.Assignment> Assignments, IReadOnlyList<DeviceRecord.Claim> Claims)
+    IReadOnlyList<DeviceRecord.PluginDevices> Assignments, IReadOnlyList<DeviceRecord.Claim> Claims)
 {
     public static DeviceRecord Empty { get; } = new([], []);
 
     /// <summary>What one container has of a device plugin.</summary>
     /// <param name="Edits">The plugin's response for it, as it was received.</param>
-    internal sealed record Assignment(string Container, string Resource, IReadOnlyList<string> Ids, byte[] Edits);
+    internal sealed record PluginDevices(string Container, string Resource, IReadOnlyList<string> Ids, byte[] Edits);
 
     /// <summary>A ResourceClaim that its drivers may have prepared.</summary>
     /// <param name="Drivers">Each has to release it.</param>

@@ -66,6 +66,17 @@ internal sealed class NodeDevices
 
     public bool AreHeldBy(string uid) => _records.Has(uid);
 
+    /// <summary>By container; null if the pod has no devices.</summary>
+    public ILookup<string, ResourceStatus>? HealthOf(string uid) => !AreHeldBy(uid) ? null
+        : _records[uid].Assignments.OrderBy(static each => each.Resource, StringComparer.Ordinal).ToLookup(
+            static each => each.Container,
+            each => new ResourceStatus
+            {
+                Name = each.Resource,
+                Resources = [.. each.Ids.Select(
+                    id => new ResourceHealth { ResourceID = id, Health = Plugins.HealthOf(each.Resource, id) })],
+            });
+
     public ContainerDevices Of(Pod pod, Container container) => new(pod, container, _records[pod.Metadata.Uid]);
 
     /// <exception cref="IOException">The pod has to wait.</exception>

@@ -42,14 +42,14 @@ internal sealed class PluginAssignments(DevicePlugins plugins, DeviceRecords rec
     {
         ConnectedPlugin plugin = plugins.Get(resource);
         string uid = pod.Metadata.Uid;
-        ILookup<bool, DeviceRecord.Assignment> before = records[uid].Assignments.ToLookup(
+        ILookup<bool, DeviceRecord.PluginDevices> before = records[uid].Assignments.ToLookup(
             each => each.Resource == resource);
         string[] free =
         [
             .. plugin.Healthy.Except(records.OthersThan(uid).SelectMany(static other => other.Assignments)
                 .Where(each => each.Resource == resource).SelectMany(static each => each.Ids)),
         ];
-        List<DeviceRecord.Assignment> assigned = [.. before[false]];
+        List<DeviceRecord.PluginDevices> assigned = [.. before[false]];
         string[] reusable = [];
         foreach (Container container in ContainerRules.AllOf(pod.Spec))
         {

@@ -37,7 +37,7 @@ internal sealed class ResourceDriver(string name, string service, PluginSocket s
 
     private static void Require(string method, DeviceRecord.Claim claim, string? error)
     {
-        if (error.Length > 0)
+        if (error is not "")
         {
             throw new IOException(
                 $"{method} failed for ResourceClaim {claim.Name}: {error ?? "the driver has left it out"}");

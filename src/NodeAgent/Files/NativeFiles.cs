@@ -189,16 +189,17 @@ internal static class NativeFiles
         Check(ChangeOwnerAt(file, ref Text("")[0], Unchanged, group, emptyPath), "chown");
     }
 
-    /// <summary>Opens a file below a folder without following any link, and makes folders that are missing.</summary>
+    /// <summary>Opens a file below a folder without following any link.</summary>
+    /// <param name="creates">Folders that are missing are made.</param>
     /// <returns>A descriptor, which the caller closes.</returns>
-    public static int OpenBelow(string folder, IEnumerable<string> names)
+    public static int OpenBelow(string folder, IEnumerable<string> names, bool creates = true)
     {
         UnixFileMode mode = File.GetUnixFileMode(folder);
         int current = Check(Open(ref Text(folder)[0], PathOnly, 0), $"open {folder}");
         foreach (string name in names)
         {
-            bool isNew = MakeFolder(current, ref Text(name)[0], (int)mode) == 0;
-            if (!isNew && Marshal.GetLastPInvokeError() != Exists)
+            bool isNew = creates && MakeFolder(current, ref Text(name)[0], (int)mode) == 0;
+            if (creates && !isNew && Marshal.GetLastPInvokeError() != Exists)
             {
                 _ = Close(current);
                 throw new IOException($"mkdir {name}: {Reason}");

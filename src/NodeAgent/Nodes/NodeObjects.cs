@@ -16,6 +16,13 @@ internal static class NodeObjects
     private const int ImagesMax = 50;
     private const int NamesMax = 5;
 
+    /// <summary>In the order of their names, which Kubernetes requires.</summary>
+    private static readonly string[] Features =
+    [
+        "InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers",
+        ContainerRestarts.RestartAllFeature,
+    ];
+
     public static Node New(string name, NodeDescription description)
     {
         var node = new Node();
@@ -81,6 +88,7 @@ internal static class NodeObjects
             new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
         ];
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;
+        status.DeclaredFeatures = [.. Features];
         status.NodeInfo = description.System.Clone();
         status.Conditions = Conditions(status.Conditions ?? [], error, pressure, PodStatuses.Seconds(now));
         return status;
@@ -101,13 +109,16 @@ internal static class NodeObjects
         ];
     }
 
-    /// <summary>Whether a new status differs by more than its heartbeat.</summary>
+    /// <summary>
+    /// Whether a new status differs by more than its heartbeat, and its features, which may be dropped.
+    /// </summary>
     public static bool HasChanged(NodeStatus known, NodeStatus next) =>
         !WithoutHeartbeats(known).DeepEquals(WithoutHeartbeats(next));
 
     private static NodeStatus WithoutHeartbeats(NodeStatus status)
     {
         NodeStatus copy = status.Clone();
+        copy.DeclaredFeatures = null;
         copy.Conditions?.ForEach(static condition => condition.LastHeartbeatTime = null);
         copy.Conditions?.Sort(static (one, other) => string.CompareOrdinal(one.Type, other.Type));
         return copy;

@@ -10,9 +10,9 @@ namespace Keelson.NodeAgent.Planning;
 internal static class InitPlan
 {
     /// <summary>An init container has failed, and the pod does not repeat it.</summary>
-    public static bool HasFailed(PodSituation now) => !ContainerRules.RepeatsInit(now.Spec)
-        && (now.Spec.InitContainers ?? []).Exists(container =>
-            !ContainerRules.IsSidecar(container) && now.Runtime.Latest(container.Name) is { HasFailed: true });
+    public static bool HasFailed(PodSituation now) => (now.Spec.InitContainers ?? []).Exists(container =>
+        PodRestart.Current(now, container.Name) is { HasFailed: true } last
+        && !ContainerRestarts.RestartsAfter(now.Spec, container, last.ExitCode));
 
     /// <summary>For a pod that has not failed.</summary>
     public static InitProgress Add(PlanDraft draft, RuntimeSandbox sandbox)
@@ -20,10 +20,11 @@ internal static class InitPlan
         PodSituation now = draft.Situation;
         // Main containers of an earlier sandbox do not count: a new one is initialized again.
         bool isInitialized = now.Runtime.Containers.Any(container => container.SandboxId == sandbox.Id
-            && now.Spec.Containers?.Exists(main => main.Name == container.Name) == true);
+            && now.Spec.Containers?.Exists(main => main.Name == container.Name) == true
+            && !PodRestart.IsVoid(now, container));
         foreach (Container container in now.Spec.InitContainers ?? [])
         {
-            RuntimeContainer? last = now.Runtime.Latest(container.Name);
+            RuntimeContainer? last = PodRestart.Current(now, container.Name);
             last = last?.SandboxId == sandbox.Id ? last : null;
             InitProgress progress = ContainerRules.IsSidecar(container) ? AddSidecar(draft, container, last)
                 : isInitialized ? InitProgress.Done

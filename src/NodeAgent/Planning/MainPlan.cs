@@ -10,10 +10,11 @@ internal static class MainPlan
     public static bool IsOver(PodSituation now, RuntimeSandbox sandbox) => (now.Spec.Containers ?? [])
         .TrueForAll(container =>
     {
-        RuntimeContainer? last = now.Runtime.Latest(container.Name);
+        RuntimeContainer? last = PodRestart.Current(now, container.Name);
         return last is { IsRunning: true } && last.SandboxId == sandbox.Id
-            ? !Restarts(now) && ContainerRules.FailedProbe(last, now.State[container.Name].Probes) is not null
-            : !ContainerRules.ShouldStart(now.Spec, last);
+            ? !ContainerRestarts.MayRestart(now.Spec, container)
+                && ContainerRules.FailedProbe(last, now.State[container.Name].Probes) is not null
+            : !ContainerRules.ShouldStart(now.Spec, container, last);
     });
 
     public static void Add(PlanDraft draft, RuntimeSandbox sandbox)
@@ -21,17 +22,15 @@ internal static class MainPlan
         PodSituation now = draft.Situation;
         foreach (Container container in now.Spec.Containers ?? [])
         {
-            RuntimeContainer? last = now.Runtime.Latest(container.Name);
+            RuntimeContainer? last = PodRestart.Current(now, container.Name);
             if (last is { IsRunning: true } && last.SandboxId == sandbox.Id)
             {
-                draft.ReplaceIfNeeded(container, last, Restarts(now));
+                draft.ReplaceIfNeeded(container, last, ContainerRestarts.PolicyOf(now.Spec, container) != "Never");
             }
-            else if (ContainerRules.ShouldStart(now.Spec, last))
+            else if (ContainerRules.ShouldStart(now.Spec, container, last))
             {
                 draft.Start(container.Name);
             }
         }
     }
-
-    private static bool Restarts(PodSituation now) => now.Spec.RestartPolicy != "Never";
 }

@@ -22,9 +22,9 @@ internal static class PodPlanner
             return End(draft);
         }
 
-        if (!VolumePlan.Add(draft))
+        if (AddRestart(draft) || !VolumePlan.Add(draft))
         {
-            // Start nothing yet: containers would lack their volumes.
+            // Start nothing yet: old containers still run, or new ones would lack their volumes.
         }
         else if (situation.Runtime.ReadySandbox is not { } sandbox)
         {
@@ -56,6 +56,23 @@ internal static class PodPlanner
             Status = PodStatuses.Of(situation, draft.Waiting, hasEnded: false),
             ResyncAt = draft.ResyncAt,
         };
+    }
+
+    /// <summary>Kills all containers after an exit whose rule says so. True while some of them run.</summary>
+    private static bool AddRestart(PlanDraft draft)
+    {
+        const string Why = "The container is removed because RestartAllContainers in place";
+        RuntimeContainer[] pending = PodRestart.Pending(draft.Situation);
+        foreach (RuntimeContainer attempt in pending)
+        {
+            draft.Waiting[attempt.Name] = new() { Reason = "RestartingAllContainers", Message = Why };
+            if (attempt.IsRunning)
+            {
+                draft.Add(new PodStep.StopContainer(attempt, TimeSpan.Zero, Why));
+            }
+        }
+
+        return pending.Any(static attempt => attempt.IsRunning);
     }
 
     private static PodPlan End(PlanDraft draft)
@@ -134,12 +151,16 @@ internal static class PodPlanner
         }
     }
 
-    /// <summary>Keeps one exited attempt of each container besides the latest, for its log and exit code.</summary>
+    /// <summary>
+    /// Keeps one exited attempt of each container besides the latest, for its log and exit code, and the cause of a
+    /// restart that is not complete.
+    /// </summary>
     private static void Prune(PlanDraft draft)
     {
         RuntimePod runtime = draft.Situation.Runtime;
         var kept = runtime.Containers.GroupBy(static container => container.Name)
             .SelectMany(static group => group.Take(2)).ToHashSet();
+        kept.UnionWith(PodRestart.Pending(draft.Situation).Length > 0 ? [PodRestart.CauseOf(draft.Situation)!] : []);
         foreach (RuntimeContainer old in runtime.Containers.Where(
             container => !kept.Contains(container) && !container.IsRunning))
         {

@@ -12,8 +12,7 @@ internal static class ResizePlan
     public static bool Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;
-        Container[] outdated = [.. Allocation.Outdated(now)];
-        if (outdated.Length == 0)
+        if (!Allocation.IsInProgress(now))
         {
             return false;
         }
@@ -24,6 +23,7 @@ internal static class ResizePlan
             return false;
         }
 
+        Container[] outdated = [.. Allocation.Outdated(now)];
         Container[] restarted = Array.FindAll(outdated, container => NeedsRestart(now, container));
         foreach (Container candidate in restarted)
         {

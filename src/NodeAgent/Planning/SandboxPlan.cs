@@ -52,9 +52,9 @@ internal static class SandboxPlan
         IReadOnlyList<RuntimeContainer> containers = now.Runtime.Containers;
         List<Container> main = now.Spec.Containers ?? [];
         return containers.Count == 0
-            || (now.Spec.RestartPolicy != "Never"
-                && (main.Exists(
-                    container => ContainerRules.ShouldStart(now.Spec, Ended(now.Runtime.Latest(container.Name))))
+            || ((!ContainerRules.RunsOnce(now.Spec) || PodRestart.Pending(now).Length > 0) && !InitPlan.HasFailed(now)
+                && (main.Exists(container =>
+                        ContainerRules.ShouldStart(now.Spec, container, Ended(PodRestart.Current(now, container.Name))))
                     || !main.Exists(container => now.Runtime.Latest(container.Name) is not null)));
     }
 

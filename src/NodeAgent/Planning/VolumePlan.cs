@@ -81,11 +81,12 @@ internal static class VolumePlan
 
     /// <summary>
     /// The volumes to prepare. One that no container uses is skipped, and may name an object that does not exist
-    /// (kubernetes, pkg/kubelet/volumemanager/populator: processPodVolumes).
+    /// (kubernetes, pkg/kubelet/volumemanager/populator: processPodVolumes). Images are the runtime's to mount.
     /// </summary>
     public static IEnumerable<Volume> Needed(PodSituation now) =>
         (now.Spec.Volumes ?? [])
-            .Where(volume => (now.KeepsFiles || IsAwaited(volume)) && IsUsed(volume.Name, now.Spec));
+            .Where(volume =>
+                (now.KeepsFiles || IsAwaited(volume)) && volume.Image is null && IsUsed(volume.Name, now.Spec));
 
     /// <summary>
     /// Whether the volume's object must exist even on a node that makes no files. The volume that the API server adds

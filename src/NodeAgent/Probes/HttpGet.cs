@@ -14,7 +14,7 @@ internal sealed class HttpGet : IDisposable
     private const int BodyBytesMax = 10 << 10;
 
     private static readonly HTTPHeader[] DefaultHeaders =
-        [new() { Name = "User-Agent", Value = "kube-probe/1.34" }, new() { Name = "Accept", Value = "*/*" }];
+        [new() { Name = "User-Agent", Value = "kube-probe/1.36" }, new() { Name = "Accept", Value = "*/*" }];
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
@@ -66,7 +66,7 @@ internal sealed class HttpGet : IDisposable
         if (!own.HttpHeaders.Exists(
             static header => header.Name.Equals("User-Agent", StringComparison.OrdinalIgnoreCase)))
         {
-            own.HttpHeaders.Add(new() { Name = "User-Agent", Value = "kube-lifecycle/1.34" });
+            own.HttpHeaders.Add(new() { Name = "User-Agent", Value = "kube-lifecycle/1.36" });
         }
 
         return own;

@@ -15,4 +15,10 @@ public sealed record ContainerMount(string HostPath, string ContainerPath)
 
     /// <summary>The runtime gives its files the container's SELinux label.</summary>
     public bool IsRelabelled { get; init; }
+
+    /// <summary>The id of an image whose files are mounted instead of a path of the node; else empty.</summary>
+    public string Image { get; init; } = "";
+
+    /// <summary>Empty for the whole image.</summary>
+    public string ImageSubPath { get; init; } = "";
 }

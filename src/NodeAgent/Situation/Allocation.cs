@@ -12,13 +12,14 @@ internal static class Allocation
     /// <summary>The pod with what it was granted: the same object if that is what it asks for.</summary>
     public static Pod Of(Pod pod, PodWorkerState state)
     {
-        if (!ContainerRules.AllOf(pod.Spec).Any(container =>
+        if (!ChangesOfPod(state.AllocatedToPod, pod.Spec).Any() && !ContainerRules.AllOf(pod.Spec).Any(container =>
             state[container.Name].Allocated is { } granted && Changed(granted, container.Resources).Any()))
         {
             return pod;
         }
 
         Pod allocated = pod.Clone();
+        allocated.Spec.Resources = state.AllocatedToPod ?? allocated.Spec.Resources;
         foreach (Container candidate in ContainerRules.AllOf(allocated.Spec))
         {
             candidate.Resources = state[candidate.Name].Allocated ?? candidate.Resources;
@@ -29,7 +30,7 @@ internal static class Allocation
 
     /// <summary>Records that the pod gets what it asks for.</summary>
     public static PodWorkerState Grant(Pod pod, PodWorkerState state) => ContainerRules.AllOf(pod.Spec).Aggregate(
-        state with { Resize = new ResizeWorkerState { IsInProgress = true } },
+        state with { Resize = new ResizeWorkerState { IsInProgress = true }, AllocatedToPod = pod.Spec.Resources },
         static (all, container) => all.With(container.Name, state => state with { Allocated = container.Resources }));
 
     /// <summary>The names of the resources whose request or limit differs.</summary>
@@ -39,11 +40,20 @@ internal static class Allocation
 
     /// <summary>The containers that run with other resources than they were granted.</summary>
     public static IEnumerable<Container> Outdated(PodSituation now) =>
-        ContainerRules.LongRunningOf(now.Spec).Where(container => ChangesOf(now, container).Any());
+        ContainerRules.AllOf(now.Spec).Where(container => ChangesOf(now, container).Any());
 
-    /// <summary>The names of those resources.</summary>
+    /// <summary>A container or the pod's control group has yet to get what was granted.</summary>
+    public static bool IsInProgress(PodSituation now) => Outdated(now).Any()
+        || (ChangesOfPod(now.State.AppliedToPod, now.Spec).Any() && now.Runtime.ReadySandbox is not null);
+
+    /// <summary>The names of those resources. A container without a limit of its own has the pod's.</summary>
     public static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>
-        now.AppliedTo(container.Name) is { } applied ? Changed(applied.Resources, container.Resources) : [];
+        now.AppliedTo(container.Name) is not { } applied ? [] : Changed(applied.Resources, container.Resources).Union(
+            ChangesOfPod(now.State.AppliedToPod, now.Spec).Where(
+                name => AmountOf(container.Resources.Limits, name).IsZero));
+
+    private static IEnumerable<string> ChangesOfPod(ResourceRequirements? before, PodSpec spec) =>
+        before is null || spec.Resources is null ? [] : Changed(before, spec.Resources);
 
     private static Quantity AmountOf(Dictionary<string, Quantity>? amounts, string name) =>
         amounts?.GetValueOrDefault(name) ?? default;

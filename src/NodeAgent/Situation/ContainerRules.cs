@@ -6,9 +6,8 @@ namespace Keelson.NodeAgent.Situation;
 internal static class ContainerRules
 {
     private const string Always = "Always";
-    private const string Never = "Never";
 
-    /// <summary>An init container that runs beside the main containers.</summary>
+    /// <summary>Whether an init container runs beside the main containers.</summary>
     public static bool IsSidecar(Container container) => container.RestartPolicy == Always;
 
     /// <summary>Init containers, then main ones.</summary>
@@ -34,22 +33,17 @@ internal static class ContainerRules
     /// A container that does not run is to be started (kubernetes, pkg/kubelet/container/helpers.go:
     /// ShouldContainerBeRestarted).
     /// </summary>
-    public static bool ShouldStart(PodSpec spec, RuntimeContainer? last) => last switch
+    public static bool ShouldStart(PodSpec spec, Container container, RuntimeContainer? last) => last switch
     {
         null => true,
         { IsRunning: true } => false,
-        { State: ContainerRunState.Exited } => RestartsAfter(spec, last.ExitCode),
+        { State: ContainerRunState.Exited } => ContainerRestarts.RestartsAfter(spec, container, last.ExitCode),
         _ => true,
     };
 
-    /// <summary>A main container that ended is started again.</summary>
-    public static bool RestartsAfter(PodSpec spec, int exitCode) =>
-        spec.RestartPolicy != Never && (spec.RestartPolicy == Always || exitCode != 0);
-
-    /// <summary>
-    /// Init containers are repeated until they succeed, whether main containers restart always or not.
-    /// </summary>
-    public static bool RepeatsInit(PodSpec spec) => spec.RestartPolicy != Never;
+    /// <summary>No main container is ever started again.</summary>
+    public static bool RunsOnce(PodSpec spec) =>
+        spec.Containers?.Exists(container => ContainerRestarts.MayRestart(spec, container)) != true;
 
     /// <summary>The startup probe has passed, or there is none.</summary>
     public static bool HasStarted(Container container, RuntimeContainer last, ProbeResults? probes) =>

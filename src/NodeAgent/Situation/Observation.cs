@@ -14,6 +14,12 @@ internal static class Observation
             state = next == known ? state : state.With(container.Name, _ => next);
         }
 
+        if (state.AllocatedToPod is null && now.Spec.Resources is { } asked)
+        {
+            ResourceRequirements had = now.Pod.Status.Resources ?? asked;
+            state = state with { AllocatedToPod = had, AppliedToPod = had };
+        }
+
         IEnumerable<DateTimeOffset> times = now.Runtime.Containers.Select(static container => container.FinishedAt)
             .Append(now.Pod.Status.StartTime).OfType<DateTimeOffset>().Distinct();
         return state with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };

@@ -27,6 +27,12 @@ internal sealed record PodSituation
     /// <summary>It has devices that are not released yet.</summary>
     public bool HoldsDevices { get; init; }
 
+    /// <summary>The state of the devices that it has from plugins, by container; null if it has none.</summary>
+    public ILookup<string, ResourceStatus>? DeviceHealth { get; init; }
+
+    /// <summary>The API server keeps the fields of the status that came with Kubernetes 1.36.</summary>
+    public bool ReportsNewFields { get; init; }
+
     /// <summary>"containerd": the scheme of container ids.</summary>
     public string RuntimeName { get; init; } = "";
 
@@ -61,7 +67,7 @@ internal sealed record PodSituation
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
     /// <summary>A pod that must run only once has run, and the runtime has nothing of it any more.</summary>
-    public bool IsLost => Spec.RestartPolicy == "Never" && Runtime.IsEmpty && ContainerRules.HasRun(Pod);
+    public bool IsLost => Runtime.IsEmpty && ContainerRules.RunsOnce(Spec) && ContainerRules.HasRun(Pod);
 
     public bool IsTerminating =>
         IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Termination is not null || IsLost;

@@ -39,6 +39,12 @@ internal sealed record PodWorkerState
     /// <summary>What runs the pod's containers can make mounts below a volume read-only too.</summary>
     public bool HasRecursiveReadOnlyMounts { get; init; }
 
+    /// <summary>What the node has granted the pod as a whole; null if it has no resources of its own.</summary>
+    public ResourceRequirements? AllocatedToPod { get; init; }
+
+    /// <summary>The same as its control group has it.</summary>
+    public ResourceRequirements? AppliedToPod { get; init; }
+
     public ResizeWorkerState Resize { get; init; } = new();
 
     /// <summary>Maps the wall clock times that durations count from to monotonic times.</summary>

@@ -80,6 +80,8 @@ internal sealed class ContainerStatuses(
         status.LastState = now.Runtime.Previous(container.Name) is { } previous ? StateOf(previous) : new();
         status.Resources = (now.AppliedTo(container.Name)?.Resources ?? container.Resources).Clone();
         status.AllocatedResources = container.Resources.Requests is { } requests ? new(requests) : null;
+        status.AllocatedResourcesStatus =
+            now.ReportsNewFields && now.DeviceHealth?[container.Name].ToList() is [_, ..] devices ? devices : null;
         return status;
     }
 

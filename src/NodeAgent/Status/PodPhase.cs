@@ -13,7 +13,7 @@ internal static class PodPhase
         List<ContainerStatus> main = status.ContainerStatuses ?? [];
         bool hasStarted = main.Exists(static status => EndOf(status) is not null || status.State.Running is not null);
         List<(Container Spec, ContainerStatus Status)> inits = [.. (spec.InitContainers ?? []).Zip(init)];
-        if (inits.Exists(entry => !ContainerRules.IsSidecar(entry.Spec) && HasFailed(spec, entry.Status)))
+        if (inits.Exists(entry => !ContainerRules.IsSidecar(entry.Spec) && HasFailed(spec, entry.Spec, entry.Status)))
         {
             return PodPhases.Failed;
         }
@@ -30,14 +30,17 @@ internal static class PodPhase
             || inits.Exists(
                 static entry => ContainerRules.IsSidecar(entry.Spec) && entry.Status.State.Running is not null);
         return isRunning
-            || (!hasEnded && main.Exists(status => ContainerRules.RestartsAfter(spec, EndOf(status)!.ExitCode)))
+            || (!hasEnded && main.Exists(status => Restarts(spec, status)))
             ? PodPhases.Running
             : main.TrueForAll(static status => status.State.Terminated is { ExitCode: 0 }) ? PodPhases.Succeeded
             : PodPhases.Failed;
     }
 
-    private static bool HasFailed(PodSpec spec, ContainerStatus status) =>
-        EndOf(status) is { ExitCode: not 0 } && !ContainerRules.RepeatsInit(spec);
+    private static bool HasFailed(PodSpec spec, Container container, ContainerStatus status) =>
+        EndOf(status) is { ExitCode: not 0 and var code } && !ContainerRestarts.RestartsAfter(spec, container, code);
+
+    private static bool Restarts(PodSpec spec, ContainerStatus status) => ContainerRestarts.RestartsAfter(
+        spec, spec.Containers!.Find(container => container.Name == status.Name)!, EndOf(status)!.ExitCode);
 
     /// <summary>How a container ended that does not run now; null if it was not started yet.</summary>
     private static ContainerStateTerminated? EndOf(ContainerStatus status) =>

@@ -33,6 +33,7 @@ internal static class PodStatuses
         }
 
         SetAddresses(status, now);
+        SetResources(status, now);
         var containers = new ContainerStatuses(now, waiting, hasEnded);
         status.InitContainerStatuses = containers.OfInit();
         status.ContainerStatuses = containers.OfMain();
@@ -73,10 +74,23 @@ internal static class PodStatuses
         }
 
         string before = status.Phase;
-        status.Phase = PodPhase.Of(now.Spec, status, hasEnded);
+
+        // The exits of a restart of all containers decide nothing.
+        status.Phase = hasEnded || PodRestart.Pending(now).Length == 0 ? PodPhase.Of(now.Spec, status, hasEnded)
+            : before == PodPhases.Running ? before
+            : PodPhases.Pending;
         if (status.Phase != before)
         {
             (status.Reason, status.Message) = ("", "");
+        }
+    }
+
+    private static void SetResources(PodStatus status, PodSituation now)
+    {
+        if (now.ReportsNewFields && now.Spec.Resources is { } granted)
+        {
+            status.AllocatedResources = granted.Requests is { } requests ? new(requests) : null;
+            status.Resources = (now.State.AppliedToPod ?? granted).Clone();
         }
     }
 

@@ -13,6 +13,8 @@ internal static class ReportedConditions
     private const string ResizePending = "PodResizePending";
     private const string ResizeInProgress = "PodResizeInProgress";
 
+    private const string Restarting = "AllContainersRestarting";
+
     private static readonly string[] Own =
         ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
@@ -21,7 +23,7 @@ internal static class ReportedConditions
     {
         List<PodCondition> before = status.Conditions ?? [];
         List<PodCondition> others = before.FindAll(static condition =>
-            !Own.Contains(condition.Type) && condition.Type is not (ResizePending or ResizeInProgress));
+            !Own.Contains(condition.Type) && condition.Type is not (ResizePending or ResizeInProgress or Restarting));
         ConditionState containers = ContainersReady(now.Spec, status);
         ConditionState[] verdicts =
         [
@@ -34,7 +36,7 @@ internal static class ReportedConditions
         status.Conditions =
         [
             .. others,
-            .. OfResize(now).Select(entry =>
+            .. OfResize(now).Concat(OfRestart(now)).Select(entry =>
                 Condition(entry.Type, entry.Verdict, before.Find(other => other.Type == entry.Type), now)),
             .. Own.Zip(verdicts, (type, verdict) =>
                 Condition(type, verdict, before.Find(condition => condition.Type == type), now)),
@@ -64,12 +66,19 @@ internal static class ReportedConditions
             yield return (ResizePending, new ConditionState(true, delay.Reason, delay.Message));
         }
 
-        if (Allocation.Outdated(now).Any())
+        if (Allocation.IsInProgress(now))
         {
             yield return (
                 ResizeInProgress, new ConditionState(true, resize.Error?.Reason ?? "", resize.Error?.Message ?? ""));
         }
     }
+
+    private static IEnumerable<(string Type, ConditionState Verdict)> OfRestart(PodSituation now) =>
+        !ContainerRestarts.MayRestartAll(now.Spec) ? []
+        : !now.IsTerminating && PodRestart.Pending(now).Length > 0
+            ? [(Restarting, new ConditionState(
+                true, "RestartAllContainersStarted", "container exited with restart policy rule"))]
+        : [(Restarting, new ConditionState(false))];
 
     private static PodCondition Condition(string type, ConditionState verdict, PodCondition? before, PodSituation now)
     {

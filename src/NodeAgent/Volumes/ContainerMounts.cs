@@ -93,6 +93,16 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
     {
         Volume volume = now.Spec.Volumes?.Find(volume => volume.Name == mount.Name)
             ?? throw new ConfigException($"volume \"{mount.Name}\" not found");
+        if (inputs.VolumeImages.TryGetValue(volume.Name, out string? image))
+        {
+            return new ContainerMount("", mount.MountPath)
+            {
+                IsReadOnly = true,
+                Image = image,
+                ImageSubPath = $"{SubPathOf(mount)}",
+            };
+        }
+
         VolumeRoot root = now.State.Volumes?.Roots.GetValueOrDefault(volume.Name)
             ?? throw new ConfigException(
                 $"cannot find volume \"{volume.Name}\" to mount into container \"{config.Name}\"");
@@ -101,8 +111,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
             throw new ConfigException(error);
         }
 
-        string subPath = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
-        string path = subPath.Length == 0 ? root.Path : SubPathOf(volume, root.Path, subPath, index);
+        string path = SubPathOf(mount) is { } below ? Bind(volume, root.Path, below, index) : root.Path;
         if (mount.MountPropagation is not (null or "None") && new KubeletPaths(folder.Data).IsOwn(path))
         {
             MountPoints.Share(folder.Data);
@@ -131,14 +140,17 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
         return missing.Count == 0 ? path : throw new ConfigException($"missing value for {string.Join(", ", missing)}");
     }
 
-    private string SubPathOf(Volume volume, string root, string subPath, int index)
+    /// <summary>Null for the whole volume.</summary>
+    private RelativePath? SubPathOf(VolumeMount mount)
     {
-        if (!RelativePath.IsValid(subPath))
-        {
-            throw new ConfigException($"subPath \"{subPath}\" must be a relative path within the volume");
-        }
+        string path = mount.SubPathExpr.Length > 0 ? Expand(mount.SubPathExpr) : mount.SubPath;
+        return path.Length == 0 ? null
+            : RelativePath.IsValid(path) ? RelativePath.Of(path)
+            : throw new ConfigException($"subPath \"{path}\" must be a relative path within the volume");
+    }
 
-        var below = RelativePath.Of(subPath);
+    private string Bind(Volume volume, string root, RelativePath below, int index)
+    {
         if (VolumeFiles.IsWrittenByAgent(volume) && AtomicWriter.CurrentOf(root) is { } current)
         {
             return below.In(current);

@@ -37,6 +37,36 @@ internal static class SubPaths
         }
     }
 
+    /// <summary>Reads a text that containers have written; null if there is none.</summary>
+    /// <exception cref="IOException">It is outside of the volume, no regular file, or too large.</exception>
+    public static string? Read(string volume, RelativePath path, int bytesMax)
+    {
+        string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");
+        string[] names = NamesOf(root, path);
+        if (NativeFiles.TypeOf(Path.Join([root, .. names])) is null)
+        {
+            return null;
+        }
+
+        int file = NativeFiles.OpenBelow(root, names, creates: false);
+        try
+        {
+            // Opening a pipe would block.
+            using FileStream stream = NativeFiles.TypeOf(NativeFiles.PathOf(file)) == FileType.File
+                ? new(NativeFiles.PathOf(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite)
+                : throw new IOException($"{path} is no regular file");
+            byte[] bytes = new byte[Math.Min(stream.Length, bytesMax) + 1];
+            int count = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return count <= bytesMax
+                ? System.Text.Encoding.UTF8.GetString(bytes, 0, count)
+                : throw new IOException($"{path} is too large");
+        }
+        finally
+        {
+            _ = NativeFiles.Close(file);
+        }
+    }
+
     /// <summary>The components of the subPath, after resolving links that stay within the volume.</summary>
     private static string[] NamesOf(string root, RelativePath subPath)
     {

@@ -28,6 +28,7 @@ internal sealed class ContainerResize(
             }
 
             await limits.SetAsync(now.Pod, whole, cancellation);
+            remember(state => state with { AppliedToPod = now.Spec.Resources });
         }
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)
@@ -52,6 +53,17 @@ internal sealed class ContainerResize(
         PodSituation now, IReadOnlyList<Container> containers, CancellationToken cancellation)
     {
         IReadOnlyList<ContainerUsage> usage = await agent.Runtime.ListUsageAsync(cancellation);
+        long whole = now.Spec.Resources?.Limits?.GetValueOrDefault("memory").Value ?? 0;
+        long sum = usage.Where(each => now.Runtime.Containers.Any(own => own.IsRunning && own.Id == each.Id))
+            .Sum(static each => each.Memory);
+        if (whole > 0 && sum >= whole && whole != now.State.AppliedToPod?.Limits?.GetValueOrDefault("memory").Value)
+        {
+            throw new ConfigException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"cannot decrease memory limits: attempting to set pod memory limit ({whole}) below current usage "
+                + $"({sum})"));
+        }
+
         foreach (Container container in containers)
         {
             AppliedSpec applied = now.AppliedTo(container.Name)!;

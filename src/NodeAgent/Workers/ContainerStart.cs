@@ -37,11 +37,31 @@ internal sealed class ContainerStart(
     public async Task RunAsync(PodSituation now, PodStep.StartContainer step, CancellationToken cancellation)
     {
         Container container = ContainerConfigs.Find(now.Spec, step.Name);
-        (RuntimeImage? image, StartError? error, ContainerBackoff pull) = await _images.EnsureAsync(
-            now.Pod, container, now.State[step.Name].For(container.Image).Pull, cancellation);
+        ContainerBackoff backoff = now.State[step.Name].For(container.Image).Pull;
+        (RuntimeImage? image, StartError? error, ContainerBackoff pull) =
+            await _images.EnsureAsync(now.Pod, container, backoff, cancellation);
+        Dictionary<string, string> mounted = [];
+        foreach (Volume volume in image is null ? [] : ImageVolumesOf(now.Spec, container))
+        {
+            var source = new Container
+            {
+                Name = container.Name,
+                Image = volume.Image!.Reference,
+                ImagePullPolicy = volume.Image.PullPolicy,
+            };
+            (RuntimeImage? found, error, pull) = await _images.EnsureAsync(now.Pod, source, backoff, cancellation);
+            if (found is null)
+            {
+                image = null;
+                break;
+            }
+
+            mounted[volume.Name] = found.Id;
+        }
+
         if (image is not null)
         {
-            error = await StartAsync(now, container, step.Attempt, image, cancellation);
+            error = await StartAsync(now, container, step.Attempt, (image, mounted), cancellation);
         }
 
         // A hook that failed has had its event.
@@ -56,8 +76,16 @@ internal sealed class ContainerStart(
             state => state with { Image = container.Image, Crash = step.Crash, Pull = pull, Error = error }));
     }
 
+    private static IEnumerable<Volume> ImageVolumesOf(PodSpec spec, Container container) => (spec.Volumes ?? []).Where(
+        volume =>
+            volume.Image is not null && container.VolumeMounts?.Exists(mount => mount.Name == volume.Name) == true);
+
     private async Task<StartError?> StartAsync(
-        PodSituation now, Container container, int attempt, RuntimeImage image, CancellationToken cancellation)
+        PodSituation now,
+        Container container,
+        int attempt,
+        (RuntimeImage Own, Dictionary<string, string> OfVolumes) images,
+        CancellationToken cancellation)
     {
         string reason = "CreateContainerConfigError";
         string id = "";
@@ -65,9 +93,12 @@ internal sealed class ContainerStart(
         {
             RuntimeSandbox ready = now.Runtime.ReadySandbox ?? throw new RuntimeException("the pod has no sandbox");
             PodSandboxConfig sandbox = await sandboxes.ConfigureAsync(now.Pod, ready.Attempt, cancellation);
-            PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation);
+            PodInputs inputs = await ReadInputsAsync(now, container, sandbox, cancellation) with
+            {
+                VolumeImages = images.OfVolumes,
+            };
             ContainerConfig config = AddFiles(
-                now, container, ContainerConfigs.Of(now.Pod, container, attempt, image, inputs), inputs);
+                now, container, ContainerConfigs.Of(now.Pod, container, attempt, images.Own, inputs), inputs);
             config = await AddDevicesAsync(now.Pod, container, config, cancellation);
             await IsolateAsync(now.Pod, ready, cancellation);
             // The pod may have been resized while this container did not run.
@@ -101,6 +132,7 @@ internal sealed class ContainerStart(
         return await reader.ReadAsync(now, container, cancellation) with
         {
             Handler = handler,
+            EnvFiles = EnvFiles.Of(now, container),
             DeviceVariables = [.. agent.Devices.Of(now.Pod, container).Environment],
             Namespaces = sandbox.Namespaces with { TargetContainerId = TargetOf(now, container) },
             SeccompFolder = Path.Combine(agent.Settings.DataDirectory, "seccomp"),

@@ -37,7 +37,9 @@ internal sealed class PodAdmission(AgentContext agent)
     public async Task<Rejection?> AdmitAsync(PodWorker worker, CancellationToken cancellation)
     {
         if ((PressureRules.FindRejection(worker.Pod, agent.Pressure.Conditions)
-            ?? PodSupport.FindRejection(worker.Pod, agent.Machine, agent.Settings)) is { } rejection)
+            ?? PodSupport.FindRejection(worker.Pod, agent.Machine, agent.Settings)
+            ?? ImageVolumeSupport.FindRejection(worker.Pod, new(agent.RuntimeName, agent.RuntimeVersion)))
+                is { } rejection)
         {
             return rejection;
         }

@@ -246,7 +246,7 @@ internal sealed class PodWorker
 
         PodWorkerState known = Volatile.Read(ref _state);
         PodSituation now = observed with { Pod = Allocation.Of(wanted, known), State = known };
-        if (known.Resize.IsInProgress && !Allocation.Outdated(now).Any())
+        if (known.Resize.IsInProgress && !Allocation.IsInProgress(now))
         {
             _agent.Events.Resized(now.Pod);
             Note(static state => state with { Resize = state.Resize with { IsInProgress = false } });
@@ -272,6 +272,8 @@ internal sealed class PodWorker
                 State = Volatile.Read(ref _state),
                 KeepsFiles = _agent.Settings.KeepsFiles,
                 HasStaleMounts = hasStaleMounts,
+                ReportsNewFields = _agent.Node.KeepsNewFields,
+                DeviceHealth = _agent.Devices.HealthOf(_pod.Metadata.Uid),
                 HoldsDevices = _agent.Devices.AreHeldBy(_pod.Metadata.Uid),
                 RuntimeName = _agent.RuntimeName,
                 HostAddresses = _agent.Addresses,

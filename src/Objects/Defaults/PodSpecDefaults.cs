@@ -17,6 +17,5 @@ internal static class PodSpecDefaults
         }
 
         spec.ServiceAccount = spec.ServiceAccountName;
-        DisabledPodFeatures.Drop(spec);
     }
 }

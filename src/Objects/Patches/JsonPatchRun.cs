@@ -129,7 +129,10 @@ internal sealed class JsonPatchRun(DocumentNode document)
 
         if (!(value ?? DocumentScalar.Null).DeepEquals(operation.Value))
         {
-            throw Error($"testing value {path} failed: test failed");
+            throw new PatchException(PatchError.Inapplicable, $"testing value {path} failed: test failed")
+            {
+                IsFailedTest = true,
+            };
         }
     }
 

@@ -4,4 +4,7 @@ namespace Keelson.Objects.Patches;
 internal sealed class PatchException(PatchError error, string message) : Exception(message)
 {
     public PatchError Error => error;
+
+    /// <summary>A "test" of a JSON patch has found another value.</summary>
+    public bool IsFailedTest { get; init; }
 }

@@ -24,6 +24,9 @@ public sealed class FieldFaults
     /// <summary>Further errors are only counted, so their messages need not be formatted.</summary>
     public bool IsFull => _length >= LengthMax;
 
+    /// <summary>Whose rules apply.</summary>
+    internal KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
+
     public int Count => _errors.Count + _omitted;
 
     /// <summary>

@@ -39,6 +39,9 @@ public sealed record FieldRow(string Name, FieldType Type)
     /// <summary>Server-side apply treats the value as a unit.</summary>
     public bool IsAtomic { get; init; }
 
+    /// <summary>The first version whose types have the field; less than any if all have it.</summary>
+    internal KubernetesVersion KnownSince { get; init; }
+
     /// <summary>The field number in protobuf.</summary>
     internal int Number { get; init; }
 

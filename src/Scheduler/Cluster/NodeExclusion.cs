@@ -10,4 +10,5 @@ internal enum NodeExclusion : byte
     Taint = 4,
     Selector = 8,
     Profile = 16,
+    Feature = 32,
 }

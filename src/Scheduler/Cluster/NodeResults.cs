@@ -41,6 +41,9 @@ internal sealed class NodeResults(PodNeeds needs, NodeTable nodes)
         exclusions |= isTainted ? NodeExclusion.Taint : NodeExclusion.None;
         exclusions |= needs.Nodes.IsAllowed(node) ? NodeExclusion.None : NodeExclusion.Profile;
         exclusions |= needs.Nodes.Admits(node) ? NodeExclusion.None : NodeExclusion.Selector;
+        bool lacksFeature =
+            needs.RestartsAll && node.Status.DeclaredFeatures?.Contains(ContainerRestarts.RestartAllFeature) != true;
+        exclusions |= lacksFeature ? NodeExclusion.Feature : NodeExclusion.None;
         return new NodeResult(this, exclusions, needs.Nodes.Weigh(node), needs.Tolerations.CountUntolerated(node));
     }
 }

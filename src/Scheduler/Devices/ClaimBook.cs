@@ -11,7 +11,7 @@ namespace Keelson.Scheduler.Devices;
 /// </summary>
 internal sealed class ClaimBook(ClaimLookup cache)
 {
-    private readonly Dictionary<ObjectKey, Entry> _entries = [];
+    private readonly Dictionary<ObjectKey, BookedClaim> _entries = [];
     private readonly SetMap<string, ObjectKey> _extendedByPod = new();
 
     /// <summary>The keys of held claims that the cache does not have, and so may never report.</summary>
@@ -39,8 +39,8 @@ internal sealed class ClaimBook(ClaimLookup cache)
 
     public void Hold(ClaimUse use)
     {
-        _entries.TryAdd(use.Key, new Entry());
-        Entry entry = _entries[use.Key];
+        _entries.TryAdd(use.Key, new BookedClaim());
+        BookedClaim entry = _entries[use.Key];
         entry.Holders++;
         if (entry.Held != use.Allocation)
         {
@@ -53,7 +53,7 @@ internal sealed class ClaimBook(ClaimLookup cache)
 
     public void Release(ClaimUse use)
     {
-        Entry entry = _entries[use.Key];
+        BookedClaim entry = _entries[use.Key];
         entry.Holders--;
         entry.SettledAt = Math.Max(entry.SettledAt, use.SettledAt);
         Refresh(use.Key);
@@ -65,8 +65,8 @@ internal sealed class ClaimBook(ClaimLookup cache)
         // In this order: a claim that is missing at a later version than its own was deleted.
         long reached = cache.ReachedVersion();
         ResourceClaim? stored = cache.Find(key);
-        _entries.TryAdd(key, new Entry());
-        Entry entry = _entries[key];
+        _entries.TryAdd(key, new BookedClaim());
+        BookedClaim entry = _entries[key];
         Index(key, entry.Stored, stored);
         entry.Stored = stored;
         if (entry.Holders == 0 && (stored is null ? reached + 1 : ClaimLookup.VersionOf(stored)) >= entry.SettledAt)
@@ -97,7 +97,7 @@ internal sealed class ClaimBook(ClaimLookup cache)
         }
     }
 
-    private void Account(ObjectKey key, Entry entry)
+    private void Account(ObjectKey key, BookedClaim entry)
     {
         AllocationResult? stored = entry.Stored?.Status.Allocation;
         AllocationResult? held =
@@ -114,7 +114,7 @@ internal sealed class ClaimBook(ClaimLookup cache)
         }
     }
 
-    private sealed class Entry
+    private sealed class BookedClaim
     {
         public ResourceClaim? Stored { get; set; }
 

@@ -20,7 +20,7 @@ internal sealed class DeviceFilter(
     /// <summary>Beyond this many nodes with devices, listing them costs more than a search saves.</summary>
     private const int NamedMax = 500;
 
-    private readonly Dictionary<int, Outcome> _outcomes = [];
+    private readonly Dictionary<int, NodeAllocation> _outcomes = [];
 
     public override bool IsLate => true;
 
@@ -51,7 +51,7 @@ internal sealed class DeviceFilter(
     /// <summary>What the pod gets on a node that admits it; null if it needs no claim there.</summary>
     public DeviceReservation? Reserve(int node)
     {
-        Outcome outcome = OutcomeOn(node);
+        NodeAllocation outcome = OutcomeOn(node);
         ILookup<ResourceClaim, DeviceChoice> chosen = outcome.Chosen.ToLookup(static choice => choice.Ask.Claim);
         ClaimUse[] claims =
         [
@@ -65,9 +65,9 @@ internal sealed class DeviceFilter(
         };
     }
 
-    private Outcome OutcomeOn(int node)
+    private NodeAllocation OutcomeOn(int node)
     {
-        if (!_outcomes.TryGetValue(node, out Outcome? outcome))
+        if (!_outcomes.TryGetValue(node, out NodeAllocation? outcome))
         {
             _outcomes[node] = outcome = Search(nodes.Objects[node]!, FindExtended(node));
         }
@@ -75,7 +75,7 @@ internal sealed class DeviceFilter(
         return outcome;
     }
 
-    private Outcome Search(Node node, ExtendedClaim? extended)
+    private NodeAllocation Search(Node node, ExtendedClaim? extended)
     {
         ClaimUse[] away =
             [.. devices.Allocated.Where(claim => !claim.Reach.Has(node)).Select(static claim => claim.Use)];
@@ -111,7 +111,7 @@ internal sealed class DeviceFilter(
     }
 
     /// <param name="Refusal">Null if the node admits the pod.</param>
-    private sealed record Outcome(string? Refusal)
+    private sealed record NodeAllocation(string? Refusal)
     {
         public IReadOnlyList<DeviceChoice> Chosen { get; init; } = [];
 

@@ -2,7 +2,7 @@ using Keelson.Scheduler.Cluster;
 
 namespace Keelson.Scheduler.Filters;
 
-/// <summary>Upstream's NodeUnschedulable, TaintToleration and NodeAffinity.</summary>
+/// <summary>Upstream's NodeUnschedulable, TaintToleration, NodeAffinity and NodeDeclaredFeatures.</summary>
 internal sealed class ExclusionFilter(NodeResults results) : NodeFilter
 {
     public const string NotNamed = "node(s) didn't satisfy plugin(s) [NodeAffinity]";
@@ -24,6 +24,7 @@ internal sealed class ExclusionFilter(NodeResults results) : NodeFilter
             : results[node].Exclusions.HasFlag(NodeExclusion.Taint) ? "node(s) had untolerated taint(s)"
             : results[node].Exclusions.HasFlag(NodeExclusion.Profile)
                 ? "node(s) didn't match scheduler-enforced node affinity"
+            : results[node].Exclusions == NodeExclusion.Feature ? "node(s) didn't match Pod's required features"
             : "node(s) didn't match Pod's node affinity/selector",
     ];
 }

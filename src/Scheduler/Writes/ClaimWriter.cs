@@ -99,7 +99,7 @@ internal sealed class ClaimWriter(ApiClient client, TimeProvider time)
         {
             use.SettledAt = ClaimLookup.VersionOf(await client.UpdateStatusAsync(claim));
         }
-        catch (ApiException refusal) when (refusal is { Code: 400 or 403 or 422 })
+        catch (ApiException refusal) when (refusal.Code is 400 or 403 or 422)
         {
             use.SettledAt = known;
             throw;

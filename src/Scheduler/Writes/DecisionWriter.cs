@@ -154,7 +154,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
         }
         catch (Exception refusal) when (binder is not null
             ? ExtenderClient.IsFailure(refusal)
-            : refusal is ApiException { IsConflict: false, IsNotFound: false })
+            : refusal is ApiException api && !api.IsConflict && !api.IsNotFound)
         {
             string reason =
                 binder is null ? $"running Bind plugin \"DefaultBinder\": {refusal.Message}" : refusal.Message;

@@ -67,10 +67,10 @@ internal sealed class ExtenderClient(Extender extender, TimeProvider time) : IDi
     {
         var victims =
             new JsonObject(asked.Victims!.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)new JsonObject
-        {
-            ["Pods"] = new JsonArray([.. entry.Value.Pods.Select(VictimOf)]),
-            ["NumPDBViolations"] = entry.Value.Violations,
-        })));
+            {
+                ["Pods"] = new JsonArray([.. entry.Value.Pods.Select(VictimOf)]),
+                ["NumPDBViolations"] = entry.Value.Violations,
+            })));
         var arguments = new JsonObject
         {
             ["Pod"] = JsonOf(pod),

@@ -11,7 +11,12 @@ namespace Keelson.Validation.Admissionregistration;
 /// <param name="isStored">Whether an expression was accepted before; such ones may use newer functions.</param>
 internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStored)
 {
+    private static readonly CelType Patch = CelType.ListOf(CelStruct.PatchType);
+
     private readonly Dictionary<string, CelType> _variables = new(StringComparer.Ordinal);
+
+    /// <summary>Decides which functions new expressions have.</summary>
+    public KubernetesVersion Version { get; init; }
 
     public CelType ObjectType { get; init; } = CelType.Dyn;
 
@@ -31,16 +36,19 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
             return new(source, null, $"{step} failed: {compiled.Error}") { IsErrorInternal = compiled.IsWellTyped };
         }
 
-        string? wanted = (use, program.OutputType.Kind) switch
+        CelType type = program.OutputType;
+        string? wanted = (use, type.Kind) switch
         {
             (ExpressionUse.Condition, not CelKind.Bool) => "bool",
             (ExpressionUse.Message, not CelKind.String) => "string",
             (ExpressionUse.Annotation, not (CelKind.String or CelKind.Null)) => "one of [string null_type]",
+            (ExpressionUse.ApplyConfiguration, _) when type.Name != CelStruct.ObjectName => CelStruct.ObjectName,
+            (ExpressionUse.JsonPatch, _) when !type.IsSameAs(Patch) => $"{Patch}",
             _ => null,
         };
         return wanted is null
             ? new(source, program)
-            : new(source, null, $"must evaluate to {wanted} but got {program.OutputType}");
+            : new(source, null, $"must evaluate to {wanted} but got {type}");
     }
 
     /// <summary>Compiles a variable, which the expressions after it may use.</summary>
@@ -62,7 +70,10 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
 
     private CelEnvironment EnvironmentOf(string source, ExpressionUse use)
     {
-        CelEnvironment all = (isStored(source) ? CelEnvironment.ForStored : CelEnvironment.ForNew)
+        CelEnvironment functions = use is ExpressionUse.ApplyConfiguration or ExpressionUse.JsonPatch
+            ? CelEnvironment.ForMutations
+            : isStored(source) ? CelEnvironment.ForStored : CelEnvironment.ForNewIn(Version);
+        CelEnvironment all = functions
             .With("object", ObjectType)
             .With("oldObject", ObjectType)
             .With("request", AdmissionTypes.Request)

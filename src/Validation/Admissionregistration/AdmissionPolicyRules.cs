@@ -59,7 +59,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
     private static void Check(ValidatingAdmissionPolicy value, HashSet<string> stored, FieldFaults errors)
     {
         ValidatingAdmissionPolicySpec spec = value.Spec;
-        var compiler = new AdmissionCompiler(spec.ParamKind is not null, stored.Contains);
+        var compiler = new AdmissionCompiler(spec.ParamKind is not null, stored.Contains) { Version = errors.Version };
         MatchRules.CheckChoice(spec.FailurePolicy, Spec.Child("failurePolicy"), errors, "Fail", "Ignore");
         if (spec.ParamKind is { } kind)
         {
@@ -100,7 +100,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         return true;
     }
 
-    private static void CheckKind(ParamKind kind, FieldPath field, FieldFaults errors)
+    public static void CheckKind(ParamKind kind, FieldPath field, FieldFaults errors)
     {
         void Refuse(string name, string value, IReadOnlyList<string> found, string before = "") =>
             errors.InvalidIf(field.Child(name), value, found.Count == 0 ? null : before + string.Join(',', found));
@@ -123,7 +123,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         }
     }
 
-    private static void CheckConstraints(MatchResources? match, FieldPath field, FieldFaults errors)
+    public static void CheckConstraints(MatchResources? match, FieldPath field, FieldFaults errors)
     {
         if (match is null)
         {
@@ -138,7 +138,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         }
     }
 
-    private static void CheckVariable(
+    public static void CheckVariable(
         Variable variable, AdmissionCompiler compiler, FieldPath field, FieldFaults errors)
     {
         if (IsGiven(variable.Name, field.Child("name"), "name is not specified", errors)

@@ -8,4 +8,6 @@ internal enum ExpressionUse
     Message,
     Annotation,
     Variable,
+    ApplyConfiguration,
+    JsonPatch,
 }

@@ -10,26 +10,27 @@ internal sealed class PolicyBindingRules : RulesOf<ValidatingAdmissionPolicyBind
     protected override void Check(ValidatingAdmissionPolicyBinding value, FieldFaults errors)
     {
         ValidatingAdmissionPolicyBindingSpec spec = value.Spec;
-        if (spec.PolicyName.Length == 0)
+        CheckShared(spec.PolicyName, spec.ParamRef, spec.MatchResources, errors);
+        CheckActions(spec.ValidationActions ?? [], Spec.Child("validationActions"), errors);
+    }
+
+    /// <summary>The fields that the bindings of mutating policies have too.</summary>
+    public static void CheckShared(string policy, ParamRef? reference, MatchResources? match, FieldFaults errors)
+    {
+        if (errors.Require(Spec.Child("policyName"), policy))
         {
-            errors.Required(Spec.Child("policyName"));
-        }
-        else
-        {
-            errors.InvalidIf(Spec.Child("policyName"), spec.PolicyName, Names.FaultsOfSubdomain(spec.PolicyName));
+            errors.InvalidIf(Spec.Child("policyName"), policy, Names.FaultsOfSubdomain(policy));
         }
 
-        if (spec.ParamRef is { } reference)
+        if (reference is not null)
         {
             CheckReference(reference, Spec.Child("paramRef"), errors);
         }
 
-        if (spec.MatchResources is { } match)
+        if (match is not null)
         {
             MatchRules.Check(match, Spec.Child("matchResources"), errors);
         }
-
-        CheckActions(spec.ValidationActions ?? [], Spec.Child("validationActions"), errors);
     }
 
     private static void CheckReference(ParamRef reference, FieldPath field, FieldFaults errors)

@@ -15,7 +15,7 @@ internal static class WebhookRules
         HashSet<string> stored =
             [.. before.SelectMany(static webhook => webhook.MatchConditions ?? [])
                 .Select(static condition => condition.Expression.Trim())];
-        var compiler = new AdmissionCompiler(hasParams: false, stored.Contains);
+        var compiler = new AdmissionCompiler(hasParams: false, stored.Contains) { Version = errors.Version };
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < hooks.Count; index++)
         {

@@ -147,14 +147,32 @@ internal sealed class JobRules : RulesOf<Job>
     {
         PodTemplateSpec template = value.Spec.Template;
         PodTemplateSpec old = before.Spec.Template;
-        if (before.Spec.Suspend == true && before.Status.StartTime is null)
+        bool isRelaxed = errors.Version >= KubernetesVersion.V136;
+        if (before.Spec.Suspend == true && (before.Status.StartTime is null || (isRelaxed && HasStopped(before))))
         {
             old = WithSchedulingOf(template, old);
+            if (isRelaxed)
+            {
+                CopyResources(template.Spec.InitContainers, old.Spec.InitContainers);
+                CopyResources(template.Spec.Containers, old.Spec.Containers);
+            }
         }
 
         if (!template.DeepEquals(old))
         {
             errors.Immutable(Spec.Child("template"), FieldValue.Of(template, PodTemplateSpec.WriteJson));
+        }
+    }
+
+    private static bool HasStopped(Job job) => job.Status.Active == 0
+        && job.Status.Conditions?.Exists(
+            static condition => condition is { Type: "Suspended", Status: "True" }) == true;
+
+    private static void CopyResources(List<Container>? from, List<Container>? to)
+    {
+        foreach ((Container source, Container target) in (from ?? []).Zip(to ?? []))
+        {
+            target.Resources = source.Resources;
         }
     }
 

@@ -61,14 +61,14 @@ internal static class ClaimStatusRules
 
     private static void CheckDevices(ResourceClaimStatus status, FieldFaults errors)
     {
-        HashSet<(string, string, string)> seen = [], allocated =
+        HashSet<(string, string, string, string?)> seen = [], allocated =
             [.. (status.Allocation?.Devices.Results ?? [])
-                .Select(static each => (each.Driver, each.Pool, each.Device))];
+                .Select(static each => (each.Driver, each.Pool, each.Device, each.ShareID))];
         DeviceRules.CheckList(status.Devices, int.MaxValue, Status.Child("devices"), errors, (device, path) =>
         {
-            (string, string, string) id = (device.Driver, device.Pool, device.Device);
+            (string, string, string, string?) id = (device.Driver, device.Pool, device.Device, device.ShareID);
             var shown = FieldValue.Of(device, AllocatedDeviceStatus.WriteJson);
-            CheckId(id, path, errors);
+            CheckId((device.Driver, device.Pool, device.Device), path, errors);
             if (!allocated.Contains(id))
             {
                 errors.Invalid(path, shown, "must be an allocated device in the claim");
@@ -111,6 +111,7 @@ internal static class ClaimStatusRules
             {
                 DeviceClaimRules.CheckReference(result.Request, requests, path.Child("request"), errors);
                 CheckId((result.Driver, result.Pool, result.Device), path, errors);
+                DeviceRules.CheckBinding(result.BindingConditions, result.BindingFailureConditions, path, errors);
             });
         DeviceRules.CheckList(allocation.Devices.Config, ConfigsMax, devices.Child("config"), errors, (config, path) =>
         {

@@ -2,9 +2,7 @@ using Keelson.Objects.ResourceV1;
 
 namespace Keelson.Validation.Devices;
 
-/// <summary>
-/// Device requests of claims (kubernetes, pkg/apis/resource/validation: validateDeviceClaim).
-/// </summary>
+/// <summary>Device requests of claims (kubernetes, pkg/apis/resource/validation: validateDeviceClaim).</summary>
 internal static class DeviceClaimRules
 {
     private const int AlternativesMax = 8;
@@ -22,7 +20,7 @@ internal static class DeviceClaimRules
         DeviceRules.CheckList(claim.Constraints, DeviceRules.ItemsMax, constraints, errors, (constraint, path) =>
         {
             CheckReferences(constraint.Requests, names, path.Child("requests"), errors);
-            CheckMatch(constraint.MatchAttribute, path.Child("matchAttribute"), errors);
+            CheckConstraint(constraint, path, errors);
         });
         FieldPath config = field.Child("config");
         DeviceRules.CheckList(claim.Config, DeviceRules.ItemsMax, config, errors, (settings, path) =>
@@ -36,7 +34,20 @@ internal static class DeviceClaimRules
     private static IEnumerable<string> NamesOf(DeviceRequest request) =>
         (request.FirstAvailable ?? []).Select(other => $"{request.Name}/{other.Name}").Prepend(request.Name);
 
-    /// <summary>All devices must have the same value of this attribute, which needs a fully qualified name.</summary>
+    private static void CheckConstraint(DeviceConstraint constraint, FieldPath field, FieldFaults errors)
+    {
+        // With both, only the first counts.
+        if (constraint.MatchAttribute is not null || constraint.DistinctAttribute is null)
+        {
+            CheckMatch(constraint.MatchAttribute, field.Child("matchAttribute"), errors);
+        }
+        else
+        {
+            CheckMatch(constraint.DistinctAttribute, field.Child("distinctAttribute"), errors);
+        }
+    }
+
+    /// <summary>The attribute by which devices are compared needs a fully qualified name.</summary>
     private static void CheckMatch(string? attribute, FieldPath field, FieldFaults errors)
     {
         if (attribute is null)
@@ -67,6 +78,8 @@ internal static class DeviceClaimRules
             FieldPath path = field.Child("exactly");
             CheckDevices(wanted.DeviceClassName, wanted.Selectors, path, errors);
             CheckCount(wanted.AllocationMode, wanted.Count, path, errors);
+            DeviceTaintRules.Check(wanted.Tolerations, path.Child("tolerations"), errors);
+            DeviceSharingRules.CheckRequests(wanted.Capacity, path.Child("capacity"), errors);
         }
 
         if (hasAlternatives)
@@ -77,6 +90,8 @@ internal static class DeviceClaimRules
                 errors.InvalidIf(path.Child("name"), other.Name, Names.FaultsOfDnsLabel(other.Name));
                 CheckDevices(other.DeviceClassName, other.Selectors, path, errors);
                 CheckCount(other.AllocationMode, other.Count, path, errors);
+                DeviceTaintRules.Check(other.Tolerations, path.Child("tolerations"), errors);
+                DeviceSharingRules.CheckRequests(other.Capacity, path.Child("capacity"), errors);
             });
             DeviceRules.CheckUnique(
                 request.FirstAvailable!.Select(static other => other.Name), "name", alternatives, errors);

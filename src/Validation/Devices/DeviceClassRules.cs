@@ -12,6 +12,10 @@ internal sealed class DeviceClassRules : RulesOf<DeviceClass>
         DeviceRules.CheckSelectors(value.Spec.Selectors, Spec.Child("selectors"), errors);
         DeviceRules.CheckList(value.Spec.Config, DeviceRules.ItemsMax, Spec.Child("config"), errors, (config, place) =>
             DeviceRules.CheckSettings(config.Opaque, place.Child("opaque"), errors));
+        if (value.Spec.ExtendedResourceName is { } name && !DeviceClaims.IsExtendedResource(name))
+        {
+            errors.Invalid(Spec.Child("extendedResourceName"), name, "must be a valid extended resource name");
+        }
     }
 
     protected override void CheckChange(DeviceClass value, DeviceClass before, FieldFaults errors) =>

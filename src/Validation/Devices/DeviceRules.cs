@@ -117,6 +117,35 @@ internal static class DeviceRules
             }
         });
 
+    /// <summary>The conditions that a pod waits for, and those that end the wait: each list needs the other.</summary>
+    public static void CheckBinding(List<string>? awaited, List<string>? failures, FieldPath field, FieldFaults errors)
+    {
+        const int ConditionsMax = 4;
+        (FieldPath first, FieldPath second) =
+            (field.Child("bindingConditions"), field.Child("bindingFailureConditions"));
+        foreach ((List<string>? types, FieldPath list) in new[] { (awaited, first), (failures, second) })
+        {
+            CheckList(types, ConditionsMax, list, errors, (type, path) =>
+                errors.InvalidIf(path, type, Names.FaultsOfQualifiedName(type)));
+            CheckUnique(types, null, list, errors);
+        }
+
+        foreach ((int index, string type) in (failures ?? []).Index().Where(
+            each => awaited?.Contains(each.Item) == true))
+        {
+            errors.Invalid(second.At(index), type, "bindingFailureConditions must not overlap with bindingConditions");
+        }
+
+        if (awaited is null or [] && failures is [_, ..])
+        {
+            errors.Invalid(first, awaited, "bindingConditions are required to use bindingFailureConditions");
+        }
+        else if (awaited is [_, ..] && failures is null or [])
+        {
+            errors.Invalid(second, failures, "bindingFailureConditions are required to use bindingConditions");
+        }
+    }
+
     public static void CheckSettings(OpaqueDeviceConfiguration? settings, FieldPath field, FieldFaults errors)
     {
         if (settings is null)

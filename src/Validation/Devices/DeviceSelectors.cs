@@ -12,12 +12,11 @@ internal static class DeviceSelectors
     private const int ValueLengthMax = 64;
     private const int EntriesMax = 32;
 
-    private static readonly CelEnvironment Environment =
-        DeviceExpressions.Extend(CelEnvironment.ForNew, knowsSharing: false);
-
     public static void Check(string expression, FieldPath field, FieldFaults errors)
     {
-        CelCompilation compiled = Environment.Compile(expression);
+        CelCompilation compiled = DeviceExpressions.Extend(
+            CelEnvironment.ForNewIn(errors.Version), knowsSharing: errors.Version >= KubernetesVersion.V136)
+            .Compile(expression);
         if (compiled.Program is not { } program)
         {
             errors.Invalid(

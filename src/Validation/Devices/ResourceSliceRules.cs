@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Keelson.Objects.CoreV1;
 using Keelson.Objects.ResourceV1;
 
 namespace Keelson.Validation.Devices;
@@ -7,11 +8,12 @@ namespace Keelson.Validation.Devices;
 internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
 {
     private const int DevicesMax = 128;
+
+    /// <summary>In a slice in which some have taints or counters.</summary>
+    private const int LargeDevicesMax = 64;
+
     private const int PropertiesMax = 32;
     private const int TextLengthMax = 64;
-    private const string OneNodeSelection =
-        "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
-
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Pool = Spec.Child("pool");
     private static readonly FieldPath NodeName = Spec.Child("nodeName");
@@ -57,56 +59,97 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
 
     private static void CheckContent(ResourceSliceSpec spec, FieldFaults errors)
     {
-        CheckNodeSelection(spec, errors);
+        List<string> chosen = CheckNodes(spec.NodeName, spec.NodeSelector, spec.AllNodes, Spec, errors);
+        chosen.AddRange(CheckSwitch(spec.PerDeviceNodeSelection, "perDeviceNodeSelection", Spec, errors));
+        CheckOne(chosen, "`nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required", Spec, errors);
+        if (spec is { Devices.Count: > 0, SharedCounters.Count: > 0 })
+        {
+            errors.Invalid(Spec, "", "only one of `sharedCounters` or `devices` is allowed");
+        }
+
+        DeviceSharingRules.CheckSets(spec.SharedCounters, Spec.Child("sharedCounters"), errors);
+        bool areLarge = spec.Devices?.Exists(
+            static each => each is { Taints.Count: > 0 } or { ConsumesCounters.Count: > 0 })
+            == true;
         FieldPath field = Spec.Child("devices");
-        DeviceRules.CheckList(spec.Devices, DevicesMax, field, errors, (device, path) =>
-            CheckDevice(device, path, errors));
+        DeviceRules.CheckList(spec.Devices, areLarge ? LargeDevicesMax : DevicesMax, field, errors, (device, path) =>
+        {
+            CheckDevice(device, path, errors);
+            CheckNodes(device, spec.PerDeviceNodeSelection == true, path, errors);
+            DeviceSharingRules.Check(device, path, errors);
+            DeviceTaintRules.Check(device.Taints, path.Child("taints"), errors);
+            DeviceRules.CheckBinding(device.BindingConditions, device.BindingFailureConditions, path, errors);
+        });
         DeviceRules.CheckUnique(spec.Devices?.Select(static device => device.Name), "name", field, errors);
     }
 
-    /// <summary>The nodes from which the devices are accessible.</summary>
-    private static void CheckNodeSelection(ResourceSliceSpec spec, FieldFaults errors)
+    private static void CheckNodes(Device device, bool isAllowed, FieldPath field, FieldFaults errors)
     {
-        List<string> setFields = [];
-        if (spec.NodeName?.Length == 0)
+        if (isAllowed)
         {
-            errors.Invalid(NodeName, "", "must be either unset or set to a non-empty string");
+            List<string> chosen = CheckNodes(device.NodeName, device.NodeSelector, device.AllNodes, field, errors);
+            const string Rule = "`nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` "
+                + "is set to true in the ResourceSlice spec";
+            CheckOne(chosen, Rule, field, errors);
         }
-        else if (spec.NodeName is { } name)
+        else if (device is not { NodeName: null, NodeSelector: null, AllNodes: null })
         {
-            setFields.Add("`nodeName`");
-            errors.InvalidIf(NodeName, name, Names.FaultsOfSubdomain(name));
+            errors.Invalid(field, FieldValue.Null, "`nodeName`, `nodeSelector` and `allNodes` can only be set if "
+                + "`perDeviceNodeSelection` is set to true in the ResourceSlice spec");
+        }
+    }
+
+    /// <summary>The nodes from which devices are accessible.</summary>
+    /// <returns>The fields that are set.</returns>
+    private static List<string> CheckNodes(
+        string? name, NodeSelector? selector, bool? isForAll, FieldPath field, FieldFaults errors)
+    {
+        List<string> chosen = [];
+        if (name?.Length == 0)
+        {
+            errors.Invalid(field.Child("nodeName"), "", "must be either unset or set to a non-empty string");
+        }
+        else if (name is not null)
+        {
+            chosen.Add("`nodeName`");
+            errors.InvalidIf(field.Child("nodeName"), name, Names.FaultsOfSubdomain(name));
         }
 
-        if (spec.NodeSelector is { } selector)
+        if (selector is not null)
         {
-            setFields.Add("`nodeSelector`");
-            FieldPath field = Spec.Child("nodeSelector");
-            NodeSelectorRules.Check(selector, field, errors);
+            chosen.Add("`nodeSelector`");
+            FieldPath path = field.Child("nodeSelector");
+            NodeSelectorRules.Check(selector, path, errors);
             if (selector.NodeSelectorTerms?.Count != 1)
             {
                 errors.Invalid(
-                    field.Child("nodeSelectorTerms"), FieldValue.Path, "must have exactly one node selector term");
+                    path.Child("nodeSelectorTerms"), FieldValue.Path, "must have exactly one node selector term");
             }
         }
 
-        if (spec.AllNodes == true)
+        return [.. chosen, .. CheckSwitch(isForAll, "allNodes", field, errors)];
+    }
+
+    private static string[] CheckSwitch(bool? value, string name, FieldPath field, FieldFaults errors)
+    {
+        if (value == false)
         {
-            setFields.Add("`allNodes`");
-        }
-        else if (spec.AllNodes == false)
-        {
-            errors.Invalid(Spec.Child("allNodes"), false, "must be either unset or set to true");
+            errors.Invalid(field.Child(name), false, "must be either unset or set to true");
         }
 
-        if (setFields.Count == 0)
+        return value == true ? [$"`{name}`"] : [];
+    }
+
+    private static void CheckOne(List<string> chosen, string rule, FieldPath field, FieldFaults errors)
+    {
+        string detail = $"exactly one of {rule}";
+        if (chosen.Count == 0)
         {
-            errors.Required(Spec, OneNodeSelection);
+            errors.Required(field, detail);
         }
-        else if (setFields.Count > 1)
+        else if (chosen.Count > 1)
         {
-            errors.Invalid(
-                Spec, $"{{{string.Join(", ", setFields)}}}", $"{OneNodeSelection}, but multiple fields are set");
+            errors.Invalid(field, $"{{{string.Join(", ", chosen)}}}", $"{detail}, but multiple fields are set");
         }
     }
 

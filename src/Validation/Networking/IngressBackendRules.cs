@@ -90,7 +90,8 @@ internal static class IngressBackendRules
         }
         else
         {
-            errors.InvalidIf(fieldPath.Child("name"), service.Name, Names.FaultsOfDns1035Label(service.Name));
+            errors.InvalidIf(
+                fieldPath.Child("name"), service.Name, ServiceNameRules.RuleOf(errors.Version)(service.Name));
         }
 
         ServiceBackendPort port = service.Port;

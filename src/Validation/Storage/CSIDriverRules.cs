@@ -6,12 +6,29 @@ namespace Keelson.Validation.Storage;
 internal sealed class CSIDriverRules : RulesOf<CSIDriver>
 {
     private const int TokenSecondsMin = 600;
+    private const int UpdateSecondsMin = 10;
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
     protected override void Check(CSIDriver value, FieldFaults errors)
     {
         List<TokenRequest> tokens = value.Spec.TokenRequests ?? [];
+        if (value.Spec.NodeAllocatableUpdatePeriodSeconds is < UpdateSecondsMin and var seconds)
+        {
+            errors.Invalid(
+                Spec.Child("nodeAllocatableUpdatePeriodSeconds"),
+                seconds,
+                "must be greater than or equal to 10 seconds");
+        }
+
+        if (value.Spec.ServiceAccountTokenInSecrets is { } isInSecrets && tokens.Count == 0)
+        {
+            errors.Invalid(
+                Spec.Child("serviceAccountTokenInSecrets"),
+                isInSecrets,
+                "serviceAccountTokenInSecrets is set but no tokenRequests are specified");
+        }
+
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int index = 0; index < tokens.Count; index++)
         {

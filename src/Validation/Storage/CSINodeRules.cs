@@ -36,11 +36,20 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
 
         foreach (CSINodeDriver driver in value.Spec.Drivers ?? [])
         {
-            if (old.TryGetValue(driver.Name, out CSINodeDriver? same) && !driver.DeepEquals(same))
+            if (old.TryGetValue(driver.Name, out CSINodeDriver? same)
+                && !WithMutableOf(same, driver, errors).DeepEquals(driver))
             {
                 errors.Immutable(Drivers, FieldValue.Of(value.Spec, CSINodeSpec.WriteJson));
             }
         }
+    }
+
+    /// <summary>From 1.35 on, nodes keep the number of volumes up to date.</summary>
+    private static CSINodeDriver WithMutableOf(CSINodeDriver before, CSINodeDriver driver, FieldFaults errors)
+    {
+        CSINodeDriver old = before.Clone();
+        old.Allocatable = errors.Version >= KubernetesVersion.V135 ? driver.Allocatable : old.Allocatable;
+        return old;
     }
 
     private static void CheckDriver(CSINodeDriver driver, FieldPath field, FieldFaults errors)

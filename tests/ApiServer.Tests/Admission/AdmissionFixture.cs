@@ -35,7 +35,10 @@ public abstract class AdmissionFixture
     public async Task ForgetAsync()
     {
         foreach (string kind in (string[])
-            [Mutating, Validating, "validatingadmissionpolicybindings", "validatingadmissionpolicies"])
+        [
+            Mutating, Validating, "validatingadmissionpolicybindings", "validatingadmissionpolicies",
+            "mutatingadmissionpolicybindings", "mutatingadmissionpolicies",
+        ])
         {
             Assert.That((await SendAsync("DELETE", $"{Registration}/{kind}")).Code, Is.EqualTo(200));
         }

@@ -25,6 +25,9 @@ public sealed class PodSecurityTests : AdmissionFixture
     [TestCase("baseline", "v1.33", "", ""","livenessProbe":{"tcpSocket":{"host":"h","port":1}}""", "")]
     [TestCase("baseline", "v1.34", "", ""","livenessProbe":{"tcpSocket":{"host":"h","port":1}}""",
         "probe or lifecycle host (container \"c\" uses probe or lifecycle host \"h\")")]
+    [TestCase("baseline", "latest", ",\"hostUsers\":false", ""","securityContext":{"procMount":"Unmasked"}""", "")]
+    [TestCase("baseline", "v1.34", ",\"hostUsers\":false", ""","securityContext":{"procMount":"Unmasked"}""",
+        "procMount (container \"c\" must not set securityContext.procMount to \"Unmasked\")")]
     [TestCase("restricted", "v1.7", "", "",
         "runAsNonRoot != true (pod or container \"c\" must set securityContext.runAsNonRoot=true)")]
     [TestCase("restricted", "latest", ""","volumes":[{"name":"v","hostPath":{"path":"/"}}]""", $",{Hardened}",

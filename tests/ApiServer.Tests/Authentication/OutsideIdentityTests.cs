@@ -193,7 +193,7 @@ internal sealed class OutsideIdentityTests
     public async Task FurtherRight_IsGivenByTheWebhook(string verb, string method, string path, string? body)
     {
         string[] headers = verb == "impersonate" ? ["Impersonate-User: bob"] : [];
-        _hook.Response = spec => VerbOf(spec) == verb ? "{}" : Allowed;
+        _hook.Response = spec => $"{VerbOf(spec)}".StartsWith(verb, StringComparison.Ordinal) ? "{}" : Allowed;
         Assert.That((await _ann.SendAsync(new(method), path, body, headers)).Code, Is.EqualTo(403));
         _hook.Response = static _ => Allowed;
         Assert.That((await _ann.SendAsync(new(method), path, body, headers)).Code, Is.AnyOf(200, 201));

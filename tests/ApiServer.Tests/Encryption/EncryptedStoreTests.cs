@@ -54,7 +54,7 @@ internal sealed class EncryptedStoreTests
                 Is.EqualTo(["DELETED a", "ADDED b", "DELETED b"]));
         }
 
-        Assert.That(await FindKeysInClearAsync(), Has.All.Match("^/registry/(nodeports$|apiservers/)"));
+        Assert.That(await FindKeysInClearAsync(), Has.All.Match("^/registry/(nodeports$|apiservers/|clusterversion$)"));
         await _keys.PutAsync("/control", "control-in-clear");
         await _keys.StopAsync();
         string files = string.Concat(

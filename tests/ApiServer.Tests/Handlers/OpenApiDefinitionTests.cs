@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Handlers.OpenApi;
+using Keelson.Objects;
 
 namespace Keelson.ApiServer.Tests.Handlers;
 
@@ -29,7 +30,7 @@ public sealed class OpenApiDefinitionTests
     private JsonObject _ours = null!;
 
     [OneTimeSetUp]
-    public void Write() => _ours = Parse(SpecificationVersion.Two, EveryKind.Served.Versions())["definitions"]!
+    public void Write() => _ours = Parse(SpecificationVersion.Two, EveryKind.Recorded.Versions())["definitions"]!
         .AsObject();
 
     [Test]
@@ -60,7 +61,7 @@ public sealed class OpenApiDefinitionTests
     [Test]
     public void Reference_InEachVersion3Document_LeadsSomewhere()
     {
-        foreach (ServedGroupVersion version in EveryKind.Served.Versions())
+        foreach (ServedGroupVersion version in EveryKind.Recorded.Versions())
         {
             JsonNode document = Parse(SpecificationVersion.Three, [version]);
             JsonObject schemas = document["components"]!["schemas"]!.AsObject();
@@ -72,8 +73,9 @@ public sealed class OpenApiDefinitionTests
 
     private static JsonNode Parse(SpecificationVersion form, IEnumerable<ServedGroupVersion> versions)
     {
+        IEnumerable<string> builtIn = EveryKind.Recorded.Versions().Select(version => version.ApiVersion);
         CachedDocument document = CachedDocument.Make(json => OpenApiDocument.Write(
-            json, form, versions, EveryKind.Served.Versions().Select(version => version.ApiVersion)));
+            json, form, versions, new(json, form, builtIn) { Custom = new(form), Served = KubernetesVersion.V134 }));
         return JsonNode.Parse(document.Content.Span)!;
     }
 

@@ -1,21 +1,28 @@
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Handlers.OpenApi;
+using Keelson.Objects;
 
 namespace Keelson.ApiServer.Tests.Handlers;
 
 /// <summary>Goal: paths and operations equal Kubernetes', because client generators use them.</summary>
 public sealed class OpenApiPathTests
 {
-    private static readonly JsonObject Paths = JsonNode.Parse(CachedDocument.Make(json =>
-        OpenApiDocument.Write(json, SpecificationVersion.Three, EveryKind.Served.Versions(), ["v1"])).Content.Span)![
-            "paths"]!.AsObject();
+    private static readonly JsonObject Paths = JsonNode.Parse(CachedDocument.Make(json => OpenApiDocument.Write(
+        json,
+        SpecificationVersion.Three,
+        EveryKind.Recorded.Versions(),
+        new(json, SpecificationVersion.Three, ["v1"])
+        {
+            Custom = new(SpecificationVersion.Three),
+            Served = KubernetesVersion.V134,
+        })).Content.Span)!["paths"]!.AsObject();
 
     /// <summary>Each line of the file has a path, a kind and its operations.</summary>
     [Test]
     public void Paths_OfEveryKind_AreUpstreams()
     {
-        HashSet<string> versions = [.. EveryKind.Served.Versions().Select(version => $"/{version.Path}/")];
+        HashSet<string> versions = [.. EveryKind.Recorded.Versions().Select(version => $"/{version.Path}/")];
         IEnumerable<string> expected = ReferenceFiles.Read("kubernetes-1.34-paths.txt").Split('\n')
             .Where(line => versions.Any(version => line.StartsWith(version, StringComparison.Ordinal)));
         Assert.That(Paths.Select(Describe), Is.EquivalentTo(expected));

@@ -25,7 +25,7 @@ internal static class RuleSample
 
     public static string[] Refusals(string field)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = KubernetesVersion.V134 };
         ExpressionRules.Check(Compile(field), FieldPath.Of("s"), isSound: true, errors);
         return Show(errors);
     }

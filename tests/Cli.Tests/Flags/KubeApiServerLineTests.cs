@@ -42,7 +42,7 @@ internal sealed class KubeApiServerLineTests
         ApiServerOptions options = Read("""
             --secure_port 1 --secure-port 2 --anonymous-auth=F --profiling -v 4 -v2 --watch-cache=0 --token-auth-file=
             --service-account-issuer a --service-account-issuer b --etcd-prefix /registry
-            --feature-gates=kube:JobManagedBy=true,ImageVolume=false --feature-gates NodeSwap=false
+            --feature-gates=kube:JobManagedBy=true,SELinuxMount=false --feature-gates NodeSwap=false
             --runtime-config=api/alpha=false,apps/v1 --kubelet-certificate-authority=ca
             """);
         Assert.That(options.Listen.Port, Is.EqualTo(2));
@@ -61,9 +61,9 @@ internal sealed class KubeApiServerLineTests
     [TestCase("--secure-port", "flag needs an argument: --secure-port")]
     [TestCase("--tls-cert-file=a", "--tls-private-key-file go together")]
     [TestCase("--tls-cipher-suites=ROT13", "--tls-cipher-suites ROT13: ")]
-    [TestCase("--feature-gates=JobManagedBy=true,ImageVolume=true", "ImageVolume=true: Keelson does not have")]
+    [TestCase("--feature-gates=JobManagedBy=true,SELinuxMount=true", "SELinuxMount=true: Keelson does not have")]
     [TestCase("--feature-gates=WatchList=false", "WatchList=false: Keelson cannot turn")]
-    [TestCase("--feature-gates=Warp=true", "Warp=true: Kubernetes 1.34 has no such")]
+    [TestCase("--feature-gates=Warp=true", "Warp=true: Keelson knows no such")]
     [TestCase("--feature-gates=WatchList", "expected NAME=true")]
     [TestCase("--runtime-config=api/all=true", "--runtime-config api/all=true: ")]
     [TestCase("--runtime-config=batch/v1/jobs=false", "--runtime-config batch/v1/jobs=false: ")]

@@ -40,16 +40,20 @@ internal sealed class DescribedKinds
     {
         ILookup<KindDescription, RuleExample> examples = EmbeddedFiles.Named("examples/")
             .SelectMany(static name => RuleTable.Read(EmbeddedFiles.Read(name)))
-            .Where(static example => example.Value.Text().Length < ExampleLengthMax)
+            .Where(static example => example.Version == Version && example.Value.Text().Length < ExampleLengthMax)
             .ToLookup(static example => example.Kind);
         All =
         [
             .. from kind in Scheme.Kinds
                where kind.Plural.Length > 0 && (kind.Verbs.Count == 0 || kind.Verbs.Contains("create"))
+               where kind.Since <= Version
                orderby kind.ToString()
                select Describe(kind, [.. examples[kind]]),
         ];
     }
+
+    /// <summary>Of the kube-apiserver that can be had.</summary>
+    public static KubernetesVersion Version => KubernetesVersion.V134;
 
     public IReadOnlyList<ComparedKind> All { get; }
 
@@ -106,7 +110,7 @@ internal sealed class DescribedKinds
     {
         if (table is not null && _fields.TryAdd(table, []))
         {
-            foreach (FieldRow row in table.Fields)
+            foreach (FieldRow row in table.Fields.Where(static row => row.KnownSince <= Version))
             {
                 _fields[table][row.Name] = ShapeOf(table, row);
             }
@@ -131,7 +135,7 @@ internal sealed class DescribedKinds
         return (row.Shape == FieldShape.Single ? single : new(row.Type) { Form = row.Shape, Item = single }) with
         {
             IsRequired = row.IsRequired,
-            IsDisabled = field.IsDisabled,
+            IsDisabled = field.IsDisabled || field.ServedSince > Version.Minor,
             IsAlwaysWritten = field.Presence == Presence.Always,
             PatchKey = row.PatchKey,
         };

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.Bench.Api.Servers;
 using Keelson.Bench.Load.Servers;
+using Keelson.Compare.Generators;
 
 namespace Keelson.Compare.Running;
 
@@ -19,7 +20,7 @@ internal sealed class ServerPair(string folder) : IDisposable
     }
 
     public Task<ComparedServer> StartKeelsonAsync(string program) =>
-        ConnectAsync(Own(PodServer.StartEmpty(program, folder, null)));
+        ConnectAsync(Own(PodServer.StartEmpty(program, folder, null, $"--emulated-version={DescribedKinds.Version}")));
 
     public void Dispose()
     {

@@ -37,8 +37,8 @@ internal sealed class ApiServerProcess : IDisposable
         new() { ["KUBECONFIG"] = AdminKubeconfig, ["HOME"] = _directory };
 
     /// <summary>Starts <c>keelson up</c> with the API server and its store alone.</summary>
-    public static ApiServerProcess Start() =>
-        StartUp("--disable-controllers", "--disable-scheduler", "--simulated-nodes", "0");
+    public static ApiServerProcess Start(params string[] flags) =>
+        StartUp(["--disable-controllers", "--disable-scheduler", "--simulated-nodes", "0", .. flags]);
 
     /// <summary>Starts all of <c>keelson up</c>: pods run on simulated nodes.</summary>
     public static ApiServerProcess StartWithNodes(params string[] flags) => StartUp(flags);

@@ -44,7 +44,7 @@ internal sealed class KubernetesMetricsTests : PageFixture
     private static readonly string[] Queries =
     [
         "count(up == 1) == 10 and count(up) == 10",
-        "count(count by (job) (kubernetes_build_info{minor=\"34\"})) == 4",
+        "count(count by (job) (kubernetes_build_info{minor=\"36\"})) == 4",
         $"increase(container_cpu_cfs_throttled_periods_total{Main}[1m])"
             + $" / increase(container_cpu_cfs_periods_total{Main}[1m]) > 0.25",
         $"rate(container_cpu_usage_seconds_total{Main}[5s]) > 0.01 < 0.1",

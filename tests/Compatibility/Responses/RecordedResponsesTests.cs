@@ -37,7 +37,7 @@ public sealed partial class RecordedResponsesTests
     {
         string recordings = ReferenceFiles.Require("kubernetes-1.34-answers");
         string replay = ReferenceFiles.Require("../tools/replay-answers");
-        using ApiServerProcess server = ApiServerProcess.Start();
+        using ApiServerProcess server = ApiServerProcess.Start("--emulated-version=1.34");
         // Only this recording has managedFields.
         string[] wrapper = recording == "apply" ? [PeerPrograms.TestData("answers/unordered.py")] : [];
         CommandResult result = RunningCommand.Run(

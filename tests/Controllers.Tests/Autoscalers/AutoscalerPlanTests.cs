@@ -8,6 +8,19 @@ namespace Keelson.Controllers.Tests.Autoscalers;
 /// <summary>Goal: an autoscaler asks for the number of pods that upstream's would, and says why.</summary>
 public sealed class AutoscalerPlanTests
 {
+    [TestCase("53 53", 3)]
+    [TestCase("30 30 30", 3)]
+    public void Tolerance_OfTheAutoscaler_HoldsInItsDirection(string pods, int expected)
+    {
+        var web = new ScaledWeb(pods.Split(' ').Length, static spec => spec.Behavior = new()
+        {
+            ScaleUp = new() { Tolerance = Quantity.Parse("0.01") },
+            ScaleDown = new() { Tolerance = Quantity.Parse("0.5"), StabilizationWindowSeconds = 0 },
+        });
+        web.Reconcile(pods);
+        Assert.That(web.Replicas, Is.EqualTo(expected));
+    }
+
     [TestCase("50 50", 2)]
     [TestCase("55 55", 2, TestName = "Within the tolerance")]
     [TestCase("56 56", 3)]

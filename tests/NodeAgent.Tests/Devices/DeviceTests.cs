@@ -37,6 +37,20 @@ public sealed class DeviceTests
     }
 
     [Test]
+    public async Task Status_SaysWhenADevice_BecomesUnhealthy()
+    {
+        await using TestPlugin plugin = await StartPluginAsync();
+        await RunAsync("one", Limit(1));
+        Task ReportsAsync(string health) => Cluster.UntilAsync("one", pod =>
+            pod?.Status.ContainerStatuses?[0].AllocatedResourcesStatus is [{ Resources: [{ ResourceID: "c" } device] }]
+            && device.Health == health);
+
+        await ReportsAsync("Healthy");
+        plugin.SetHealthy("ab");
+        await ReportsAsync("Unhealthy");
+    }
+
+    [Test]
     public async Task Plugin_WithANameOfKubernetes_IsRefused()
     {
         await using var plugin = new TestPlugin(_node.Data);

@@ -132,14 +132,14 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
 
     private ContainerEdits Allocate(DeviceIds devices) =>
         Record($"allocate {string.Join(',', devices.Ids)}", new ContainerEdits
-    {
-        Envs = { ["GPUS"] = string.Join(',', devices.Ids) },
-        Devices =
+        {
+            Envs = { ["GPUS"] = string.Join(',', devices.Ids) },
+            Devices =
         {
             devices.Ids.Select(static id =>
                 new DeviceSpec { HostPath = "/dev/zero", ContainerPath = $"/dev/gpu-{id}", Permissions = "rw" }),
         },
-    });
+        });
 
     private T Record<T>(string call, T response)
     {

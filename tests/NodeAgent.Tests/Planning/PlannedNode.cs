@@ -42,6 +42,7 @@ internal sealed class PlannedNode(Pod pod)
             Runtime = Runtime,
             State = State,
             KeepsFiles = KeepsFiles,
+            ReportsNewFields = true,
             RuntimeName = "test",
             HostAddresses = ["192.0.2.1"],
             Now = Now,
@@ -174,6 +175,7 @@ internal sealed class PlannedNode(Pod pod)
     private void Resize(IReadOnlyList<Container> containers)
     {
         Log.Add($"resize [{string.Join(' ', containers.Select(static container => container.Name))}]");
+        State = State with { AppliedToPod = State.AllocatedToPod };
         foreach (Container container in containers)
         {
             State = State.With(

@@ -108,6 +108,21 @@ public sealed class DriverTests
         Assert.That(_driver.CallSequence, Does.EndWith("Publish Unpublish"));
     }
 
+    [Test]
+    public async Task Tokens_AreAmongTheSecrets_IfTheDriverAsks()
+    {
+        const string Key = "csi.storage.k8s.io/serviceAccount.tokens";
+        await DescribeAsync($"{NoAttach},'serviceAccountTokenInSecrets':true,'tokenRequests':[{{'audience':'vault'}}]");
+        await BindAsync("");
+        await Cluster.Client.CreateAsync(new ServiceAccount { Metadata = { Name = "mate", Namespace = "default" } });
+        await _node.RunAsync("data", spec: ",'serviceAccountName':'mate'");
+        await _node.RunningAsync("data");
+
+        NodePublishVolumeRequest request = _driver.Requests<NodePublishVolumeRequest>()[0];
+        Assert.That(
+            (request.Secrets.ContainsKey(Key), request.VolumeContext.ContainsKey(Key)), Is.EqualTo((true, false)));
+    }
+
     [TestCase("'fsGroupPolicy':'File'", "", false, 77u)]
     [TestCase("'fsGroupPolicy':'None'", ",'fsType':'ext4'", false, 0u)]
     [TestCase("'fsGroupPolicy':'ReadWriteOnceWithFSType'", "", false, 0u)]

@@ -12,6 +12,8 @@ namespace Keelson.Objects.Tests.Rules;
 internal sealed record RuleExample(
     KindDescription Kind, JsonNode Value, JsonNode? Before, string? Part, IReadOnlyList<string> Errors)
 {
+    public KubernetesVersion Version { get; init; }
+
     public KubernetesObject Object => Read(Value);
 
     public IReadOnlyList<string> Check()
@@ -22,7 +24,7 @@ internal sealed record RuleExample(
         {
             "status" => KindRules.CheckStatus(value, before!),
             "ephemeralcontainers" => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before!),
-            _ => KindRules.Check(value, before, Names.FaultsOfSubdomain),
+            _ => KindRules.Check(value, before, Names.FaultsOfSubdomain, Version),
         };
         return [.. errors.Select(error => $"{error.Field}: {error.Message.TrimEnd()}")];
     }

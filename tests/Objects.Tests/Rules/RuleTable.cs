@@ -9,6 +9,7 @@ namespace Keelson.Objects.Tests.Rules;
 /// different in one example, and what comes of that:
 /// <code>
 /// update                      it replaces another (status, ephemeralcontainers: and only that is new)
+/// in 1.36                     by the rules of this version instead of the oldest
 /// was spec.type = "NodePort"  in both
 /// spec.type = "ClusterIP"     in the new one
 /// - spec.type: what is wrong; without such lines nothing is
@@ -18,6 +19,7 @@ namespace Keelson.Objects.Tests.Rules;
 internal static partial class RuleTable
 {
     private const string Update = "update";
+    private const string In = "in ";
     private const string Was = "was ";
     private const string Error = "- ";
 
@@ -37,6 +39,7 @@ internal static partial class RuleTable
         JsonNode before = JsonNode.Parse(valid)!;
         JsonNode value = JsonNode.Parse(valid)!;
         List<string> errors = [];
+        KubernetesVersion version = KubernetesVersion.Oldest;
         foreach (string line in lines.Where(line => line.Length > 0 && line[0] != '#'))
         {
             if (line.StartsWith(Error, StringComparison.Ordinal))
@@ -47,6 +50,10 @@ internal static partial class RuleTable
             {
                 // A continuation of the message.
                 errors[^1] += $"\n{line.Trim()}";
+            }
+            else if (line.StartsWith(In, StringComparison.Ordinal))
+            {
+                version = new(Number(line.Split('.')[1]));
             }
             else if (line.StartsWith(Was, StringComparison.Ordinal))
             {
@@ -60,7 +67,10 @@ internal static partial class RuleTable
         }
 
         string? part = Parts.FirstOrDefault(lines.Contains);
-        return new RuleExample(kind, value, part is null && !lines.Contains(Update) ? null : before, part, errors);
+        return new RuleExample(kind, value, part is null && !lines.Contains(Update) ? null : before, part, errors)
+        {
+            Version = version,
+        };
     }
 
     /// <summary>Parses <c>spec.ports[0].name = "http"</c>.</summary>

@@ -57,4 +57,15 @@ internal sealed record AdmissionMetric(string Name, string Help, string[] Labels
         "Latency in seconds of evaluations in which a validation failed or had an error.",
         ["policy", "policy_binding", "error_type", "enforcement_action"],
         [0.0000005, 0.001, 0.01, 0.1, 1]);
+
+    public static readonly AdmissionMetric Mutations = new(
+        "apiserver_mutating_admission_policy_check_total",
+        "Mutations of admission policies that were evaluated.",
+        ["policy", "policy_binding", "error_type"]);
+
+    public static readonly AdmissionMetric MutationSeconds = new(
+        "apiserver_mutating_admission_policy_check_duration_seconds",
+        "Latency of those mutations in seconds.",
+        ["policy", "policy_binding", "error_type"],
+        [0.0000005, 0.001, 0.01, 0.1, 1]);
 }

@@ -49,7 +49,7 @@ internal sealed class Inspection(AdmissionAttributes attributes, MatchServices s
         return error is null ? _versioned[form] = new VersionedRequest(attributes, form, value, before) : error;
     }
 
-    /// <summary>Makes what a webhook has changed the request's value.</summary>
+    /// <summary>Makes what a webhook or a policy has changed the request's value.</summary>
     public async ValueTask<StatusError?> SetValueAsync(ApiDocument changed, ServedKind form)
     {
         _versioned = null;
@@ -68,7 +68,7 @@ internal sealed class Inspection(AdmissionAttributes attributes, MatchServices s
             : await form.ConvertAsync(sent, write.Kind, write.Cancellation);
         if (taken.IsOK)
         {
-            ObjectDefaults.Apply(taken.Value);
+            ObjectDefaults.Apply(taken.Value, write.Version);
             attributes.Value = attempt.Value = taken.Value;
         }
 

@@ -40,6 +40,10 @@ internal sealed class VersionedRequest(
 
     public static CelValue CelOf(ApiDocument? document) => CelOf(JsonOf(document));
 
+    /// <summary>A mutation must not rename the object: the client was authorized for the original name.</summary>
+    public bool IsRenamedIn(ApiDocument changed) => attributes.Write.Name.Length > 0
+        && (value, changed) is (KubernetesObject old, KubernetesObject next) && old.Metadata.Name != next.Metadata.Name;
+
     /// <param name="apiVersion">The fields of v1 and v1beta1 are the same.</param>
     public byte[] WriteReview(string apiVersion, string uid) => Write(json =>
     {

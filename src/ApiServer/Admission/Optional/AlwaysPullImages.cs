@@ -17,14 +17,18 @@ internal sealed class AlwaysPullImages : IAdmissionPlugin
         spec?.InitContainers?.ForEach(static container => container.ImagePullPolicy = Always);
         spec?.Containers?.ForEach(static container => container.ImagePullPolicy = Always);
         spec?.EphemeralContainers?.ForEach(static container => container.ImagePullPolicy = Always);
+        spec?.Volumes?.ForEach(static volume => volume.Image?.PullPolicy = Always);
         return default;
     }
 
     /// <summary>A webhook may have changed the policy again.</summary>
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => FindWithNewImages(request) is { } spec
         ? new(PodParts.Select(spec, static one => one.ImagePullPolicy, static one => one.ImagePullPolicy)
+            .Select(static policy => (Path: $"{policy.Path}.imagePullPolicy", policy.Value))
+            .Concat((spec.Volumes ?? []).Select(static (volume, index) =>
+                (Path: $"volumes[{index}].image.pullPolicy", Value: volume.Image?.PullPolicy ?? Always)))
             .Where(static policy => policy.Value != Always)
-            .Select(policy => request.Forbid($"spec.{policy.Path}.imagePullPolicy: Unsupported value: "
+            .Select(policy => request.Forbid($"spec.{policy.Path}: Unsupported value: "
                 + $"\"{policy.Value}\": supported values: \"{Always}\""))
             .FirstOrDefault())
         : default;

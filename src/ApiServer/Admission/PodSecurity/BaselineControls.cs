@@ -33,7 +33,7 @@ internal static class BaselineControls
                 false,
                 static context => context?.Privileged == true,
                 "must not set securityContext.privileged=true"),
-            pod.Find(
+            !isRestricted && pod.IsRelaxed(minor) ? null : pod.Find(
                 "procMount",
                 ofPod: null,
                 static context => [context?.ProcMount is "Default" ? null : context?.ProcMount],

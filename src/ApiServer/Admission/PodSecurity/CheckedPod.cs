@@ -4,16 +4,16 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Admission.PodSecurity;
 
 /// <summary>A pod or a template, and the wording of what is found in it.</summary>
-internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
+internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec, KubernetesVersion served)
 {
     public PodSpec Spec => spec;
 
     public Dictionary<string, string> Annotations => metadata.Annotations ?? [];
 
-    public PodSecurityContext PodContext { get; } = spec.SecurityContext ?? new();
+    public PodSecurityContext PodContext => field ??= spec.SecurityContext ?? new();
 
     /// <summary>Init containers first. Ephemeral ones have no ports, probes or hooks.</summary>
-    public Container[] Containers { get; } =
+    public Container[] Containers => field ??=
     [
         .. spec.InitContainers ?? [], .. spec.Containers ?? [],
         .. (spec.EphemeralContainers ?? []).Select(static container =>
@@ -33,6 +33,11 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec)
 
     public static string[] Sorted(IEnumerable<string?> texts) =>
         [.. texts.OfType<string>().Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>From 1.35 on, root in a pod's own user namespace is not taken for the node's.</summary>
+    /// <param name="minor">The version of the policy.</param>
+    public bool IsRelaxed(int minor) =>
+        spec.HostUsers == false && Math.Min(minor, served.Minor) >= KubernetesVersion.V135.Minor;
 
     /// <summary>The names of the containers that have what is forbidden.</summary>
     public string[] Where(Func<Container, bool> isBad) =>

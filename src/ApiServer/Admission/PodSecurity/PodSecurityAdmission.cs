@@ -40,21 +40,22 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage, PodSecurityCon
         || (request.Write.Subresource is not ("status" or "binding")
             && !PodParts.ImagesOf(pod).SequenceEqual(PodParts.ImagesOf(before)));
 
-    private static string? Describe(ObjectMeta metadata, PodSpec spec, SecurityLevel level) =>
+    private static string? Describe(CheckedPod pod, SecurityLevel level) =>
         level.Strictness != SecurityLevel.Privileged
-        && Violation.Of(new(metadata, spec), level) is { Length: > 0 } found
+        && Violation.Of(pod, level) is { Length: > 0 } found
             ? $"PodSecurity \"{level}\": {string.Join<Violation>(", ", found)}"
             : null;
 
     private Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
     {
+        var pod = new CheckedPod(metadata, spec, request.Write.Version);
         (SecurityLevel enforce, SecurityLevel audit, SecurityLevel warn) = _defaults.With(ns?.Metadata.Labels, null);
         bool isPod = request.Value is Pod;
         return new Findings(
             enforce,
-            isPod ? Describe(metadata, spec, enforce) : null,
-            isPod && warn == enforce ? null : Describe(metadata, spec, warn),
-            request.Write.Audit is null ? null : Describe(metadata, spec, audit));
+            isPod ? Describe(pod, enforce) : null,
+            isPod && warn == enforce ? null : Describe(pod, warn),
+            request.Write.Audit is null ? null : Describe(pod, audit));
     }
 
     private static StatusError? Report(Findings found, AdmissionRequest request)
@@ -163,7 +164,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage, PodSecurityCon
             all.AddRange(
                 from pod in Pods.DecodeReadable<Pod>(page.Values)
                 where !HasExemptRuntime(pod.Spec)
-                let found = Violation.Of(new(pod.Metadata, pod.Spec), level)
+                let found = Violation.Of(new(pod.Metadata, pod.Spec, request.Write.Version), level)
                 select (string.Join(", ", found.Select(static violation => violation.Control)), pod.Metadata.Name));
         }
 

@@ -19,8 +19,8 @@ internal static class RestrictedControls
                 "must set securityContext.allowPrivilegeEscalation=false"),
             isLinux && minor >= 22 ? Capabilities(pod) : null,
             Volumes(pod.Spec),
-            NonRoot(pod),
-            minor < 23 ? null : pod.Find(
+            pod.IsRelaxed(minor) ? null : NonRoot(pod),
+            minor < 23 || pod.IsRelaxed(minor) ? null : pod.Find(
                 "runAsUser=0", pod.PodContext.RunAsUser == 0, static context => context?.RunAsUser == 0,
                 "must not set runAsUser=0"),
             isLinux && minor >= 19 ? BaselineControls.Seccomp(pod) ?? MissingSeccomp(pod) : null,

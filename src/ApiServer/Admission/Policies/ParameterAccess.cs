@@ -8,22 +8,29 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Admission.Policies;
 
 /// <summary>
-/// Messages of a policy can show its parameters, so whoever chooses them must be allowed to read them (kubernetes,
-/// pkg/registry/admissionregistration: authz.go of both kinds).
+/// Messages and mutations of a policy can show its parameters, so whoever chooses them must be allowed to read them
+/// (kubernetes, pkg/registry/admissionregistration: authz.go of these kinds).
 /// </summary>
-internal sealed class ParameterAccess(MatchServices services, ObjectCache<ValidatingAdmissionPolicy> policies)
-    : IAdmissionPlugin
+internal sealed class ParameterAccess(
+    MatchServices services,
+    ObjectCache<ValidatingAdmissionPolicy> validating,
+    ObjectCache<MutatingAdmissionPolicy> mutating) : IAdmissionPlugin
 {
-    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => request.Value switch
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
+        KindOf(request.Value) is { } kind && !kind.DeepEquals(KindOf(request.Before)) ? CheckAsync(kind, request)
+        : BindingOf(request.Value) is (var policy, { } reference) && BindingOf(request.Before) is var old
+            && (old.Policy != policy || !reference.DeepEquals(old.Reference))
+            ? CheckAsync(policy, reference, request)
+        : default;
+
+    private static ParamKind? KindOf(KubernetesObject? policy) =>
+        (policy as ValidatingAdmissionPolicy)?.Spec.ParamKind ?? (policy as MutatingAdmissionPolicy)?.Spec.ParamKind;
+
+    private static (string Policy, ParamRef? Reference) BindingOf(KubernetesObject? binding) => binding switch
     {
-        ValidatingAdmissionPolicy { Spec.ParamKind: { } kind }
-            when !kind.DeepEquals((request.Before as ValidatingAdmissionPolicy)?.Spec.ParamKind) =>
-                CheckAsync(kind, request),
-        ValidatingAdmissionPolicyBinding { Spec: { ParamRef: { } reference } spec }
-            when (request.Before as ValidatingAdmissionPolicyBinding)?.Spec is var old
-                && (old?.PolicyName != spec.PolicyName || !reference.DeepEquals(old.ParamRef)) =>
-            CheckAsync(spec.PolicyName, reference, request),
-        _ => default,
+        ValidatingAdmissionPolicyBinding { Spec: var spec } => (spec.PolicyName, spec.ParamRef),
+        MutatingAdmissionPolicyBinding { Spec: var spec } => (spec.PolicyName, spec.ParamRef),
+        _ => ("", null),
     };
 
     private static StatusError Refuse(AdmissionRequest request, string field, string why) => StatusErrors.Invalid(
@@ -42,9 +49,11 @@ internal sealed class ParameterAccess(MatchServices services, ObjectCache<Valida
 
     private async ValueTask<StatusError?> CheckAsync(string name, ParamRef reference, AdmissionRequest request)
     {
-        ValidatingAdmissionPolicy? policy = policies.In("").FirstOrDefault(policy => policy.Metadata.Name == name);
+        IEnumerable<KubernetesObject> policies =
+            request.Value is MutatingAdmissionPolicyBinding ? mutating.In("") : validating.In("");
+        KubernetesObject? policy = policies.FirstOrDefault(policy => policy.Metadata.Name == name);
         string verb = reference.Name.Length > 0 ? "get" : "list";
-        AccessRequest attributes = RequestFor(request, verb, policy?.Spec.ParamKind) with
+        AccessRequest attributes = RequestFor(request, verb, KindOf(policy)) with
         {
             Name = reference.Name,
             Namespace = reference.Namespace,

@@ -73,11 +73,7 @@ internal sealed class PolicyAdmission
         ServedKind? kind = wanted is null ? null : _services.Index.Find(wanted.ApiVersion, wanted.Kind);
         if (wanted is not null && kind is null)
         {
-            string version = wanted.ApiVersion.Contains('/', StringComparison.Ordinal) ? "" : "/";
-            return Misconfigured(
-                bound,
-                attributes,
-                $"failed to find resource referenced by paramKind: '{version}{wanted.ApiVersion}, Kind={wanted.Kind}'");
+            return Misconfigured(bound, attributes, PolicyParameters.NotServed(wanted));
         }
 
         StatusError? first = null;

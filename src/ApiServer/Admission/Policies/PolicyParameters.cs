@@ -16,6 +16,10 @@ namespace Keelson.ApiServer.Admission.Policies;
 /// </summary>
 internal sealed class PolicyParameters(MatchServices services)
 {
+    public static string NotServed(ParamKind kind) => "failed to find resource referenced by paramKind: "
+        + $"'{(kind.ApiVersion.Contains('/', StringComparison.Ordinal) ? "" : "/")}{kind.ApiVersion}, "
+        + $"Kind={kind.Kind}'";
+
     /// <summary>The policy is evaluated once for each object. Of an error, only the message is used.</summary>
     public async ValueTask<ApiResult<List<CelValue>>> FindAsync(
         ServedKind? kind, ParamRef? reference, AdmissionAttributes attributes)

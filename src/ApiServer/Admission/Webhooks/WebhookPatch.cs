@@ -37,7 +37,7 @@ internal static class WebhookPatch
             }
 
             ApiDocument changed = ObjectJson.Read(kind, json.Written);
-            return IsRenamed(shown, changed)
+            return shown.IsRenamedIn(changed)
                 ? Refuse($"returned a patch that changes the name in the request's path, {shown.Attributes.Name}")
                 : changed;
         }
@@ -50,10 +50,4 @@ internal static class WebhookPatch
             json.Release();
         }
     }
-
-    /// <summary>A webhook must not rename the object: the client was authorized for the original name.</summary>
-    private static bool IsRenamed(VersionedRequest shown, ApiDocument changed) =>
-        shown.Attributes.Write.Name.Length > 0
-        && (shown.Value, changed) is (KubernetesObject old, KubernetesObject next)
-        && old.Metadata.Name != next.Metadata.Name;
 }

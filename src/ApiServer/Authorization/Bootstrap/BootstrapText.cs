@@ -27,7 +27,12 @@ internal sealed class BootstrapText
     }
 
     /// <summary>Each role is followed by its binding, if it has one.</summary>
-    public static IReadOnlyList<KubernetesObject> Load() => Parse(Files.SelectMany(LinesOf));
+    public static IReadOnlyList<KubernetesObject> Load(KubernetesVersion version) => Parse(
+        from line in Files.SelectMany(LinesOf)
+        let words = line.TrimStart().Split(' ', 2)
+        select !KubernetesVersion.TryParse(words[0], out KubernetesVersion since) ? line
+            : since <= version ? words[1]
+            : "");
 
     /// <exception cref="FormatException">A line is invalid.</exception>
     public static IReadOnlyList<KubernetesObject> Parse(IEnumerable<string> lines)

@@ -22,8 +22,8 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     /// <summary>
     /// Rules that are the same for all nodes. The role has no binding, which could not tell one node from another.
     /// </summary>
-    private readonly List<PolicyRule> _common =
-        BootstrapText.Load().OfType<ClusterRole>().First(static role => role.Metadata.Name == "system:node").Rules!;
+    private readonly List<PolicyRule> _common = BootstrapText.Load(KubernetesVersion.Newest)
+        .OfType<ClusterRole>().First(static role => role.Metadata.Name == "system:node").Rules!;
 
     /// <summary>
     /// Waits until the graph has all pods that were bound before the call. It may miss the latest ones if the store or

@@ -7,18 +7,26 @@ namespace Keelson.ApiServer.Handlers.Discovery;
 /// <summary>The version of the Kubernetes API that this server implements.</summary>
 internal static class ServedApi
 {
-    /// <summary>Kubernetes' version, and Keelson's own as its build.</summary>
-    public static readonly string Version =
-        $"v1.34.0+keelson.{typeof(ServedApi).Assembly.GetName().Version?.ToString(3)}";
-
-    /// <summary>/version, readable for everyone.</summary>
-    public static Response Describe()
+    /// <summary>
+    /// /version, readable for everyone. All of it names the served version, by which charts and clients decide.
+    /// </summary>
+    public static Response Describe(KubernetesVersion version)
     {
         var content = new PooledBuffer();
         var json = new JsonWriter(content);
-        json.Raw("{\"major\":\"1\",\"minor\":\"34\",\"emulationMajor\":\"1\",\"emulationMinor\":\"34\""u8);
-        json.Raw(",\"minCompatibilityMajor\":\"1\",\"minCompatibilityMinor\":\"33\",\"gitVersion\":"u8);
-        json.Text(Version);
+        json.BeginObject();
+        foreach ((string major, string minor, int number) in new[]
+        {
+            ("major", "minor", version.Minor),
+            ("emulationMajor", "emulationMinor", version.Minor),
+            ("minCompatibilityMajor", "minCompatibilityMinor", version.Minor - 1),
+        })
+        {
+            json.Text(major, "1");
+            json.Text(minor, $"{number}");
+        }
+
+        json.Text("gitVersion", version.ToGitVersion());
         json.Raw(",\"gitCommit\":\"\",\"gitTreeState\":\"clean\",\"buildDate\":\"\",\"goVersion\":\"\""u8);
         json.Property("\"compiler\":"u8);
         json.Text(RuntimeInformation.FrameworkDescription);

@@ -20,6 +20,8 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     /// <summary>Of the custom kinds in the document.</summary>
     public required CustomSchemas Custom { get; init; }
 
+    public required KubernetesVersion Served { get; init; }
+
     /// <summary>What stands before a schema's name in a reference.</summary>
     public static string PrefixOf(SpecificationVersion version) =>
         version == SpecificationVersion.Two ? "#/definitions/" : "#/components/schemas/";
@@ -81,7 +83,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             json.Object("properties", () =>
             {
                 WriteTypeMeta(kind);
-                foreach (FieldRow field in table.Fields)
+                foreach (FieldRow field in table.Fields.Where(field => field.KnownSince <= Served))
                 {
                     json.Object(field.Name, () => WriteField(table, field));
                 }

@@ -8,16 +8,13 @@ internal static class OpenApiDocument
 {
     /// <param name="version">Of the OpenAPI specification.</param>
     /// <param name="described">The group versions to describe.</param>
-    /// <param name="apiVersions">The built-in group versions.</param>
-    /// <param name="custom">Has read the custom kinds among the described ones; null if there are none.</param>
+    /// <param name="definitions">Writes the schemas.</param>
     public static void Write(
         JsonWriter json,
         SpecificationVersion version,
         IEnumerable<ServedGroupVersion> described,
-        IEnumerable<string> apiVersions,
-        CustomSchemas? custom = null)
+        DefinitionWriter definitions)
     {
-        var definitions = new DefinitionWriter(json, version, apiVersions) { Custom = custom ?? new(version) };
         var paths = new PathWriter(json, version, definitions);
         bool isV2 = version == SpecificationVersion.Two;
         json.Object(() =>
@@ -26,7 +23,7 @@ internal static class OpenApiDocument
             json.Object("info", () =>
             {
                 json.Text("title", "Kubernetes");
-                json.Text("version", ServedApi.Version);
+                json.Text("version", definitions.Served.ToGitVersion());
             });
             json.Object("paths", () =>
             {

@@ -28,6 +28,9 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     private readonly string[] _builtIn =
         [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
 
+    /// <summary>Fields that only later versions have are left out.</summary>
+    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
+
     /// <summary>Null if the path is no OpenAPI document.</summary>
     /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
     public async ValueTask<Response?> FindAsync(
@@ -73,9 +76,21 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         }
 
         CachedDocument Make() => CachedDocument.Make(json =>
-            OpenApiDocument.Write(json, SpecificationVersion.Two, groups.Versions(), _builtIn, custom));
+            Write(json, SpecificationVersion.Two, groups.Versions(), custom));
         return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Handle();
     }
+
+    private void Write(
+        JsonWriter json,
+        SpecificationVersion version,
+        IEnumerable<ServedGroupVersion> described,
+        CustomSchemas custom) =>
+        OpenApiDocument.Write(
+            json, version, described, new DefinitionWriter(json, version, _builtIn)
+            {
+                Custom = custom,
+                Served = Served,
+            });
 
     private void WriteIndex(JsonWriter json, IReadOnlyList<ServedGroupVersion> remote) =>
         json.Object(() => json.Object("paths", () =>
@@ -113,7 +128,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         }
 
         CachedDocument Make() => CachedDocument.Make(json =>
-            OpenApiDocument.Write(json, SpecificationVersion.Three, [version], _builtIn, custom)) with
+            Write(json, SpecificationVersion.Three, [version], custom)) with
         {
             Hash = current,
         };
@@ -130,7 +145,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         CachedDocument served = CachedDocument.Make(json => new GroupDiscovery(json).WriteResources(version));
         IEnumerable<string?> sources =
         [
-            served.Hash, .. KindsOf(version).Select(static kind => kind.Custom?.Source),
+            served.Hash, $"{Served}", .. KindsOf(version).Select(static kind => kind.Custom?.Source),
             $"{typeof(TypeTable).Module.ModuleVersionId}", $"{typeof(OpenApiDocument).Module.ModuleVersionId}",
         ];
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources)));

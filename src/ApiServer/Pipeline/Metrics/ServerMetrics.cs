@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text;
 using Keelson.ApiServer.FlowControl;
-using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Handlers.Reviews;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -26,7 +25,7 @@ internal sealed class ServerMetrics : IDisposable
     public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
     {
         (_meter, _kinds) = (meter, kinds);
-        _page = new ComponentMetrics(meter, ServedApi.Version);
+        _page = new ComponentMetrics(meter, KubernetesVersion.Newest.ToGitVersion());
         AddSlots("readOnly", limits.Reads);
         AddSlots("mutating", limits.Writes);
     }

@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Admission.Matching;
+using Keelson.ApiServer.Admission.Mutations;
 using Keelson.ApiServer.Admission.Optional;
 using Keelson.ApiServer.Admission.Permissions;
 using Keelson.ApiServer.Admission.Plugins;
@@ -33,6 +34,7 @@ internal sealed class AdmissionStage : IDisposable
         _file = new AdmissionFile(options.Admission);
         _caller = new WebhookCaller(objects, names, time) { Connect = options.ProxyConnect };
         _priority = new PodPriority(objects, time);
+        Topologies = new PodTopologyLabels(objects);
         var matching = new MatchServices(objects, storage.Kinds, time, logger)
         {
             Authorizer = authorization.Authorizer,
@@ -55,6 +57,7 @@ internal sealed class AdmissionStage : IDisposable
         ]);
         Writer = new ObjectWriter(objects, new ObjectLifecycle(time, names), chain)
         {
+            Version = context.Version,
             Claims = options.Admission.Runs("ResourceQuota") ? Quotas.Before(Addresses.Writer) : Addresses.Writer,
         };
         Writer.AddObservers(
@@ -66,6 +69,8 @@ internal sealed class AdmissionStage : IDisposable
     public DynamicAdmission Dynamic { get; }
 
     public CustomResourceServer Definitions { get; }
+
+    public PodTopologyLabels Topologies { get; }
 
     public NamespaceLimits Quotas { get; }
 
@@ -118,6 +123,7 @@ internal sealed class AdmissionStage : IDisposable
             new CertificateAdmission(authorizer, options.Admission),
             .. Named("DefaultIngressClass", () => new DefaultIngressClass(objects)),
             .. Named("DenyServiceExternalIPs", static () => new DenyServiceExternalIPs()),
+            .. Named("PodTopologyLabels", () => Topologies),
         ];
     }
 

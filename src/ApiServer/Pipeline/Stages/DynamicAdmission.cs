@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Admission.Matching;
+using Keelson.ApiServer.Admission.Mutations;
 using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Admission.Policies;
 using Keelson.ApiServer.Admission.Webhooks;
@@ -15,12 +16,13 @@ using Keelson.Rpc.Server;
 namespace Keelson.ApiServer.Pipeline.Stages;
 
 /// <summary>
-/// The admission that users add, in upstream's order: mutating webhooks, policies, validating webhooks. None of them
-/// sees the objects that configure them, so an administrator can always remove one that is broken.
+/// The admission that users add, in upstream's order: mutating policies and webhooks, then validating ones. None of
+/// them sees the objects that configure them, so an administrator can always remove one that is broken.
 /// </summary>
 internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
 {
     private const string MutatingPlugin = "MutatingAdmissionWebhook";
+    private const string MutationPlugin = "MutatingAdmissionPolicy";
     private const string PolicyPlugin = "ValidatingAdmissionPolicy";
     private const string ValidatingPlugin = "ValidatingAdmissionWebhook";
 
@@ -28,8 +30,9 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     private readonly WebhookEvents _events;
     private readonly WebhookAdmission _webhooks;
     private readonly PolicyAdmission _policies;
+    private readonly MutationAdmission _mutations;
     private readonly PolicyStatuses _statuses;
-    private readonly (bool Mutating, bool Policies, bool Validating) _runs;
+    private readonly (bool Mutations, bool Mutating, bool Policies, bool Validating) _runs;
     private AdmissionChain _builtIn = new([]);
 
     public DynamicAdmission(MatchServices services, WebhookCaller caller, RandomNames names, AdmissionFile file)
@@ -42,7 +45,10 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
             ValidatingUsers = file.ReadUsers(ValidatingPlugin),
         });
         AdmissionOptions options = file.Options;
-        _runs = (options.Runs(MutatingPlugin), options.Runs(PolicyPlugin), options.Runs(ValidatingPlugin));
+        _runs = (
+            options.Runs(MutationPlugin), options.Runs(MutatingPlugin), options.Runs(PolicyPlugin),
+            options.Runs(ValidatingPlugin));
+        _mutations = new MutationAdmission(services);
         _policies = new PolicyAdmission(services);
         _statuses = new PolicyStatuses(services, _policies.Policies);
     }
@@ -51,12 +57,16 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     public bool ChecksTypes { get; init; }
 
     public ICacheListener Listener => new CacheListeners(
-        _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings);
+        _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings,
+        _mutations.Policies, _mutations.Bindings);
 
     public IWriteObserver[] Observers =>
-        [_webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings];
+    [
+        _webhooks.Mutating.Cache, _webhooks.Validating.Cache, _policies.Policies, _policies.Bindings,
+        _mutations.Policies, _mutations.Bindings,
+    ];
 
-    private bool Mutates => _runs.Mutating && _webhooks.Mutating.All.Length > 0;
+    private bool Mutates => _webhooks.Mutating.All.Length > 0 || !_mutations.IsEmpty;
 
     private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
 
@@ -65,7 +75,8 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     public IAdmissionPlugin[] After(IAdmissionPlugin[] builtIn)
     {
         _builtIn = new AdmissionChain(builtIn);
-        return [.. builtIn, new ParameterAccess(_services, _policies.Policies), this, new DuplicateOwnerReferences()];
+        var access = new ParameterAccess(_services, _policies.Policies, _mutations.Policies);
+        return [.. builtIn, access, this, new DuplicateOwnerReferences()];
     }
 
     public Task RunAsync(ObjectWriter writer, ServerLoops loops) => Task.WhenAll(
@@ -73,7 +84,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
         ChecksTypes ? loops.RunAsync(stop => _statuses.RunAsync(writer, stop)) : Task.CompletedTask);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
-        Mutates && Submit(request) is { } attributes ? _webhooks.MutateAsync(attributes, _builtIn) : default;
+        Mutates && Submit(request) is { } attributes ? MutateAsync(attributes) : default;
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         Validates && Submit(request) is { } attributes ? ValidateAsync(attributes) : default;
@@ -85,7 +96,7 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
             ObjectDefaults.Apply(sent);
         }
 
-        return (Mutates ? await _webhooks.MutateAsync(attributes, _builtIn) : null)
+        return (Mutates ? await MutateAsync(attributes) : null)
             ?? (Validates ? await ValidateAsync(attributes) : null);
     }
 
@@ -93,6 +104,35 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
         request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group
             ? null
             : AdmissionAttributes.Of(request);
+
+    /// <summary>
+    /// If anyone changes the object, there is a second round: the server's own plugins, then the policies and webhooks
+    /// that ask for it and have not seen the object as it is.
+    /// </summary>
+    private async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes)
+    {
+        var rounds = new MutationRounds();
+        StatusError? refusal = await MutateAsync(attributes, rounds);
+        if (refusal is not null || !rounds.HasChanged)
+        {
+            return refusal;
+        }
+
+        if (attributes.Attempt is { } attempt)
+        {
+            KubernetesObject left = attempt.Value.Clone();
+            refusal = await _builtIn.MutateAsync(attempt);
+            attributes.Value = attempt.Value;
+            rounds.Record(reinvoked: null, hasChanged: !left.DeepEquals(attempt.Value));
+        }
+
+        rounds.Number = 1;
+        return refusal ?? await MutateAsync(attributes, rounds);
+    }
+
+    private async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, MutationRounds rounds) =>
+        (_runs.Mutations ? await _mutations.MutateAsync(attributes, rounds) : null)
+        ?? (_runs.Mutating ? await _webhooks.MutateAsync(attributes, rounds) : null);
 
     private async ValueTask<StatusError?> ValidateAsync(AdmissionAttributes attributes)
     {

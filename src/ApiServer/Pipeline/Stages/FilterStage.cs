@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Authentication.Tokens;
-using Keelson.ApiServer.Authorization.Bootstrap;
 using Keelson.ApiServer.FlowControl;
 using Keelson.ApiServer.Handlers.Reviews;
 using Keelson.ApiServer.Pipeline.Audit;
@@ -27,8 +26,10 @@ internal sealed class FilterStage : IAsyncDisposable
         Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
         Signer.Use(keys);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
-        var roles = new BootstrapRoles(writer, storage.BuiltIn, time, logger);
-        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, roles, time);
+        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Version, time)
+        {
+            DefaultRoles = () => new(writer, storage.BuiltIn, time, logger),
+        };
         Reviews = new ReviewDispatcher(authorization.Rbac, authorization.Authorizer, authentication, time);
         Trust = new AuthenticationTrust(writer, storage.BuiltIn, context.Keys)
         {

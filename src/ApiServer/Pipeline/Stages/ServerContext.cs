@@ -9,6 +9,9 @@ internal sealed record ServerContext(ApiServerOptions Options, TimeProvider Time
 {
     public Meter Meter { get; } = new("Keelson.ApiServer");
 
+    /// <summary>The oldest, until the store has been read.</summary>
+    public EffectiveVersion Version { get; } = new(KubernetesVersion.Oldest);
+
     public RandomNames Names { get; } = new(Options.Random);
 
     public ServerKeys Keys { get; } = new(Options.KeyFiles, Options.Certificates, Logger);

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Pipeline.Metrics;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Registry.Versions;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Storage.Encryption;
 using Keelson.ApiServer.WatchCache;
@@ -17,11 +18,17 @@ internal sealed class StorageStage
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
         Store = store;
         BuiltIn = KindTable.Create(time, options.EventLife);
-        Kinds = new KindCatalog(BuiltIn);
+        Kinds = new KindCatalog(new ServedKinds(BuiltIn.Of(context.Version.Current)));
+        Version = new ClusterVersion(new VersionStore(store), options, logger)
+        {
+            Served = context.Version,
+            Kinds = Kinds,
+            BuiltIn = BuiltIn,
+        };
         Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
         Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
         Cacher = new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger);
-        Kinds.Withdrawn += Cacher.Keep;
+        Kinds.Withdrawn += kinds => Cacher.Keep(new ServedKinds(kinds.All.Union(BuiltIn.All)));
         Counts = new ObjectCounts(context.Meter, Objects, Kinds);
         Compactor = new HistoryCompactor(store, time, logger)
         {
@@ -33,6 +40,9 @@ internal sealed class StorageStage
 
     public IKeyValueStore Store { get; }
 
+    public ClusterVersion Version { get; }
+
+    /// <summary>Of all versions.</summary>
     public ServedKinds BuiltIn { get; }
 
     /// <summary>The built-in kinds and the custom ones, which change while the server runs.</summary>

@@ -63,35 +63,32 @@ internal class ObjectStrategy
         throw new InvalidOperationException($"{value.Kind} has no status");
 
     /// <summary>Applies an update of another subresource: takes that part and keeps everything else.</summary>
-    /// <param name="part">"scale", for example.</param>
+    /// <param name="request">For "scale", for example.</param>
     /// <param name="value">As sent by the client.</param>
-    public virtual KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before) =>
-        throw new InvalidOperationException($"{value.Kind} has no part {part}");
+    public virtual KubernetesObject PrepareSubresource(
+        WriteRequest request, KubernetesObject value, KubernetesObject before) =>
+        throw new InvalidOperationException($"{value.Kind} has no part {request.Subresource}");
 
     /// <summary>Validates the whole object, or the part that a subresource may change.</summary>
     /// <param name="value">As it would be stored.</param>
     /// <param name="before">The stored object; null for a creation.</param>
-    /// <param name="subresource">Empty for the whole object.</param>
-    public virtual IReadOnlyList<FieldFault> Check(KubernetesObject value, KubernetesObject? before, string subresource)
+    /// <param name="request">Names the subresource and the version.</param>
+    public virtual IReadOnlyList<FieldFault> Check(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
-        if (before is null || subresource.Length == 0)
+        if (before is null || request.Subresource.Length == 0)
         {
-            return KindRules.Check(value, before, ErrorsOfName);
+            return KindRules.Check(value, before, NameRuleOf(request.Version), request.Version);
         }
 
-        return subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } errors
-            ? [.. errors, .. CheckSubresource(subresource, value, before)]
-            : CheckSubresource(subresource, value, before);
+        return request.Subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } errors
+            ? [.. errors, .. CheckSubresource(request, value, before)]
+            : CheckSubresource(request, value, before);
     }
-
-    /// <summary>The same, for a kind whose rules also warn the client.</summary>
-    public virtual IReadOnlyList<FieldFault> Check(
-        KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
-        Check(value, before, request.Subresource);
 
     /// <summary>Validates the result of an update through a subresource, "status" included.</summary>
     public virtual IReadOnlyList<FieldFault> CheckSubresource(
-        string part, KubernetesObject value, KubernetesObject before) => [];
+        WriteRequest request, KubernetesObject value, KubernetesObject before) => [];
 
     /// <summary>Whether a deleted object must wait for controllers to clean up.</summary>
     public virtual bool HasFinalizers(KubernetesObject value) => value.Metadata.Finalizers is { Count: > 0 };
@@ -119,7 +116,7 @@ internal class ObjectStrategy
     }
 
     /// <summary>Warnings for the user who stored this object.</summary>
-    public virtual IEnumerable<string> Warn(KubernetesObject value) => [];
+    public virtual IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version) => [];
 
     /// <summary>Warnings for the user who created this object.</summary>
     public virtual IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
@@ -130,4 +127,6 @@ internal class ObjectStrategy
 
     /// <summary>Warnings about a deletion's options.</summary>
     public virtual IEnumerable<string> WarnOnDelete(Objects.MetaV1.DeleteOptions options) => [];
+
+    protected virtual Func<string, IReadOnlyList<string>> NameRuleOf(KubernetesVersion version) => ErrorsOfName;
 }

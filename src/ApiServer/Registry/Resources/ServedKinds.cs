@@ -13,6 +13,10 @@ internal sealed class ServedKinds
 
     public IEnumerable<ServedKind> All => _byPath.Values;
 
+    /// <summary>Those that a version of Kubernetes has.</summary>
+    public IEnumerable<ServedKind> Of(KubernetesVersion version) =>
+        All.Where(kind => kind.Description.Since <= version);
+
     /// <summary>The same set with one more kind, which replaces one with the same path.</summary>
     public ServedKinds With(ServedKind kind) => new(Without(kind.Description).All.Append(kind));
 

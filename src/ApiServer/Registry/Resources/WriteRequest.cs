@@ -29,6 +29,9 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// </summary>
     public RequestedPath? Path { get; init; }
 
+    /// <summary>Whose fields and rules apply. The writer sets it.</summary>
+    public KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
+
     public UserInfo User { get; init; } = UserInfo.Anonymous;
 
     public bool IsDryRun { get; init; }

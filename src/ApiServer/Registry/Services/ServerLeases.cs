@@ -13,8 +13,10 @@ namespace Keelson.ApiServer.Registry.Services;
 /// </summary>
 internal sealed class ServerLeases(IKeyValueStore store)
 {
-    /// <summary>Followed by address and port.</summary>
-    private const string Prefix = "/registry/apiservers/";
+    /// <summary>
+    /// Followed by address and port. The value is the newest version of Kubernetes that it can serve.
+    /// </summary>
+    public const string Prefix = "/registry/apiservers/";
 
     /// <summary>kubernetes, pkg/controlplane/instance.go: DefaultEndpointReconcilerTTL.</summary>
     private const int TtlSeconds = 15;
@@ -38,8 +40,9 @@ internal sealed class ServerLeases(IKeyValueStore store)
         }
 
         _lease = granted.Value.Lease;
+        byte[] newest = Versions.VersionStore.TextOf(KubernetesVersion.Newest);
         RpcResult<PutReply> put = await store.PutAsync(
-            new PutCommand(Encoding.UTF8.GetBytes(Prefix + own), default) { Lease = _lease }, cancellation);
+            new PutCommand(Encoding.UTF8.GetBytes(Prefix + own), newest) { Lease = _lease }, cancellation);
         return put.IsOK ? await ReadAsync(cancellation) : StorageErrors.Of(put.Status);
     }
 

@@ -60,23 +60,24 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
     }
 
     /// <summary>The "approval" subresource, where requests are approved or denied.</summary>
-    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(
+        WriteRequest request, KubernetesObject value, KubernetesObject before)
     {
-        var request = (CertificateSigningRequest)value;
-        List<CertificateSigningRequestCondition> conditions = request.Status.Conditions ?? [];
+        var after = (CertificateSigningRequest)value;
+        List<CertificateSigningRequestCondition> conditions = after.Status.Conditions ?? [];
         var old = ((CertificateSigningRequest)before).Clone();
         FillTimes(conditions, old.Status.Conditions ?? []);
-        request.Spec = old.Spec;
-        request.Status = old.Status;
-        request.Status.Conditions = conditions;
-        return request;
+        after.Spec = old.Spec;
+        after.Status = old.Status;
+        after.Status.Conditions = conditions;
+        return after;
     }
 
     /// <summary>kubernetes, pkg/apis/certificates/validation: validateCertificateSigningRequestUpdate.</summary>
     public override IReadOnlyList<FieldFault> CheckSubresource(
-        string part, KubernetesObject value, KubernetesObject before)
+        WriteRequest request, KubernetesObject value, KubernetesObject before)
     {
-        if (part != "status")
+        if (request.Subresource != "status")
         {
             return KindRules.CheckStatus(value, before);
         }

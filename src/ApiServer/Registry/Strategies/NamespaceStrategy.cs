@@ -46,7 +46,8 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
     /// <summary>
     /// The "finalize" subresource: the namespace controller removes the finalizer once the namespace is empty.
     /// </summary>
-    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(
+        WriteRequest request, KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
         WriteName(value);
@@ -76,8 +77,8 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
     }
 
     public override IReadOnlyList<FieldFault> CheckSubresource(
-        string part, KubernetesObject value, KubernetesObject before) =>
-        part == "status" ? [] : KindRules.CheckFinalize((Namespace)value, before);
+        WriteRequest request, KubernetesObject value, KubernetesObject before) =>
+        request.Subresource == "status" ? [] : KindRules.CheckFinalize((Namespace)value, before);
 
     private static void WriteName(KubernetesObject value) =>
         (value.Metadata.Labels ??= [])[NameLabel] = value.Metadata.Name;

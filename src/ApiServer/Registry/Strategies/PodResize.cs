@@ -37,10 +37,10 @@ internal static class PodResize
         });
     }
 
-    public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before)
+    public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before, KubernetesVersion version)
     {
-        var errors = new FieldFaults();
-        if (Validate(before) is { } error)
+        var errors = new FieldFaults { Version = version };
+        if (Validate(before, version) is { } error)
         {
             errors.Forbidden(FieldPath.Of("[]"), error);
             return errors.All;
@@ -56,6 +56,7 @@ internal static class PodResize
             errors.Forbidden(Spec, "Pod running on node without support for resize");
         }
 
+        CheckWhole(pod.Spec.Resources ?? new(), before, errors);
         if (AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors)
             && AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors))
         {
@@ -66,10 +67,10 @@ internal static class PodResize
         return [.. KindRules.CheckResources(pod, before), .. errors.All];
     }
 
-    private static string? Validate(Pod pod) =>
+    private static string? Validate(Pod pod, KubernetesVersion version) =>
         PodStrategy.IsStatic(pod) ? "static pods cannot be resized"
         : pod.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
-        : pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
+        : version < KubernetesVersion.V136 && pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
             ? "pods with pod-level resources cannot be resized"
         : null;
 
@@ -107,11 +108,13 @@ internal static class PodResize
             Container container = containers[index];
             Container old = before[index];
             bool isInitial = name == "initContainers";
-            if (isInitial && container.RestartPolicy != Sidecar)
+            if (isInitial && container.RestartPolicy != Sidecar && !MayResizeInit(container, errors.Version))
             {
                 if (!container.DeepEquals(old))
                 {
-                    errors.Forbidden(Spec, "resources for non-sidecar init containers are immutable");
+                    errors.Forbidden(Spec, errors.Version < KubernetesVersion.V136
+                        ? "resources for non-sidecar init containers are immutable"
+                        : "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
                 }
 
                 continue;
@@ -125,6 +128,38 @@ internal static class PodResize
                 string whose = isInitial ? " for sidecar containers" : "";
                 errors.Forbidden(Spec, $"only cpu and memory resources{whose} are mutable");
             }
+        }
+    }
+
+    private static bool MayResizeInit(Container container, KubernetesVersion version) =>
+        version >= KubernetesVersion.V136
+        && container.ResizePolicy?.Exists(static policy => policy.RestartPolicy == "RestartContainer") != true;
+
+    /// <summary>The pod's own resources. Nodes that can change them report them.</summary>
+    private static void CheckWhole(ResourceRequirements resources, Pod before, FieldFaults errors)
+    {
+        ResourceRequirements old = before.Spec.Resources ?? new();
+        if (resources.DeepEquals(old))
+        {
+            return;
+        }
+
+        FieldPath field = Spec.Child("resources");
+        CheckKept(resources.Requests, old.Requests, field.Child("requests"), errors);
+        CheckKept(resources.Limits, old.Limits, field.Child("limits"), errors);
+        var unchanged = new Container { Resources = old };
+        if (!WithoutChangeable(new Container { Resources = resources }, unchanged).DeepEquals(unchanged))
+        {
+            errors.Forbidden(field, "only cpu and memory resources are mutable at pod-level");
+        }
+
+        if (before.Spec.Resources is null)
+        {
+            errors.Forbidden(field, "pod-level resources cannot be added to a pod that has none");
+        }
+        else if (before.Status is { Phase: "Running", Resources: null })
+        {
+            errors.Forbidden(Spec, "Pod running on node without support for pod-level resize");
         }
     }
 

@@ -60,15 +60,17 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
             after.Status.QosClass = old.QosClass;
         }
 
-        // Old kubelets do not know this field.
+        // Old kubelets do not know these fields.
         after.Status.ResourceClaimStatuses ??= old.ResourceClaimStatuses;
+        after.Status.ExtendedResourceClaimStatus ??= old.ExtendedResourceClaimStatus;
         KeepObserved(after.Status, old);
         return after;
     }
 
-    public override KubernetesObject PrepareSubresource(string part, KubernetesObject value, KubernetesObject before)
+    public override KubernetesObject PrepareSubresource(
+        WriteRequest request, KubernetesObject value, KubernetesObject before)
     {
-        if (part == PodBinding.Subresource)
+        if (request.Subresource == PodBinding.Subresource)
         {
             return value;
         }
@@ -76,7 +78,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         var pod = (Pod)value;
         var after = (Pod)before.Clone();
         (after.Metadata.ManagedFields, after.Metadata.Uid) = (pod.Metadata.ManagedFields, pod.Metadata.Uid);
-        if (part == EphemeralPart)
+        if (request.Subresource == EphemeralPart)
         {
             after.Spec.EphemeralContainers = pod.Spec.EphemeralContainers;
         }
@@ -84,6 +86,8 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         {
             after.Spec.Containers = PodResize.Merge(pod.Spec.Containers, after.Spec.Containers);
             after.Spec.InitContainers = PodResize.Merge(pod.Spec.InitContainers, after.Spec.InitContainers);
+            after.Spec.Resources =
+                request.Version >= KubernetesVersion.V136 ? pod.Spec.Resources : after.Spec.Resources;
         }
 
         after.Metadata.Generation += HasSpecChanged(after, before) ? 1 : 0;
@@ -96,10 +100,10 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
 
     /// <summary>A binding was validated before.</summary>
     public override IReadOnlyList<FieldFault> CheckSubresource(
-        string part, KubernetesObject value, KubernetesObject before) => part switch
+        WriteRequest request, KubernetesObject value, KubernetesObject before) => request.Subresource switch
         {
             EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before),
-            PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before),
+            PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before, request.Version),
             _ => [],
         };
 

@@ -16,13 +16,13 @@ internal sealed class ResourceClaimStrategy : StatusStrategy<ResourceClaim>
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         var claim = (ResourceClaim)base.PrepareStatus(value, before);
-        HashSet<(string, string, string)> lost = [.. DevicesOf((ResourceClaim)before)];
+        HashSet<(string, string, string, string?)> lost = [.. DevicesOf((ResourceClaim)before)];
         lost.ExceptWith(DevicesOf(claim));
-        claim.Status.Devices?.RemoveAll(device => lost.Contains((device.Driver, device.Pool, device.Device)));
+        claim.Status.Devices?.RemoveAll(each => lost.Contains((each.Driver, each.Pool, each.Device, each.ShareID)));
         return claim;
     }
 
-    private static IEnumerable<(string Driver, string Pool, string Device)> DevicesOf(ResourceClaim claim) =>
+    private static IEnumerable<(string, string, string, string?)> DevicesOf(ResourceClaim claim) =>
         (claim.Status.Allocation?.Devices.Results ?? []).Select(
-            static result => (result.Driver, result.Pool, result.Device));
+            static result => (result.Driver, result.Pool, result.Device, result.ShareID));
 }

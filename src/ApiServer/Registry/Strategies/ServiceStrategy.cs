@@ -11,7 +11,6 @@ internal sealed class ServiceStrategy : StatusStrategy<Service>
     {
         CreatesOnUpdate = true;
         ReturnsDeleted = true;
-        ErrorsOfName = Names.FaultsOfDns1035Label;
     }
 
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
@@ -28,4 +27,22 @@ internal sealed class ServiceStrategy : StatusStrategy<Service>
         ServiceFields.Align(((Service)value).Spec, ((Service)before).Spec);
         ServiceFields.Drop((Service)value, (Service)before);
     }
+
+    public override IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version)
+    {
+        ServiceSpec spec = ((Service)value).Spec;
+        if (version >= KubernetesVersion.V135 && spec.TrafficDistribution == "PreferClose")
+        {
+            yield return "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"";
+        }
+
+        if (version >= KubernetesVersion.V136
+            && spec is { ExternalIPs.Count: > 0, ClusterIP: not "None", Type: not "ExternalName" })
+        {
+            yield return "spec.externalIPs is deprecated and may no longer be implemented in some clusters";
+        }
+    }
+
+    protected override Func<string, IReadOnlyList<string>> NameRuleOf(KubernetesVersion version) =>
+        Validation.Networking.ServiceNameRules.RuleOf(version);
 }

@@ -107,8 +107,14 @@ internal sealed class CsiMount(AgentContext agent, CsiSource source, Dictionary<
             VolumeCapability = source.CapabilityOf(capabilities),
             Readonly = source.IsReadOnly,
             Secrets = { await _secrets.ReadAsync("NodePublishSecretRef", secret, cancellation) },
-            VolumeContext = { source.ContextOf(await _secrets.ReadTokensAsync(source, cancellation)) },
+            VolumeContext = { source.MakeContext() },
         };
+        if (await _secrets.ReadTokensAsync(source, cancellation) is { } tokens)
+        {
+            bool areSecret = source.Settings?.ServiceAccountTokenInSecrets == true;
+            (areSecret ? request.Secrets : request.VolumeContext)[CsiSource.TokensKey] = tokens;
+        }
+
         bool isFirst = _record.Find()?.MayBePublished != true;
         if (isFirst)
         {

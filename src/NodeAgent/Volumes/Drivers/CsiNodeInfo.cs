@@ -27,8 +27,7 @@ internal sealed class CsiNodeInfo(AgentContext agent)
             Name = driver,
             NodeID = info.NodeId.Length > 0 ? info.NodeId : throw new IOException("the driver gives the node no id"),
             TopologyKeys = labels.Count > 0 ? [.. labels.Keys.Order(StringComparer.Ordinal)] : null,
-            Allocatable = info.MaxVolumesPerNode > 0
-                ? new VolumeNodeResources { Count = (int)Math.Min(info.MaxVolumesPerNode, int.MaxValue) } : null,
+            Allocatable = LimitOf(info),
         };
         return WriteAsync(
             async () =>
@@ -50,6 +49,26 @@ internal sealed class CsiNodeInfo(AgentContext agent)
             }
         },
         cancellation);
+
+    /// <summary>
+    /// Changes the number of volumes that the node can have of a driver, which is possible from 1.35 on.
+    /// </summary>
+    public Task UpdateLimitAsync(string driver, NodeGetInfoResponse info, CancellationToken cancellation) => WriteAsync(
+        async () =>
+        {
+            CSINode node = await ReadAsync(cancellation);
+            if (node.Spec.Drivers?.Find(entry => entry.Name == driver) is { } listed
+                && listed.Allocatable?.Count != LimitOf(info)?.Count)
+            {
+                listed.Allocatable = LimitOf(info);
+                await agent.Client.UpdateAsync(node, cancellation);
+            }
+        },
+        cancellation);
+
+    private static VolumeNodeResources? LimitOf(NodeGetInfoResponse info) => info.MaxVolumesPerNode > 0
+        ? new VolumeNodeResources { Count = (int)Math.Min(info.MaxVolumesPerNode, int.MaxValue) }
+        : null;
 
     private static JsonObject IdsOf(Node node)
     {

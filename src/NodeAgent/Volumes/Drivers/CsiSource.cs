@@ -13,6 +13,8 @@ namespace Keelson.NodeAgent.Volumes.Drivers;
 /// <param name="Settings">Null for a driver that has no CSIDriver object.</param>
 internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
 {
+    public const string TokensKey = $"{Keys}serviceAccount.tokens";
+
     private const string Keys = "csi.storage.k8s.io/";
 
     /// <summary>An inline volume is written as a persistent one, with a handle that only this pod has.</summary>
@@ -66,8 +68,7 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
     }
 
     /// <summary>The volume's attributes, and over them what the driver wants to know of the pod.</summary>
-    /// <param name="tokens">As JSON; null for none.</param>
-    public Dictionary<string, string> ContextOf(string? tokens)
+    public Dictionary<string, string> MakeContext()
     {
         Dictionary<string, string> context = new(Spec.VolumeAttributes ?? []);
         if (Settings?.PodInfoOnMount == true)
@@ -78,11 +79,6 @@ internal sealed record CsiSource(PodVolume Volume, CSIDriverSpec? Settings)
             context[$"{Keys}pod.uid"] = pod.Metadata.Uid;
             context[$"{Keys}serviceAccount.name"] = pod.Spec.ServiceAccountName;
             context[$"{Keys}ephemeral"] = IsInline ? "true" : "false";
-        }
-
-        if (tokens is not null)
-        {
-            context[$"{Keys}serviceAccount.tokens"] = tokens;
         }
 
         return context;

@@ -7,6 +7,7 @@ using Keelson.NodeAgent.Csi.Messages;
 using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
+using Keelson.Objects.StorageV1;
 using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.RegistrationClient;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
@@ -19,6 +20,9 @@ internal sealed class PluginWatcher(AgentContext agent)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a CSIDriver is read that asks for no updates of the node's limit, as it may later.</summary>
+    private static readonly TimeSpan LimitPeriod = TimeSpan.FromMinutes(5);
+
     private static readonly EnumerationOptions AllFiles = new()
     {
         RecurseSubdirectories = true,
@@ -30,6 +34,9 @@ internal sealed class PluginWatcher(AgentContext agent)
 
     /// <summary>One for each socket, so that a plugin that hangs holds up no other.</summary>
     private readonly NamedLoops _loops = new();
+
+    /// <summary>One for each driver that has ever registered.</summary>
+    private readonly NamedLoops _limits = new();
 
     /// <summary>The drivers that the API server may still list for this node although their sockets are gone.</summary>
     private readonly ConcurrentDictionary<string, bool> _gone = new(StringComparer.Ordinal);
@@ -55,6 +62,7 @@ internal sealed class PluginWatcher(AgentContext agent)
         finally
         {
             await _loops.StopAllAsync();
+            await _limits.StopAllAsync();
         }
     }
 
@@ -153,6 +161,7 @@ internal sealed class PluginWatcher(AgentContext agent)
             _paths.IsOwn(endpoint) ? null : _paths);
         NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
         agent.Drivers.Add(client);
+        _limits.Start(client.Name, stop => FollowLimitAsync(client.Name, stop));
         registered(() =>
         {
             if (agent.Drivers.Remove(client))
@@ -162,6 +171,30 @@ internal sealed class PluginWatcher(AgentContext agent)
         });
         await _info.AddAsync(client.Name, node, cancellation);
         agent.Logger.DriverRegistered(client.Name, endpoint);
+    }
+
+    /// <summary>Asks a driver how many volumes the node can have, as often as its CSIDriver says.</summary>
+    private async Task FollowLimitAsync(string name, CancellationToken stop)
+    {
+        for (long? seconds = null; ; await Task.Delay(DelayOf(seconds), agent.Time, stop))
+        {
+            string? error = !agent.Drivers.Has(name) ? null : await ValidateAsync(async () =>
+            {
+                seconds =
+                    (await agent.Client.FindAsync<CSIDriver>("", name, stop))?.Spec.NodeAllocatableUpdatePeriodSeconds;
+                if (seconds is not null)
+                {
+                    await _info.UpdateLimitAsync(name, await agent.Drivers.Get(name).DescribeNodeAsync(stop), stop);
+                }
+            });
+            if (error is not null)
+            {
+                agent.Logger.PluginFailed(name, error);
+            }
+        }
+
+        static TimeSpan DelayOf(long? seconds) =>
+            seconds is { } given ? TimeSpan.FromSeconds(Math.Min(given, TimeSpan.SecondsPerDay)) : LimitPeriod;
     }
 
     private static async Task<string?> ValidateAsync(Func<Task> work)

@@ -198,7 +198,8 @@ internal sealed class ExpressionRules
 
         for (int index = 0; index < location.View.Schema.Rules.Count && _steps <= StepsMax; index++)
         {
-            var rule = new CompiledRule(location.View.Schema.Rules[index], location.View, CelEnvironment.ForNew);
+            var rule = new CompiledRule(
+                location.View.Schema.Rules[index], location.View, CelEnvironment.ForNewIn(_errors.Version));
             _steps += rule.Steps;
             CheckCompiled(rule, location, field.At(index));
         }

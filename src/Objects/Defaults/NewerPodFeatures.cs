@@ -3,16 +3,21 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Defaults;
 
 /// <summary>
-/// Removes pod fields that belong to features that are off by default in Kubernetes 1.34: image volumes and restart
-/// policies of single containers (kubernetes, pkg/api/pod/util.go: dropImageVolumes, dropContainerRestartRules). Fields
-/// that are simply dropped are marked "off" in the descriptions.
+/// Removes what Kubernetes 1.34 does not serve: image volumes and restart policies of single containers (kubernetes,
+/// pkg/api/pod/util.go: dropImageVolumes, dropContainerRestartRules). Fields that are simply dropped name their first
+/// version in the descriptions.
 /// </summary>
-internal static class DisabledPodFeatures
+internal static class NewerPodFeatures
 {
     private const string Sidecar = "Always";
 
-    public static void Drop(PodSpec spec)
+    public static void Drop(PodSpec spec, KubernetesVersion version)
     {
+        if (version >= KubernetesVersion.V135)
+        {
+            return;
+        }
+
         foreach (Container container in spec.InitContainers ?? [])
         {
             // This value makes an init container a sidecar, so it stays.

@@ -1,0 +1,150 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.ApiServer.Registry.Versions;
+
+/// <summary>
+/// Makes a server serve its cluster's version, and raises that if the server was asked for a higher one. A request that
+/// cannot be met keeps no master from starting: the master serves the cluster's version, and says why.
+/// </summary>
+internal sealed class ClusterVersion(VersionStore store, ApiServerOptions options, ILogger logger)
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RaiseInterval = TimeSpan.FromSeconds(5);
+
+    private string _refusal = "";
+
+    public required EffectiveVersion Served { get; init; }
+
+    public required KindCatalog Kinds { get; init; }
+
+    /// <summary>Of all versions.</summary>
+    public required ServedKinds BuiltIn { get; init; }
+
+    private bool IsRaiseWanted => options.EmulatedVersion > Served.Current;
+
+    /// <summary>Must come before the first object is written: an empty store is a new cluster.</summary>
+    /// <exception cref="IOException">The store does not respond, or the cluster is newer than this program.</exception>
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        using var timeout = new CancellationTokenSource(StartTimeout, options.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping, timeout.Token);
+        KubernetesVersion version = default;
+        try
+        {
+            while (!await TryAsync(async () => version = await ChooseAsync(limit.Token)))
+            {
+                await Task.Delay(RetryDelays.UntilReady, options.Time, limit.Token);
+            }
+        }
+        catch (OperationCanceledException exception) when (!stopping.IsCancellationRequested)
+        {
+            throw new IOException("the store does not respond: the cluster's version cannot be read", exception);
+        }
+
+        Serve(version.IsSupported ? version : throw new IOException(
+            $"the cluster is at Kubernetes {version}, and this program serves up to {KubernetesVersion.Newest}: "
+            + "install the release that the other masters have"));
+        if (options.EmulatedVersion < version)
+        {
+            logger.VersionNotLowered($"{options.EmulatedVersion}", $"{version}");
+        }
+
+        await TryAsync(() => RaiseAsync(stopping));
+    }
+
+    /// <summary>Follows the version until there is no higher one.</summary>
+    /// <param name="onRaised">Adds what the new version needs.</param>
+    public async Task RunAsync(Func<CancellationToken, Task> onRaised, CancellationToken stop)
+    {
+        while (options.MasterName is { } name && !await TryAsync(() => store.ReportAsync(name, stop)))
+        {
+            await Task.Delay(RetryDelays.AfterLastingFailure, options.Time, stop);
+        }
+
+        while (Served.Current < KubernetesVersion.Newest)
+        {
+            KubernetesVersion before = Served.Current;
+            await TryAsync(() => IsRaiseWanted ? RaiseAsync(stop) : FollowAsync(stop));
+            await (Served.Current > before
+                ? onRaised(stop)
+                : Task.Delay(IsRaiseWanted ? RaiseInterval : RetryDelays.AfterFailure, options.Time, stop));
+        }
+    }
+
+    /// <summary>False if the store has refused, or has not responded. Others report that.</summary>
+    private static async Task<bool> TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<KubernetesVersion> ChooseAsync(CancellationToken stop)
+    {
+        KubernetesVersion first = options.EmulatedVersion ?? KubernetesVersion.Newest;
+        // A used store gets no write: it may be full.
+        if (first > KubernetesVersion.Oldest && !await store.IsUsedAsync(stop))
+        {
+            await store.ChooseAsync(first, stop);
+        }
+
+        return (await store.ReadAsync(stop)).Version;
+    }
+
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        StoredVersion read = await store.ReadAsync(stop);
+        if (read.Version <= Served.Current)
+        {
+            await store.WaitForChangeAsync(read, stop);
+            read = await store.ReadAsync(stop);
+        }
+
+        Rise(read.Version);
+    }
+
+    private async Task RaiseAsync(CancellationToken stop)
+    {
+        if (options.EmulatedVersion is not { } wanted || !IsRaiseWanted)
+        {
+            return;
+        }
+
+        StoredVersion read = await store.ReadAsync(stop);
+        string older = string.Join(", ", await store.FindOlderAsync(
+            wanted, (await options.ListMasters()).Where(name => name != options.MasterName), stop));
+        if (read.Version < wanted && older.Length == 0)
+        {
+            await store.RaiseAsync(read, wanted, stop);
+        }
+        else if (read.Version < wanted && older != _refusal)
+        {
+            logger.VersionNotRaised($"{wanted}", _refusal = older);
+        }
+
+        Rise((await store.ReadAsync(stop)).Version);
+    }
+
+    private void Rise(KubernetesVersion version)
+    {
+        if (version > Served.Current && version.IsSupported)
+        {
+            Serve(version);
+            logger.VersionRaised($"{version}");
+        }
+    }
+
+    private void Serve(KubernetesVersion version)
+    {
+        Served.Current = version;
+        Kinds.Change(kinds => new ServedKinds(kinds.All.Union(BuiltIn.Of(version))));
+    }
+}
