@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Admission.Mutations;
 /// </summary>
 internal sealed class PodTopologyLabels(ObjectStorage storage) : IAdmissionPlugin, ICacheListener
 {
-    private static readonly string[] Keys = [WellKnown.ZoneLabel, "topology.kubernetes.io/region"];
+    private static readonly string[] Keys = [WellKnown.ZoneLabel, WellKnown.RegionLabel];
     private static readonly StorageCodec Codec = new(Node.Definition);
 
     /// <summary>Only the nodes that have such labels.</summary>
