@@ -3,7 +3,7 @@
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-sets bench-masters bench-definitions bench-scale bench-start profile
+.PHONY: bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile
 
 ##@ Build and run
 
@@ -162,3 +162,7 @@ bench-masters: ## Measure joining and master failover (needs root)
 bench-definitions: build ## Measure memory and discovery with many CustomResourceDefinitions
 ## COUNT=1000
 	@eng/bench-definitions.sh "$(or $(COUNT),1000)"
+
+bench-history: build ## Measure writes with and without the history, and reads as it grows
+## COUNT=10000
+	@eng/bench-history.sh "$(or $(COUNT),10000)"

@@ -4,6 +4,7 @@ source "$(dirname "$0")/environment.sh"
 
 # Whitespace alone: the other rules are the build's, and a workspace without the generated kinds would take out usings.
 format_whitespace
+eng/page.sh --write
 wrapped=0
 while IFS= read -r file; do
     awk -f eng/wrap-comments.awk "$file" >"$file.wrapped"

@@ -4,5 +4,6 @@ source "$(dirname "$0")/environment.sh"
 
 say "checking the formatting"
 format_whitespace --verify-no-changes || fail "run: make format"
+eng/page.sh
 build_with_analyzers
 say "no findings"

@@ -61,7 +61,7 @@ rank() {
         *Architecture.csproj) echo 0 ;;
         */Cli.Tests/* | *Compatibility.csproj | */NodeAgent.Tests/* | *Simulation.csproj) echo 1 ;;
         */Store.Tests/* | */ApiServer.Tests/* | */StoreServer.Tests/* | */Embedding.Tests/* | */Chaos.Tests/*) echo 2 ;;
-        */Package.Tests/*) echo 3 ;;
+        */Package.Tests/* | */Dashboard.Tests/*) echo 3 ;;
         *) echo 4 ;;
     esac
 }
@@ -240,8 +240,10 @@ else
     say "downloading etcd, kubectl and client libraries in the background"
     run_beside peers eng/peers.sh
     run_beside format format_whitespace --verify-no-changes
+    run_beside page eng/page.sh
     build_with_analyzers
     build_seconds=$SECONDS
+    has_succeeded "$logs/page.status" || fail "the dashboard's page has findings: $(<"$logs/page.log")"
     # What users get is what real clients are to meet. Compiling it takes minutes.
     say "building the native executable in the background"
     run_beside program eng/build.sh

@@ -180,8 +180,15 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _loops.RunAsync(stop => _filters.Limits.RunAsync(_context.Time, stop)),
             _loops.RunAsync(stop => _storage.Counts.RunAsync(_context.Time, stop)),
             _loops.RunAsync(_storage.Compactor.RunAsync),
+            _loops.RunAsync(KeepHistoryAsync),
             _loops.RunAsync(stop => _filters.Trust.RunAsync(_context.Time, stop)),
             _admission.Dynamic.RunAsync(Writer, _loops),
             _filters.Audit is null ? Task.CompletedTask : _loops.RunAsync(_filters.Audit.RunAsync));
     }
+
+    private Task KeepHistoryAsync(CancellationToken stopping) =>
+        _storage.History?.RunAsync(stopping)
+        ?? (_context.Options.History is null
+            ? Task.CompletedTask
+            : History.HistoryTrimmer.ClearAsync(_storage.Store, _context.Time, stopping));
 }

@@ -73,6 +73,12 @@ public sealed record ApiServerOptions
     /// </summary>
     public long HistoryBytesMax { get; init; } = 512 << 20;
 
+    /// <summary>For <c>keelson history</c>. Null records no changes, and leaves recorded ones alone.</summary>
+    public ObjectHistoryOptions? History { get; init; }
+
+    /// <summary>Asks the store's members for their state; null if the server cannot.</summary>
+    public Func<Task<StoreReport>>? DescribeStore { get; init; }
+
     /// <summary>The space of a store in this process; null if the store enforces its quota itself.</summary>
     public Etcd.IStoreSpace? StoreSpace { get; init; }
 

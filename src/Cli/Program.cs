@@ -65,6 +65,8 @@ internal static class Program
             SetupCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
             UpCommand.Create().InGroup(HelpGroup.Cluster),
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
+            DashboardCommand.Create().InGroup(HelpGroup.Cluster),
+            HistoryCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
             CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
             RotateCommand.Create().InGroup(HelpGroup.Cluster),

@@ -9,6 +9,9 @@ public interface IStoreSpace
     /// <summary>Whether this member has fallen behind the others because its disk has no room for the log.</summary>
     bool IsStalled { get; }
 
+    /// <summary>For data that gives way before the store is full. By default there is no limit.</summary>
+    StoreRoom Room => new(0, 0, long.MaxValue);
+
     /// <summary>Returns the level. If the store is full and compaction may help, it is compacted first.</summary>
     ValueTask<SpaceLevel> MakeRoomAsync(CancellationToken cancellationToken);
 }

@@ -7,6 +7,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
@@ -137,7 +138,11 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         if (_options.ExternalStore is { } external)
         {
             // That store has its own quota.
-            ApiServerOptions api = ApiOptionsOf(certificates) with { HistoryBytesMax = 0 };
+            ApiServerOptions api = ApiOptionsOf(certificates) with
+            {
+                HistoryBytesMax = 0,
+                DescribeStore = StoreReporting.Of(external, _context.Time),
+            };
             ExternalStore connection = _resources.Push(new ExternalStore(external, _context));
             _starting = StartServicesAsync(api, await connection.ConnectAsync(cancellation));
             await _starting.WaitAsync(cancellation);
@@ -150,6 +155,9 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             {
                 UnsentAnswers = store.UnsentAnswers,
                 StoreSpace = store.Space,
+                DescribeStore = _options.Store.IsInMemory
+                    ? null
+                    : StoreReporting.OfMaster(Directory, _options.ClusterFlags, _context.Time),
                 HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
                 MasterName = _options.Address is null ? null : _options.Name,
                 ListMasters = async () =>

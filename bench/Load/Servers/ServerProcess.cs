@@ -228,7 +228,7 @@ internal sealed class ServerProcess : IDisposable
 
     private void Keep(string? line)
     {
-        const int linesMax = 20;
+        const int linesMax = 40;
         lock (_lastLines)
         {
             if (line is not null)

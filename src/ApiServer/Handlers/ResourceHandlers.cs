@@ -25,7 +25,7 @@ internal sealed class ResourceHandlers
             ["create"] = new WriteHandler(writer.CreateAsync),
             ["update"] = new WriteHandler(writer.ReplaceAsync),
             ["patch"] = new PatchHandler(writer),
-            ["delete"] = new DeleteHandler(writer, new UnsafeDeletion(storage)),
+            ["delete"] = new DeleteHandler(writer, new UnsafeDeletion(storage, writer.Recorder)),
             ["deletecollection"] = new DeleteCollectionHandler(list, writer),
         };
         _subresources = new SubresourceHandlers(kinds, services, _handlers);

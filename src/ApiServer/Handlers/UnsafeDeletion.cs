@@ -1,3 +1,4 @@
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -11,7 +12,7 @@ namespace Keelson.ApiServer.Handlers;
 /// The option ignoreStoreReadErrorWithClusterBreakingPotential: removes a value that cannot be decrypted or decoded,
 /// without admission. That takes a permission of its own, because the object may be intact and only its key missing.
 /// </summary>
-internal sealed class UnsafeDeletion(ObjectStorage storage)
+internal sealed class UnsafeDeletion(ObjectStorage storage, ChangeRecorder? recorder)
 {
     private const string Verb = "unsafe-delete-ignore-read-errors";
 
@@ -32,9 +33,13 @@ internal sealed class UnsafeDeletion(ObjectStorage storage)
         }
 
         var removal = new ObjectWrite(key, stored.ModRevision, Value: null) { IsDryRun = request.IsDryRun };
-        ApiResult<WriteOutcome> outcome = await storage.WriteAsync(removal, request.Cancellation);
+        KubernetesObject last = request.Kind.Codec.Salvage(stored);
+        ApiResult<WriteOutcome> outcome =
+            await (recorder?.Prepare(new ObjectWritten(request, last, default, IsDelete: true), removal) is { } change
+                ? recorder.WriteAsync(change, removal, write => storage.WriteAsync(write, request.Cancellation))
+                : storage.WriteAsync(removal, request.Cancellation));
         return !outcome.IsOK ? Response.OfError(outcome.Error)
-            : outcome.Value.Succeeded ? StatusResponses.Deleted(request.Kind.Codec.Salvage(stored))
+            : outcome.Value.Succeeded ? StatusResponses.Deleted(last)
             : null;
     }
 

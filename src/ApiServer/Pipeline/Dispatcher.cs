@@ -3,6 +3,7 @@ using Keelson.ApiServer.Extensions.Aggregation;
 using Keelson.ApiServer.Extensions.CustomResources;
 using Keelson.ApiServer.Extensions.ResourceMetrics;
 using Keelson.ApiServer.Handlers;
+using Keelson.ApiServer.Handlers.Changes;
 using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Handlers.OpenApi;
 using Keelson.ApiServer.Handlers.Reviews;
@@ -49,6 +50,10 @@ internal sealed class Dispatcher
 
     public required ResourceMetricsApi Usage { get; init; }
 
+    public required HistoryApi History { get; init; }
+
+    public required StoreReports Store { get; init; }
+
     public required DefinitionCatalog Definitions { get; init; }
 
     private KubernetesVersion Version => _services.Writer.Version.Current;
@@ -87,8 +92,8 @@ internal sealed class Dispatcher
             return await DescribeAsync(call);
         }
 
-        if ((await _reviews.HandleAsync(call) ?? await _components.HandleAsync(call) ?? await Usage.HandleAsync(call))
-            is { } computed)
+        if ((await _reviews.HandleAsync(call) ?? await _components.HandleAsync(call) ?? await Usage.HandleAsync(call)
+            ?? await History.HandleAsync(call)) is { } computed)
         {
             return computed;
         }
@@ -163,6 +168,7 @@ internal sealed class Dispatcher
         {
             "" => discovery.DescribePaths(),
             "version" => ServedApi.Describe(Version),
+            StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -26,6 +27,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get => _commit.Claims; init => _commit.Claims = value; }
+
+    /// <inheritdoc cref="WriteCommit.Recorder"/>
+    public ChangeRecorder? Recorder { get => _commit.Recorder; init => _commit.Recorder = value; }
 
     public EffectiveVersion Version { get; init; } = new(KubernetesVersion.Newest);
 

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -10,6 +11,9 @@ internal sealed class WriteCommit(ObjectStorage storage)
 {
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get; set; }
+
+    /// <summary>Null if no history is kept.</summary>
+    public ChangeRecorder? Recorder { get; set; }
 
     public List<IWriteObserver> Observers { get; } = [];
 
@@ -71,9 +75,22 @@ internal sealed class WriteCommit(ObjectStorage storage)
     {
         CancellationToken cancellation = attempt.Admitted.Write.Cancellation;
         return await storage.HasRoomAsync(FullStoreRules.LimitOf(attempt, bytes), cancellation)
-            ? await (Claims?.WriteAsync(write, attempt.Admitted) ?? storage.WriteAsync(write, cancellation))
+            ? await RecordAndWriteAsync(attempt, write)
             : await storage.RefuseAsync(write, FullStoreRules.Refusal, cancellation);
     }
+
+    private ValueTask<ApiResult<WriteOutcome>> RecordAndWriteAsync(WriteAttempt attempt, ObjectWrite write)
+    {
+        AdmissionRequest admitted = attempt.Admitted;
+        var written =
+            new ObjectWritten(admitted.Write, admitted.Value, attempt.Current?.Value ?? default, admitted.IsDelete);
+        return Recorder?.Prepare(written, write) is { } change
+            ? Recorder.WriteAsync(change, write, recorded => WriteAsync(recorded, admitted))
+            : WriteAsync(write, admitted);
+    }
+
+    private ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted) =>
+        Claims?.WriteAsync(write, admitted) ?? storage.WriteAsync(write, admitted.Write.Cancellation);
 
     /// <summary>apiserver, pkg/registry/generic/registry/store.go: updateForGracefulDeletionAndFinalizers.</summary>
     private async ValueTask<ApiResult<WriteOutcome>> MarkAndRemoveAsync(

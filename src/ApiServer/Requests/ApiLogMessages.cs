@@ -108,4 +108,7 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1143, LogLevel.Warning, "--emulated-version is ignored: a cluster's version cannot be lowered")]
     public static partial void VersionNotLowered(this ILogger logger, string version, string served);
+
+    [LoggerMessage(1151, LogLevel.Warning, "old changes could not be deleted from the history; retrying")]
+    public static partial void HistoryNotTrimmed(this ILogger logger, string reason);
 }

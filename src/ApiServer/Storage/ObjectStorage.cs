@@ -164,7 +164,10 @@ internal sealed class ObjectStorage
         }
 
         TxnCommand command = OneChangePerKind.Require(ToCommand(encrypted.Value, lease));
-        RpcResult<TxnReply> result = await _store.TxnAsync(command, cancellation);
+        RpcResult<TxnReply> result = await _store.TxnAsync(WithRecords(command, write.Records), cancellation);
+        bool lacksRecords = write.Records.Count > 0
+            && (result.Status == EtcdErrors.NoSpace || result.Status == EtcdErrors.RequestTooLarge);
+        result = lacksRecords ? await _store.TxnAsync(command, cancellation) : result;
         if (!result.IsOK)
         {
             StatusError error = Explain(result.Status);
@@ -173,7 +176,10 @@ internal sealed class ObjectStorage
 
         StoredValue? current =
             result.Value.Outcomes is [TxnOutcome.Range { Result.Values: [var found] }] ? found : null;
-        var outcome = new WriteOutcome(result.Value.Succeeded, result.Value.Header.Revision, current);
+        var outcome = new WriteOutcome(result.Value.Succeeded, result.Value.Header.Revision, current)
+        {
+            LacksRecords = lacksRecords,
+        };
         return Transformer.AppliesTo(current) ? await DecryptAsync(outcome, write, cancellation) : outcome;
     }
 
@@ -211,6 +217,10 @@ internal sealed class ObjectStorage
             [ToOperation(write, lease), .. write.ExtraWrites.Select(static extra => ToOperation(extra, default))],
         Failure = [new TxnOperation.Range(new RangeCommand(KeyBounds.Single(write.Key)))],
     };
+
+    private static TxnCommand WithRecords(TxnCommand command, IReadOnlyList<PutCommand> records) => records.Count == 0
+        ? command
+        : command with { Success = [.. command.Success, .. records.Select(static put => new TxnOperation.Put(put))] };
 
     private static TxnOperation ToOperation(ObjectWrite write, LeaseId lease) => write.Value is { } value
         ? new TxnOperation.Put(new PutCommand(write.Key, value) { Lease = lease })

@@ -1,3 +1,5 @@
+using Keelson.Etcd;
+
 namespace Keelson.ApiServer.Storage;
 
 /// <summary>One conditional write.</summary>
@@ -12,6 +14,9 @@ internal sealed record ObjectWrite(ReadOnlyMemory<byte> Key, Revision Expected, 
 
     /// <summary>Writes to objects of other kinds in the same transaction: all succeed or none.</summary>
     public IReadOnlyList<ObjectWrite> ExtraWrites { get; init; } = [];
+
+    /// <summary>The history's keys for this write. They are left out if the store refuses it because of them.</summary>
+    public IReadOnlyList<PutCommand> Records { get; init; } = [];
 
     /// <summary>How long the object stays after this write, unless it is written again; zero for no expiry.</summary>
     public TimeSpan TimeToLive { get; init; }

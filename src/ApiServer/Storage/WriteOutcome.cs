@@ -6,4 +6,8 @@ namespace Keelson.ApiServer.Storage;
 /// <param name="Succeeded">Whether the conditions held.</param>
 /// <param name="Revision">The write's revision, if it happened.</param>
 /// <param name="Current">The key's present value if the write did not happen; null if the key does not exist.</param>
-internal sealed record WriteOutcome(bool Succeeded, Revision Revision, StoredValue? Current);
+internal sealed record WriteOutcome(bool Succeeded, Revision Revision, StoredValue? Current)
+{
+    /// <summary>It was stored without its <see cref="ObjectWrite.Records"/>.</summary>
+    public bool LacksRecords { get; init; }
+}

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -52,6 +53,9 @@ internal sealed class Cacher : IAsyncDisposable
     }
 
     public WatchDeadlines Deadlines { get; } = new();
+
+    /// <summary>Null if no history is kept.</summary>
+    public ChangeLedger? Ledger { get; init; }
 
     public FrameCache Frames { get; } = new();
 
@@ -191,6 +195,7 @@ internal sealed class Cacher : IAsyncDisposable
                 cache.Reset(now.Revision);
             }
 
+            Ledger?.Begin(now.Revision);
             Publish(now.Revision);
         }
 
@@ -241,6 +246,11 @@ internal sealed class Cacher : IAsyncDisposable
         foreach (WatchEvent change in batch.Events)
         {
             _writtenBytes += change.Current.Key.Length + change.Current.Value.Length;
+            if (ChangeKey.IsOfHistory(change.Current.Key.Span))
+            {
+                continue;
+            }
+
             StoreEvent storeEvent = batch.Events.Count > 1 ? StoreEvent.CopyOf(change) : new(change);
             if (FindCache(storeEvent.KeyText) is { } cache)
             {
@@ -263,6 +273,7 @@ internal sealed class Cacher : IAsyncDisposable
         }
 
         Publish(batch.Events.Count == 0 ? batch.Header.Revision : batch.Events[^1].Current.ModRevision);
+        Ledger?.Take(batch.Events, Reached);
         foreach (KindCache cache in byCache.Keys)
         {
             cache.Log.WakeConcerned(_time);

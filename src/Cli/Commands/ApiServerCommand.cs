@@ -7,6 +7,7 @@ using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Commands;
@@ -33,10 +34,15 @@ internal static class ApiServerCommand
             using CertificateFiles? certificates = ApiServerFlags.OpenCertificates(flags);
             ControlPlaneOptions? parts = ComponentFlags.Read(flags, ApiServerFlags.ReadDirectory(flags));
             var ready = new TaskCompletionSource();
-            ApiServerOptions options =
-                ApiServerFlags.ReadOptions(flags, certificates, parts) with { Readiness = ready.Task };
+            ApiServerOptions options = ApiServerFlags.ReadOptions(flags, certificates, parts);
             LazyRoots.Use(options, ApiServerFlags.Store.ReadServers(flags));
-            using var external = new ExternalStore(ApiServerFlags.Store.Read(flags), process.Context);
+            ExternalStoreOptions remote = ApiServerFlags.Store.Read(flags);
+            options = options with
+            {
+                Readiness = ready.Task,
+                DescribeStore = StoreReporting.Of(remote, process.Context.Time),
+            };
+            using var external = new ExternalStore(remote, process.Context);
             IKeyValueStore store = await external.ConnectAsync(stop);
             // An unresponsive store must not delay the exit.
             await using ApiServerNode server =

@@ -19,6 +19,10 @@ internal static class ReadyMessage
           kubectl rollout status deployment web
           kubectl get pods -o wide
 
+        To see the cluster in a browser, and what changed in it:
+          keelson dashboard
+          keelson history deployment/web
+
         For direct, unrestricted access to the store:
           export ETCDCTL_ENDPOINTS={store[0]}
           etcdctl get --prefix --keys-only /registry

@@ -2,10 +2,11 @@ using System.CommandLine;
 using Keelson.ApiServer;
 using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
+using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
 
-/// <summary>How long an API server keeps events and history. The names are kube-apiserver's.</summary>
+/// <summary>How long an API server keeps events and history. The first two flags are kube-apiserver's.</summary>
 internal static class RetentionFlags
 {
     private static readonly Option<string> EventTtl = Define.Duration(
@@ -16,11 +17,33 @@ internal static class RetentionFlags
         "--etcd-compaction-interval", "5m0s", "Interval between compactions; 0 leaves them to the store.")
         .Shared(FlagSharing.Masters);
 
-    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Store, EventTtl, CompactionInterval);
+    private static readonly Option<string> HistoryRetention = Define.Duration(
+        "--history-retention",
+        "24h0m0s",
+        "How long `keelson history` remembers changes; 0 deletes them and records none.")
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option<string> HistorySize = Define.Flag<string>(
+        "--history-size",
+        "Space for those changes, at most an eighth of the store's quota. Defaults to 256Mi, or 16Mi in an "
+        + "external store.")
+        .Accepting(
+            static text => Define.FindError(() => Quantity.Parse(text)) is null
+                && Quantity.Parse(text).ToDouble() is >= 1 << 20 and <= 1L << 40,
+            "a size from 1Mi to 1Ti, such as 512Mi")
+        .Shared(FlagSharing.Masters);
+
+    public static void AddTo(Command command) =>
+        command.AddFlags(HelpGroup.Store, EventTtl, CompactionInterval, HistoryRetention, HistorySize);
 
     public static ApiServerOptions WithRetention(this ApiServerOptions options, ParseResult flags) => options with
     {
         EventLife = flags.ReadDuration(EventTtl),
         CompactionInterval = flags.ReadDuration(CompactionInterval),
+        History = new ObjectHistoryOptions
+        {
+            Retention = flags.ReadDuration(HistoryRetention),
+            BytesMax = flags.GetValue(HistorySize) is { } size ? Quantity.Parse(size).Value : null,
+        },
     };
 }

@@ -32,6 +32,11 @@ internal static class ConfigurationFiles
         return Load(new Kubeconfig(), files).Resolve(context ?? "");
     }
 
+    /// <summary>Whether the environment names a cluster, even by a file that is missing.</summary>
+    public static bool HasDefault() =>
+        Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 } || FindDefaults(null).Any()
+        || IsInPod(Environment.GetEnvironmentVariable, ServiceAccountFolder);
+
     /// <inheritdoc cref="Kubeconfig.IsForWebhook"/>
     public static ServerAccess ReadWebhook(string path) => path.Length > 0
         ? Load(new Kubeconfig { IsForWebhook = true }, [path]).Resolve("")

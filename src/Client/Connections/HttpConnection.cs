@@ -85,6 +85,25 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         }
     }
 
+    /// <summary>
+    /// Begins to get a path that has no kind. The caller reads the body, and disposes of the response.
+    /// </summary>
+    /// <exception cref="ApiException">The response is an error.</exception>
+    internal async Task<HttpResponseMessage> OpenAsync(string path, CancellationToken cancellation, string form = Json)
+    {
+        using HttpRequestMessage message = Create(HttpMethod.Get, path, form);
+        HttpResponseMessage response = await http.SendAsync(message, cancellation);
+        if (!response.IsSuccessStatusCode)
+        {
+            using (response)
+            {
+                await ReadAsync(response, new PooledBuffer(), cancellation);
+            }
+        }
+
+        return response;
+    }
+
     private static HttpMethod MethodOf(ApiVerb verb) => verb switch
     {
         ApiVerb.Get => HttpMethod.Get,

@@ -17,6 +17,9 @@ internal sealed class StoreSurvey(
 {
     private readonly Dictionary<string, Task<(MemberListResponse? Response, string? Error)>> _queries = [];
 
+    /// <summary>Null for the store that the directory and the flags name.</summary>
+    public ExternalStoreOptions? External { get; init; }
+
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
 
@@ -29,8 +32,12 @@ internal sealed class StoreSurvey(
     public async Task<StoreFacts> RunAsync()
     {
         (StoreConnection[]? contacts, string? error) = await TimedQuery.RunAsync(
-            timeout, time, _ => Task.FromResult(StoreConnection.Open(directory, flags, timeout)));
-        string? endpoints = StoreConnection.FindEndpoints(flags);
+            timeout,
+            time,
+            _ => Task.FromResult(External is null
+                ? StoreConnection.Open(directory, flags, timeout)
+                : StoreConnection.Open(External, timeout)));
+        string? endpoints = External?.Servers ?? StoreConnection.FindEndpoints(flags);
         try
         {
             return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }

@@ -47,12 +47,15 @@ internal sealed class StoreConnection : IDisposable
             FlagLine.Find(flags, "--etcd-cafile"),
             FlagLine.Find(flags, "--etcd-certfile"),
             FlagLine.Find(flags, "--etcd-keyfile"));
-        return
-        [
-            .. from endpoint in StoreEndpoints.Read(endpoints).OfType<Uri>()
-               select new StoreConnection(new() { Endpoints = [endpoint], TlsPerConnection = tls }, timeout),
-        ];
+        return Open(new ExternalStoreOptions(endpoints) { TlsPerConnection = tls }, timeout);
     }
+
+    public static StoreConnection[] Open(ExternalStoreOptions store, TimeSpan timeout) =>
+    [
+        .. from endpoint in StoreEndpoints.Read(store.Servers).OfType<Uri>()
+           select new StoreConnection(
+               new() { Endpoints = [endpoint], TlsPerConnection = store.TlsPerConnection }, timeout),
+    ];
 
     public Task<RpcResult<StatusResponse>> ReadStatusAsync() =>
         CallAsync("Maintenance/Status", new StatusRequest(), StatusResponse.Parser);

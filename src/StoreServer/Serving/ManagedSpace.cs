@@ -27,6 +27,15 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
 
     public bool IsStalled => store.Engine.IsOutOfSpace && store.Cluster.Roster.Members.Count > 1;
 
+    public StoreRoom Room
+    {
+        get
+        {
+            SpaceUsage usage = store.Usage;
+            return new(usage.UsedBytes, usage.QuotaBytes, usage.HasMajorityRoom ? usage.DiskAvailableBytes : 0);
+        }
+    }
+
     public async ValueTask<SpaceLevel> MakeRoomAsync(CancellationToken cancellationToken)
     {
         if (store.Usage.Level == SpaceLevel.Available)

@@ -28,6 +28,8 @@ internal sealed class TestKeys : ILogger, IAsyncDisposable
 
     public string Log => string.Join('\n', _log);
 
+    public ObjectHistoryOptions? History { get; init; }
+
     public IKeyValueStore Store => _store!.KeyValues!;
 
     private string FilePath => Path.Combine(Folder, "keys.yaml");
@@ -70,6 +72,7 @@ internal sealed class TestKeys : ILogger, IAsyncDisposable
         _servers.Push(await TestApiServer.StartAsync(
             options => options with
             {
+                History = History,
                 Encryption = entries.Length == 0 ? null : encryption,
                 ServiceRanges = [.. options.ServiceRanges, System.Net.IPNetwork.Parse("fd00::/112")],
             },

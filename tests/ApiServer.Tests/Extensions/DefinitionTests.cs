@@ -209,6 +209,6 @@ public sealed class DefinitionTests
         await catalog.BeginAsync(new Revision(1), CancellationToken.None);
         await catalog.RunAsync(stop.Token);
         Assert.That(catalog.All.Any(static definition => definition.IsDeleted), Is.True);
-        return new DefinitionCleaner(catalog, services);
+        return new DefinitionCleaner(catalog, services, recorder: null);
     }
 }

@@ -29,7 +29,8 @@ internal static class ReferenceRules
         ],
         ["Operators"] = ["Client"],
         ["Testing"] = ["Client", "Cluster", "Hosting"],
-        ["Cli"] = ["Hosting"],
+        ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
+        ["Cli"] = ["Dashboard", "Hosting"],
     };
 
     // Samples may only use published packages, like any other program.

@@ -38,7 +38,7 @@ internal sealed class HelpPageTests
         from path in Paths
         from line in HelpMetadata.ExamplesOf(Root.Parse(path).CommandResult.Command)
         where line.StartsWith("keelson ", StringComparison.Ordinal)
-        from error in Root.Parse([.. line.Split(' ').Skip(1).Select(FillIn)]).Errors
+        from error in Root.Parse([.. line.Split(" | ")[0].Split(' ').Skip(1).Select(FillIn)]).Errors
         select $"{line}: {error.Message}",
         Is.Empty);
 

@@ -92,7 +92,7 @@ public sealed class CommandTests
     /// <param name="isWhole">False if it may lack arguments and values.</param>
     private static string? Refusal(string line, bool isWhole)
     {
-        string[] words = line.Split([" #", " > "], StringSplitOptions.None)[0]
+        string[] words = line.Split([" #", " > ", " | "], StringSplitOptions.None)[0]
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..];
         return Refusals(words, isWhole && !line.Contains('…', StringComparison.Ordinal)).FirstOrDefault() is { } why
             ? $"{line}: {why}"

@@ -40,7 +40,7 @@ internal sealed class CustomResourceServer
             RunOneAsync(
                 "crd_naming_condition_controller",
                 new DefinitionStatusWriter(_catalog, _services, writer).WriteAllAsync),
-            RunOneAsync("crd_finalizer", new DefinitionCleaner(_catalog, _services).CleanAllAsync),
+            RunOneAsync("crd_finalizer", new DefinitionCleaner(_catalog, _services, writer.Recorder).CleanAllAsync),
             RunOneAsync(
                 "crd_autoregistration_controller",
                 new DefinitionApiServices(_catalog, apiServices, _services, writer).WriteAllAsync,

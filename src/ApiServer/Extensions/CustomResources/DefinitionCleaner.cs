@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Registry.Strategies;
@@ -18,7 +19,8 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 /// (apiextensions-apiserver, pkg/controller/finalizer). It calls no webhook, neither for admission nor for conversion:
 /// they are usually removed together with the definition.
 /// </summary>
-internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionServices services)
+internal sealed class DefinitionCleaner(
+    DefinitionCatalog catalog, DefinitionServices services, ChangeRecorder? recorder)
 {
     private const int ConcurrencyMax = 16;
 
@@ -53,7 +55,7 @@ internal sealed class DefinitionCleaner(DefinitionCatalog catalog, DefinitionSer
     }
 
     private ObjectWriter CreateWriter(params IAdmissionPlugin[] plugins) =>
-        new(services.Storage, _lifecycle, new AdmissionChain(plugins));
+        new(services.Storage, _lifecycle, new AdmissionChain(plugins)) { Recorder = recorder };
 
     /// <summary>True if no object is left.</summary>
     private async Task<bool> EmptyAsync(ServedDefinition one, CustomVersions versions, CancellationToken stop)

@@ -8,6 +8,7 @@ using Keelson.ApiServer.Admission.PodSecurity;
 using Keelson.ApiServer.Admission.Quotas;
 using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Extensions.CustomResources;
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Services;
 using Keelson.ApiServer.Requests;
@@ -58,6 +59,7 @@ internal sealed class AdmissionStage : IDisposable
         Writer = new ObjectWriter(objects, new ObjectLifecycle(time, names), chain)
         {
             Version = context.Version,
+            Recorder = storage.History is { } history ? new ChangeRecorder(storage.Store, objects, history) : null,
             Claims = options.Admission.Runs("ResourceQuota") ? Quotas.Before(Addresses.Writer) : Addresses.Writer,
         };
         Writer.AddObservers(

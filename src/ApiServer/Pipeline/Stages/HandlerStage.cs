@@ -2,6 +2,7 @@ using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Extensions.Aggregation;
 using Keelson.ApiServer.Extensions.ResourceMetrics;
 using Keelson.ApiServer.Handlers;
+using Keelson.ApiServer.Handlers.Changes;
 using Keelson.ApiServer.Registry.Resources;
 using Microsoft.Extensions.Logging;
 
@@ -44,6 +45,8 @@ internal sealed class HandlerStage : IAsyncDisposable
         {
             Aggregator = Aggregator,
             Definitions = admission.Definitions.Catalog,
+            History = new HistoryApi(storage.Objects, storage.Kinds, storage.History),
+            Store = new StoreReports(options.DescribeStore, time),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };
     }

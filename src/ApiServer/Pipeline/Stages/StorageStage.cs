@@ -1,3 +1,4 @@
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Pipeline.Metrics;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
@@ -27,7 +28,13 @@ internal sealed class StorageStage
         };
         Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
         Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
-        Cacher = new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger);
+        History = options.History is not { Retention.Ticks: > 0 } history
+            ? null
+            : new HistoryTrimmer(store, Objects, new HistoryBudget(history, options.StoreSpace), logger)
+            {
+                DescribeStore = options.StoreSpace is null ? options.DescribeStore : null,
+            };
+        Cacher = new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger) { Ledger = History?.Ledger };
         Kinds.Withdrawn += kinds => Cacher.Keep(new ServedKinds(kinds.All.Union(BuiltIn.All)));
         Counts = new ObjectCounts(context.Meter, Objects, Kinds);
         Compactor = new HistoryCompactor(store, time, logger)
@@ -51,6 +58,9 @@ internal sealed class StorageStage
     public ResourceEncryption Encryption { get; }
 
     public ObjectStorage Objects { get; }
+
+    /// <summary>Null if no history is kept.</summary>
+    public HistoryTrimmer? History { get; }
 
     public Cacher Cacher { get; }
 

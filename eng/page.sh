@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Checks the dashboard's page: its types, its lint and format rules, and that its copy of Preact is the pinned release.
+# usage: eng/page.sh [--write]     --write: formats the page, and copies Preact
+source "$(dirname "$0")/environment.sh"
+
+page=src/Dashboard/Page
+tools=$PWD/eng/page/node_modules
+
+if ! cmp -s eng/page/package-lock.json "$tools/.installed"; then
+    command -v npm >/dev/null || fail "checking the dashboard's page needs npm: apt-get install npm"
+    (cd eng/page && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
+    cp eng/page/package-lock.json "$tools/.installed"
+fi
+
+# The map of the sources is not shipped.
+preact() { grep -v '^//# sourceMappingURL' "$tools/preact/dist/preact.mjs"; }
+
+if [ "${1:-}" = --write ]; then
+    preact >"$page/vendor/preact.js"
+    cp "$tools/preact/LICENSE" "$page/vendor/preact-license.txt"
+fi
+preact | cmp -s - "$page/vendor/preact.js" || fail "$page/vendor/preact.js is not the pinned release: run make format"
+(cd "$page" && "$tools/.bin/biome" check --error-on-warnings "$@")
+"$tools/.bin/tsc" --project eng/page

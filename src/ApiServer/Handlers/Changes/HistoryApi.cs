@@ -1,0 +1,114 @@
+using System.Text.Json;
+using Keelson.ApiServer.History;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Storage;
+using Keelson.Client.History;
+
+namespace Keelson.ApiServer.Handlers.Changes;
+
+/// <summary>
+/// The resource changes.history.keelson (docs/operations/history.md). It is authorized and audited like any other, but
+/// discovery does not list it: programs that read every resource would copy the history as if it were objects.
+/// </summary>
+/// <param name="history">Null if none is kept.</param>
+internal sealed class HistoryApi(ObjectStorage storage, KindCatalog kinds, HistoryTrimmer? history)
+{
+    private static readonly StatusError TurnedOff = StatusErrors.NoSuchPath with
+    {
+        Message = "this API server keeps no history: start it with --history-retention 24h",
+    };
+
+    private readonly ChangeReader _reader = new(storage);
+
+    /// <summary>Null if the request is for another resource.</summary>
+    public ValueTask<Response?> HandleAsync(ApiCall call) => call.Info switch
+    {
+        { Group: not ChangeList.Group } => default,
+        not { Version: ChangeList.Version, Resource: ChangeList.Resource, IsCollection: true } =>
+            new(StatusErrors.NoSuchPath),
+        { Verb: not ("list" or "watch") } => new(StatusErrors.MethodNotAllowed),
+        // Otherwise a right to one name, which a field selector satisfies, would open the whole history.
+        { FieldSelector.Length: > 0 } => new(StatusErrors.BadRequest("changes are selected by resource and name")),
+        _ => history is null ? new(TurnedOff) : ReadAsync(call, history),
+    };
+
+    private static string? NoteOn(HistoryBudget budget) =>
+        budget.Bytes < budget.BytesMax
+            ? $"the store or its disk is nearly full, so the history is limited to {Mebibytes(budget.Bytes)} MiB"
+        : budget.IsExternal
+            ? $"the store is external, so the history is limited to {Mebibytes(budget.BytesMax)} MiB (--history-size), "
+                + "and lacks what other API servers than Keelson's write there"
+        : null;
+
+    private static string Mebibytes(long bytes) =>
+        ((double)bytes / (1 << 20)).ToString("0.#", CultureInfo.InvariantCulture);
+
+    private async ValueTask<Response?> ReadAsync(ApiCall call, HistoryTrimmer kept)
+    {
+        ApiResult<ChangeQuery> read = ChangeQuery.Read(call, kinds.Current);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        ChangeQuery query = read.Value;
+        // A right in one namespace does not reach cluster-scoped objects.
+        string scope = query.Object?.Scope ?? query.Namespace;
+        return scope != call.Info.Namespace
+            && await call.Authorize(call.User, call.Info with { Namespace = scope }, call.Cancellation) is { } refusal
+                ? refusal
+            : call.Info.Verb == "watch" ? await WatchAsync(call, query)
+            : query.At is not null ? await new PastObject(storage, kept, call, query).FindAsync()
+            : await ListAsync(call, query, kept);
+    }
+
+    private async ValueTask<Response> WatchAsync(ApiCall call, ChangeQuery query)
+    {
+        ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
+        return (call.ReadVersion(out Revision after) ?? now.Error) is { } error
+            ? error
+            : new ChangeWatch(storage, call, query, after.Value > 0 ? after : now.Value!.Revision);
+    }
+
+    private async ValueTask<Response> ListAsync(ApiCall call, ChangeQuery query, HistoryTrimmer kept)
+    {
+        ApiResult<ChangePage> read = query.Object is { } changed
+            ? await _reader.ReadObjectAsync(changed, query.Position, query.Since, query.Limit, call.Cancellation)
+            : await _reader.ReadIndexesAsync(query, call.Cancellation);
+        if (!read.IsOK)
+        {
+            return read.Error;
+        }
+
+        // The horizons are read after the changes, so that they cover what was trimmed meanwhile.
+        DateTimeOffset since = default;
+        foreach (ChangeSource source in query.Sources)
+        {
+            ApiResult<DateTimeOffset> horizon = await kept.ReadHorizonAsync(source, call.Cancellation);
+            if (!horizon.IsOK)
+            {
+                return horizon.Error;
+            }
+
+            since = horizon.Value > since ? horizon.Value : since;
+        }
+
+        var presenter = new ChangePresenter(_reader, call);
+        List<ChangeEntry> items = [];
+        // The clocks of two masters may disagree; revisions do not.
+        foreach (StoredChange change in read.Value.Changes.OrderByDescending(static change => change.Revision.Value))
+        {
+            items.Add(await presenter.DescribeAsync(change));
+        }
+
+        var list = new ChangeList(items, $"{read.Value.Revision.Value}")
+        {
+            Continue = read.Value.Next is { } next ? ChangeQuery.TokenOf(next) : null,
+            CompleteSince = since,
+            Note = NoteOn(kept.Budget),
+        };
+        return new DocumentResponse(JsonSerializer.SerializeToUtf8Bytes(list, HistoryJson.Default.ChangeList));
+    }
+}

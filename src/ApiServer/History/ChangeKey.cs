@@ -1,0 +1,87 @@
+using System.Text;
+using Keelson.Etcd;
+
+namespace Keelson.ApiServer.History;
+
+/// <summary>
+/// The two keys of a change (docs/formats/changes.md): its record, below its object, and an entry in an index by time.
+/// Both sort the newest first, because a store reads ranges cheaply only in ascending order.
+/// </summary>
+/// <param name="Time">In microseconds since 1970.</param>
+/// <param name="Bytes">What the change takes in the store.</param>
+internal sealed record ChangeKey(ChangeSource Source, long Time, long Bytes, ChangedObject Object)
+{
+    public const string Root = "/keelson/history/";
+    public const string Indexes = Root + "index/";
+
+    private const string Records = Root + "objects/";
+    private const int StampLength = 16;
+
+    private static readonly byte[] RootBytes = Encoding.UTF8.GetBytes(Root);
+    private static readonly byte[] IndexesBytes = Encoding.UTF8.GetBytes(Indexes);
+
+    public static IReadOnlyList<ChangeSource> Sources { get; } = [ChangeSource.People, ChangeSource.Controllers];
+
+    /// <summary>The place in an index. It orders the entries of both indexes together.</summary>
+    public string Position => $"{StampOf(Time)}/{Bytes}/{Object}";
+
+    public byte[] InIndex => Encoding.UTF8.GetBytes(IndexOf(Source) + Position);
+
+    public byte[] OfRecord => Encoding.UTF8.GetBytes(RecordsOf(Object) + StampOf(Time));
+
+    public static bool IsOfHistory(ReadOnlySpan<byte> key) => key.StartsWith(RootBytes);
+
+    public static string IndexOf(ChangeSource source) => $"{Indexes}{NameOf(source)}/";
+
+    public static string RecordsOf(ChangedObject changed) => $"{Records}{changed}/";
+
+    /// <summary>Its value is the time from which no change of the source is missing.</summary>
+    public static byte[] HorizonOf(ChangeSource source) => Encoding.UTF8.GetBytes($"{Root}since/{NameOf(source)}");
+
+    /// <summary>The keys of an index or an object from a position on, back to and including a time.</summary>
+    public static KeyBounds Between(string prefix, string position, long since) => new(
+        Encoding.UTF8.GetBytes(prefix + position),
+        KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix + StampOf(since))).RangeEnd);
+
+    public static string StampOf(long time) =>
+        (long.MaxValue - Math.Max(0, time)).ToString("x16", CultureInfo.InvariantCulture);
+
+    public static long TimeOf(DateTimeOffset time) =>
+        (time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+
+    public static DateTimeOffset ToDate(long time) =>
+        DateTimeOffset.UnixEpoch.AddTicks(time * TimeSpan.TicksPerMicrosecond);
+
+    /// <summary>The time in the key of a record; 0 if it has none.</summary>
+    public static long TimeIn(ReadOnlySpan<byte> key) => ReadStamp(key[^StampLength..]);
+
+    /// <summary>Reads an entry of an index; null for any other key.</summary>
+    public static ChangeKey? Read(ReadOnlySpan<byte> key) =>
+        TryReadCost(key, out ChangeSource source, out long time, out long bytes)
+        && Encoding.UTF8.GetString(key[IndexesBytes.Length..]).Split('/') is [_, _, _, var kind, var space, var name]
+            ? new ChangeKey(source, time, bytes, new ChangedObject(kind, space, name))
+            : null;
+
+    /// <summary>Reads the beginning of an entry, without allocating.</summary>
+    public static bool TryReadCost(ReadOnlySpan<byte> key, out ChangeSource source, out long time, out long bytes)
+    {
+        (source, time, bytes) = (default, 0, 0);
+        ReadOnlySpan<byte> rest = key.StartsWith(IndexesBytes) ? key[IndexesBytes.Length..] : [];
+        source = rest.StartsWith("people/"u8) ? ChangeSource.People : ChangeSource.Controllers;
+        rest = rest[(rest.IndexOf((byte)'/') + 1)..];
+        if (rest.Length <= StampLength + 1)
+        {
+            return false;
+        }
+
+        time = ReadStamp(rest[..StampLength]);
+        return System.Buffers.Text.Utf8Parser.TryParse(rest[(StampLength + 1)..], out bytes, out _);
+    }
+
+    private static long ReadStamp(ReadOnlySpan<byte> stamp) =>
+        long.TryParse(stamp, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long value) && value >= 0
+            ? long.MaxValue - value
+            : 0;
+
+    private static string NameOf(ChangeSource source) => source == ChangeSource.People ? "people" : "controllers";
+}

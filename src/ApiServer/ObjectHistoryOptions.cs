@@ -1,0 +1,13 @@
+namespace Keelson.ApiServer;
+
+/// <summary>How much of the history of objects the API server keeps in its store.</summary>
+public sealed record ObjectHistoryOptions
+{
+    /// <summary>Zero records nothing, and deletes what was recorded.</summary>
+    public TimeSpan Retention { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// Null for the default, which is smaller in an external store. An eighth of the store's quota is never exceeded.
+    /// </summary>
+    public long? BytesMax { get; init; }
+}

@@ -1,0 +1,14 @@
+namespace Keelson.Dashboard.Rows;
+
+/// <summary>How an object is doing.</summary>
+internal enum Health
+{
+    Good,
+
+    /// <summary>It is starting, stopping or rolling out.</summary>
+    Busy,
+    Bad,
+
+    /// <summary>It has finished, or is not meant to run.</summary>
+    Idle,
+}

@@ -1,0 +1,52 @@
+using Keelson.Objects;
+
+namespace Keelson.Dashboard.Rows;
+
+/// <summary>
+/// What the page shows of an object: a tenth of its size, and unchanged by most of its updates. Page/types.d.ts has the
+/// same shape.
+/// </summary>
+internal sealed record ObjectRow(string Kind, string Namespace, string Name, Verdict State)
+{
+    public string Id => IdOf(Kind, Namespace, Name);
+
+    public DateTimeOffset? Created { get; init; }
+
+    /// <summary>The id of the workload that it belongs to. For an event, of the object that it is about.</summary>
+    public string? Owner { get; init; }
+
+    public IReadOnlyList<ContainerRow>? Containers { get; init; }
+
+    public RolloutCounts? Replicas { get; init; }
+
+    public PodDetails? Pod { get; init; }
+
+    public NodeDetails? Node { get; init; }
+
+    public static string IdOf(string kind, string space, string name) => $"{kind}/{space}/{name}";
+
+    public static string IdOf(KubernetesObject value) =>
+        IdOf(value.Kind.Name, value.Metadata.Namespace, value.Metadata.Name);
+
+    public static ObjectRow Of(KubernetesObject value, Verdict state) => new(
+        value.Kind.Name, value.Metadata.Namespace, value.Metadata.Name, state with { Why = Verdict.Shorten(state.Why) })
+    {
+        Created = value.Metadata.CreationTimestamp,
+        Owner = value.Metadata.OwnerReferences?.Find(static owner => owner.Controller == true) is { } owner
+            ? IdOf(owner.Kind, owner.Kind == "Node" ? "" : value.Metadata.Namespace, owner.Name)
+            : null,
+    };
+}
+
+internal sealed record ContainerRow(string Name, string Image);
+
+/// <param name="Updated">Those with the newest template.</param>
+internal sealed record RolloutCounts(int Desired, int Ready, int Updated, int Total);
+
+/// <param name="Node">Empty until it is scheduled.</param>
+/// <param name="Container">The one whose log says most.</param>
+/// <param name="Sources">The ids of the ConfigMaps and Secrets that it reads.</param>
+internal sealed record PodDetails(string Node, int Restarts, string Container, IReadOnlyList<string> Sources);
+
+/// <summary>What it offers to pods, in cores, bytes and pods.</summary>
+internal sealed record NodeDetails(string Address, string Version, double Cpu, double Memory, long Pods);

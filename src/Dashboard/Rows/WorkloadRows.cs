@@ -1,0 +1,83 @@
+using Keelson.Objects;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Dashboard.Rows;
+
+/// <summary>Says how a workload is doing, by the rules of <c>kubectl rollout status</c>.</summary>
+internal static class WorkloadRows
+{
+    public static ObjectRow Of(Deployment value)
+    {
+        DeploymentStatus status = value.Status;
+        var counts = new RolloutCounts(
+            value.Spec.Replicas ?? 1, status.ReadyReplicas, status.UpdatedReplicas, status.Replicas);
+        DeploymentCondition? failure = status.Conditions?.Find(static condition =>
+            condition is { Type: "ReplicaFailure", Status: "True" } or { Type: "Progressing", Status: "False" });
+        bool isRolling = status.ObservedGeneration < value.Metadata.Generation
+            || status.Conditions?.Exists(static condition =>
+                condition is { Type: "Progressing", Reason: not "NewReplicaSetAvailable" }) == true;
+        Verdict state = failure is not null ? new(
+            Health.Bad, failure.Reason, failure.Message, failure.LastTransitionTime)
+            : value.Spec.Paused ? new(Health.Idle, "Paused")
+            : Judge(counts, isRolling || counts.Updated < counts.Total);
+        return Of(value, state, value.Spec.Template) with { Replicas = counts };
+    }
+
+    public static ObjectRow Of(StatefulSet value)
+    {
+        StatefulSetStatus status = value.Status;
+        var counts = new RolloutCounts(
+            value.Spec.Replicas ?? 1, status.ReadyReplicas, status.UpdatedReplicas, status.Replicas);
+        int kept = value.Spec.UpdateStrategy.RollingUpdate?.Partition ?? 0;
+        bool isRolling = value.Spec.UpdateStrategy.Type != "OnDelete" && status.UpdateRevision != status.CurrentRevision
+            && (kept == 0 || counts.Updated < counts.Desired - kept);
+        return Of(value, Judge(counts, isRolling), value.Spec.Template) with { Replicas = counts };
+    }
+
+    public static ObjectRow Of(DaemonSet value)
+    {
+        DaemonSetStatus status = value.Status;
+        var counts = new RolloutCounts(
+            status.DesiredNumberScheduled,
+            status.NumberReady,
+            status.UpdatedNumberScheduled,
+            status.CurrentNumberScheduled);
+        bool isRolling = value.Spec.UpdateStrategy.Type != "OnDelete" && counts.Updated < counts.Desired;
+        return Of(value, Judge(counts, isRolling), value.Spec.Template) with { Replicas = counts };
+    }
+
+    public static ObjectRow Of(Job value) => Of(
+        value,
+        value.Status.Conditions?.Find(
+            static condition => condition is { Type: "Complete" or "Failed", Status: "True" }) switch
+        {
+            { Type: "Failed" } end =>
+                new(Health.Bad, end.Reason.Length > 0 ? end.Reason : "Failed", end.Message, end.LastTransitionTime),
+            not null => new(Health.Idle, "Complete"),
+            _ => value.Spec.Suspend == true ? new(Health.Idle, "Suspended") : new(Health.Good, "Running"),
+        },
+        value.Spec.Template);
+
+    public static ObjectRow Of(CronJob value) => Of(
+        value,
+        value.Spec.Suspend == true ? new(Health.Idle, "Suspended") : new(Health.Good, "Scheduled", value.Spec.Schedule),
+        value.Spec.JobTemplate.Spec.Template);
+
+    private static Verdict Judge(RolloutCounts counts, bool isRolling) =>
+        counts is { Desired: 0, Total: 0 } ? new(Health.Idle, "No replicas")
+        : isRolling ? new(Health.Busy, "Rolling out")
+        : counts.Total != counts.Desired ? new(Health.Busy, "Scaling")
+        // The pods say why, and whether it is a problem yet.
+        : counts.Ready < counts.Desired ? new(Health.Busy, "Waiting for pods")
+        : new(Health.Good, "Available");
+
+    private static ObjectRow Of(KubernetesObject value, Verdict state, PodTemplateSpec template) =>
+        ObjectRow.Of(value, state) with
+        {
+            Containers =
+                [.. (template.Spec.Containers ?? []).Select(
+                    static container => new ContainerRow(container.Name, container.Image))],
+        };
+}

@@ -1,0 +1,9 @@
+using System.Runtime.InteropServices;
+
+namespace Keelson.Etcd;
+
+/// <summary>A store's use of its quota and disk.</summary>
+/// <param name="QuotaBytes">Zero for none.</param>
+/// <param name="DiskAvailableBytes">Beyond the store's reserve; negative when that is in use.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct StoreRoom(long UsedBytes, long QuotaBytes, long DiskAvailableBytes);

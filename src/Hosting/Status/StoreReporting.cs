@@ -1,0 +1,32 @@
+using Keelson.ApiServer;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Lets an API server tell what <c>keelson status</c> knows of the store.</summary>
+internal static class StoreReporting
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    public static Func<Task<StoreReport>> OfMaster(string directory, IReadOnlyList<string> flags, TimeProvider time) =>
+        () => ReportAsync(new StoreSurvey(directory, MachineFile.Find(directory), flags, Timeout, time));
+
+    public static Func<Task<StoreReport>> Of(ExternalStoreOptions store, TimeProvider time) =>
+        () => ReportAsync(new StoreSurvey("", null, [], Timeout, time) { External = store });
+
+    private static async Task<StoreReport> ReportAsync(StoreSurvey survey)
+    {
+        StoreFacts facts = await survey.RunAsync();
+        return new StoreReport(
+            [.. facts.Members.Select(
+                static member => new StoreMemberReport(member.Name, member.Error, member.IsLearner))])
+        {
+            IsExternal = facts.IsExternal,
+            Leader = facts.Leader,
+            Alarms = facts.Alarms,
+            UsedBytes = facts.UsedBytes,
+            QuotaBytes = facts.QuotaBytes,
+        };
+    }
+}

@@ -1,0 +1,223 @@
+using Keelson.Cli.Tests;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+using Keelson.Objects.RbacV1;
+
+namespace Keelson.Dashboard.Tests;
+
+/// <summary>Goal: in a real browser, the page tells the truth about a real cluster, to everybody.</summary>
+/// <remarks>The tests share a cluster, so that the first ones fill the wait for a node's death.</remarks>
+[Category("Long")]
+internal sealed class BrowserTests
+{
+    private const string Markup = "<img src=x onerror=alert(1)>";
+
+    private LiveCluster _cluster = null!;
+    private KeelsonProcess _dashboard = null!;
+    private BrowserTab _tab = null!;
+    private LogServer _logs = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _tab = await BrowserTab.StartAsync();
+        (_cluster, _logs) = (new LiveCluster(), await LogServer.StartAsync());
+        await _cluster.StartMasterAsync();
+        await _cluster.CreateAsync<Namespace>("""{"metadata":{"name":"shop"}}""");
+        _dashboard = await _cluster.StartDashboardAsync();
+        await _tab.Page.GoToAsync(LiveCluster.LinkOf(_dashboard).AbsoluteUri);
+        await _tab.SeeAsync(".clear", "Everything is healthy");
+        await CreateSilentNodeAsync();
+        await _cluster.CreateAsync<Deployment>("""
+            {"metadata":{"name":"web","namespace":"shop"},"spec":{"replicas":3,"selector":{"matchLabels":{"a":"web"}},
+             "template":{"metadata":{"labels":{"a":"web"},"annotations":{"simulated.keelson/ready-after":"2s"}},
+              "spec":{"containers":[{"name":"web","image":"web:1",
+               "envFrom":[{"configMapRef":{"name":"settings","optional":true}}],
+               "readinessProbe":{"periodSeconds":1,"exec":{"command":["true"]}}}]}}}}
+            """);
+    }
+
+    [TearDown]
+    public void RequireNoErrors() => Assert.That(_tab.Errors, Is.Empty);
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await (_tab?.DisposeAsync() ?? default);
+        await (_logs?.DisposeAsync() ?? default);
+        _cluster?.Dispose();
+    }
+
+    [Test]
+    public async Task Rollout_IsShownInMotion_UntilItEnds()
+    {
+        await _tab.SeeAsync(".tile", @"Workloads\s+1 of 1");
+        await SetImageAsync("web:2");
+        await _tab.SeeAsync("tr", @"web.*Rolling out.*[12]\supdated.*web:2");
+        await _tab.MissAsync("h2", "In motion");
+        await _tab.SeeAsync("summary", "keelson-admin updated Deployment web.*web:1.*web:2");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Rollout_IsShownInMotion_UntilItEnds))]
+    public async Task BrokenImage_LeadsToItsChange_InOneClick_PastLaterChanges()
+    {
+        await SetImageAsync("simulated.keelson/missing:3");
+        await _cluster.PatchAsync<Deployment>("shop", "web", """{"spec":{"replicas":4}}""");
+        await _cluster.CreateAsync<ConfigMap>("""{"metadata":{"name":"settings","namespace":"shop"}}""");
+
+        await _tab.ClickAsync("a.problem", "web.*ImagePullBackOff.*not found");
+        await _tab.SeeAsync(".suspect .removed", "image: web:2");
+        await _tab.SeeAsync(".suspect .added", "image: simulated.keelson/missing:3");
+        await _tab.ClickAsync("td a", "^web-");
+        await _tab.SeeAsync("h2", "Log");
+        await _tab.SeeAsync(".suspect .added", "missing:3");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(BrokenImage_LeadsToItsChange_InOneClick_PastLaterChanges))]
+    public async Task Keyboard_Alone_ReachesAViewAFilterAndADiff()
+    {
+        async Task PressAsync(string target)
+        {
+            const string IsThere = "p => new RegExp(p).test(document.activeElement.innerText)";
+            for (int count = 0; !await _tab.Page.EvaluateFunctionAsync<bool>(IsThere, target); count++)
+            {
+                Assert.That(count, Is.LessThan(60), $"Tab does not reach {target}");
+                await _tab.Page.Keyboard.PressAsync("Tab");
+            }
+
+            await _tab.Page.Keyboard.PressAsync("Enter");
+        }
+
+        await PressAsync("^Pods$");
+        await _tab.SeeAsync("h1:focus", "Pods");
+        await _tab.Page.Keyboard.TypeAsync("/pullback");
+        await _tab.MissAsync("tr", "Running");
+        await _tab.SeeAsync("tr", "ImagePullBackOff");
+        await PressAsync("^Timeline$");
+        await _tab.SeeAsync("summary", "spec.replicas");
+        await PressAsync(@"^\d\d:[^]*spec\.replicas");
+        await _tab.SeeAsync(".added", "replicas: 4");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Keyboard_Alone_ReachesAViewAFilterAndADiff))]
+    public async Task Markup_InNamesValuesAndLogs_StaysText()
+    {
+        await _cluster.CreateAsync<Role>($$$"""
+            {"metadata":{"name":"{{{Markup}}}","namespace":"shop","annotations":{"a":"{{{Markup}}}\u202e"} } }
+            """);
+        await _tab.GoAsync("#/timeline");
+        await _tab.ClickAsync("summary", "created Role <img");
+        await _tab.SeeAsync(".added", @"a: .*<img src=x.*\\u202e");
+        await _tab.ClickAsync(".body a", "<img");
+        await _tab.SeeAsync("h1", "^<img src=x");
+
+        await _logs.Lines.WriteAsync($"\e[31m{Markup}\e[0m\r\n");
+        await _tab.GoAsync("#/object?id=Pod/shop/lonely");
+        await _tab.SeeAsync(".log", @"^<img src=x onerror=alert\(1\)>$");
+        await _logs.Lines.WriteAsync("later\a\n");
+        await _tab.SeeAsync(".log", @"\nlater\\u0007$");
+        Assert.That(await _tab.Page.QuerySelectorAllAsync("main img"), Is.Empty);
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Markup_InNamesValuesAndLogs_StaysText))]
+    public async Task Views_LightAndDark_WideAndNarrow_MeetWcagAA()
+    {
+        List<string> findings = await _tab.AuditAsync();
+        (string View, string Selector, string Pattern)[] views =
+        [
+            ("", ".tile", "Store"), ("workloads", "tr", "web"), ("pods", "tr", "lonely"), ("nodes", ".meter", "CPU"),
+            ("timeline", ".added", "replicas"), ("store", ".badge", "Leader"),
+            ("object?id=Deployment/shop/web", ".suspect .added", "image"),
+        ];
+        foreach ((string view, string selector, string pattern) in views)
+        {
+            await _tab.GoAsync($"#/{view}");
+            await _tab.SeeAsync(selector, pattern);
+            findings.AddRange(await _tab.AuditAsync());
+        }
+
+        Assert.That(findings, Is.Empty);
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Views_LightAndDark_WideAndNarrow_MeetWcagAA))]
+    public async Task Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods()
+    {
+        await _tab.GoAsync("#/");
+        await _tab.SeeAsync("a.problem:first-child", "silent.*NotReady.*1 pod.*stopped posting");
+        await _tab.MissAsync("a.problem", "lonely");
+        await _tab.ClickAsync("a.problem", "silent");
+        await _tab.SeeAsync("tr", "lonely.*NodeLost");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods))]
+    public async Task Master_KilledAndRestarted_IsReported_AndThePageCatchesUp()
+    {
+        await _tab.GoAsync("#/workloads");
+        await _cluster.Master.KillAsync();
+        await _tab.SeeAsync(".notice", "API server does not respond.*last known state");
+        await _tab.SeeAsync("tr", "web");
+        Assert.That(await _tab.AuditAsync(), Is.Empty);
+
+        await _cluster.StartMasterAsync();
+        await _cluster.Client.DeleteAsync<Deployment>("shop", "web");
+        await _tab.MissAsync(".notice");
+        await _tab.SeeAsync(".empty", "There are no workloads");
+        await _tab.GoAsync("#/object?id=Deployment/shop/web");
+        await _tab.SeeAsync("main", "Deleted.*deleted Deployment web.*missing:3");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Master_KilledAndRestarted_IsReported_AndThePageCatchesUp))]
+    public async Task Dashboard_RestartedForAUserWithFewRights_NeedsTheNewLink_AndSaysWhatItCannotRead()
+    {
+        Uri used = LiveCluster.LinkOf(_dashboard);
+        await _dashboard.TerminateAsync();
+        Assert.That(await _dashboard.WaitForExitAsync(), Is.Zero);
+        await _tab.SeeAsync(".notice", "connection to keelson dashboard is lost");
+
+        await _cluster.CreateAsync<RoleBinding>("""
+            {"metadata":{"name":"guest","namespace":"shop"},"subjects":[{"kind":"User","name":"guest"}],
+             "roleRef":{"kind":"ClusterRole","name":"view"}}
+            """);
+        string guest = $"{_cluster.Kubeconfig}.guest";
+        await File.WriteAllTextAsync(guest, System.Text.RegularExpressions.Regex.Replace(
+            await File.ReadAllTextAsync(_cluster.Kubeconfig), "( +)client-key", "$1as: guest\n$0"));
+        KeelsonProcess second = await _cluster.StartDashboardAsync(
+            "--kubeconfig", guest, "-n", "shop", "--port", $"{used.Port}");
+        await _tab.SeeAsync("h1", "not signed in");
+
+        await _tab.GoAsync(LiveCluster.LinkOf(second).Fragment);
+        await _tab.SeeAsync(".notice", "^Nodes cannot be read.*forbidden");
+        await _tab.SeeAsync(".empty", "history cannot be read.*forbidden");
+        await _tab.GoAsync("#/pods");
+        await _tab.SeeAsync("tr", "lonely");
+    }
+
+    private Task<Deployment> SetImageAsync(string image) => _cluster.PatchAsync<Deployment>(
+        "shop", "web", $$"""{"spec":{"template":{"spec":{"containers":[{"name":"web","image":"{{image}}"}]} } } }""");
+
+    /// <summary>A ready node with a running pod. It serves the pod's log, but never sends a heartbeat.</summary>
+    private async Task CreateSilentNodeAsync()
+    {
+        await _cluster.CreateAsync<Node>($$"""
+            {"metadata":{"name":"silent"},"spec":{"taints":[{"key":"only-one","effect":"NoSchedule"}]},
+             "status":{"conditions":[{"type":"Ready","status":"True"}],
+              "addresses":[{"type":"InternalIP","address":"127.0.0.1"}],
+              "daemonEndpoints":{"kubeletEndpoint":{"Port":{{_logs.Port}} } } } }
+            """);
+        await _cluster.CreateAsync<ServiceAccount>("""{"metadata":{"name":"lonely","namespace":"shop"}}""");
+        Pod pod = await _cluster.CreateAsync<Pod>("""
+            {"metadata":{"name":"lonely","namespace":"shop"},
+             "spec":{"nodeName":"silent","serviceAccountName":"lonely","containers":[{"name":"c","image":"i"}]}}
+            """);
+        pod.Status = LiveCluster.Parse<Pod>(
+            """{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}""").Status;
+        await _cluster.Client.UpdateStatusAsync(pod);
+    }
+}

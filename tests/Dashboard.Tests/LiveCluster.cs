@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.RegularExpressions;
+using Keelson.Cli.Tests;
+using Keelson.Client;
+using Keelson.Objects;
+
+namespace Keelson.Dashboard.Tests;
+
+/// <summary>
+/// <c>keelson up</c> and <c>keelson dashboard</c> as processes: the native program if KEELSON_PROGRAM names it.
+/// </summary>
+internal sealed partial class LiveCluster : IDisposable
+{
+    private const string Ready = "Ctrl+C";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("keelson-dashboard-").FullName;
+    private readonly string _port = FindFreePort();
+    private readonly List<KeelsonProcess> _processes = [];
+
+    public KeelsonProcess Master { get; private set; } = null!;
+
+    public ApiClient Client => field ??= ApiClient.FromKubeconfig(Kubeconfig);
+
+    public string Kubeconfig => Path.Combine(_folder, "admin.kubeconfig");
+
+    /// <summary>The newest link that a dashboard has printed.</summary>
+    public static Uri LinkOf(KeelsonProcess dashboard) => new(Link().Matches(dashboard.Text)[^1].Value);
+
+    public static T Parse<T>(string json)
+        where T : KubernetesObject, IDescribedKind =>
+        (T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes(json));
+
+    public async Task StartMasterAsync() => Master = await StartAsync(
+        "up", "--data-dir", _folder, "--api-port", _port, "--simulated-nodes", "2", "--kubelet-insecure-tls");
+
+    public Task<KeelsonProcess> StartDashboardAsync(params string[] flags) =>
+        StartAsync(["dashboard", "--no-browser", .. flags.Contains("--kubeconfig")
+            ? flags
+            : [.. flags, "--kubeconfig", Kubeconfig]]);
+
+    public Task<T> CreateAsync<T>(string json)
+        where T : KubernetesObject, IDescribedKind => Client.CreateAsync(Parse<T>(json));
+
+    public async Task<T> PatchAsync<T>(string space, string name, string patch)
+        where T : KubernetesObject, IDescribedKind => await Client.PatchAsync(
+            await Client.GetAsync<T>(space, name), Encoding.UTF8.GetBytes(patch), PatchType.StrategicMerge);
+
+    public void Dispose()
+    {
+        _processes.ForEach(static process => process.Dispose());
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>
+    /// A restarted master needs the same port. Those below the kernel's own range are not given to others.
+    /// </summary>
+    public static string FindFreePort()
+    {
+        while (true)
+        {
+            try
+            {
+                using var listener = new TcpListener(IPAddress.Loopback, Random.Shared.Next(20_000, 30_000));
+                listener.Start();
+                return $"{((IPEndPoint)listener.LocalEndpoint).Port}";
+            }
+            catch (SocketException)
+            {
+                // It is in use.
+            }
+        }
+    }
+
+    private async Task<KeelsonProcess> StartAsync(params string[] arguments)
+    {
+        var process = KeelsonProcess.Start(arguments);
+        _processes.Add(process);
+        await process.WaitForLineAsync(Ready);
+        return process;
+    }
+
+    [GeneratedRegex(@"http://\S+")]
+    private static partial Regex Link();
+}
