@@ -244,6 +244,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private Task ServePluginsAsync()
     {
         _agent.Devices.Plugins.Changed = (Action)_reports!.Hasten + _workers.WakeAll;
+        _agent.Devices.Drivers.Changed = _workers.WakeAll;
         var loops = new ServerLoops(_agent.Time, _agent.Logger, _stopPlugins.Token);
         var sockets = new DeviceSockets(_agent, _workers);
         return Task.WhenAll(

@@ -16,12 +16,16 @@ internal sealed class ContainerDevices(Pod pod, Container container, DeviceRecor
         join claim in record.Claims on use.Key equals claim.Name
         select claim with
         {
-            Devices =
-            [
-                .. claim.Devices.Where(device => device.Requests.Count == 0 || use.Contains("")
-                    || device.Requests.Select(DeviceClaims.BaseRequestOf).Intersect(use).Any()),
-            ],
+            Devices = [.. claim.Devices.Where(device => use.Any(request => IsFor(device, request)))],
         };
+
+    /// <summary>The devices for each entry of its claims, under the name that its status has for them.</summary>
+    public IEnumerable<(string Name, IEnumerable<DeviceRecord.Device> Devices)> ByUse =>
+        from use in container.Resources.Claims ?? []
+        join entry in pod.Spec.ResourceClaims ?? [] on use.Name equals entry.Name
+        join claim in record.Claims on DeviceClaims.FindName(pod, entry) equals claim.Name
+        select ($"claim:{use.Name}/{use.Request}".TrimEnd('/'), claim.Devices.Where(
+            device => IsFor(device, use.Request)));
 
     /// <summary>The container's own variables come later, and so replace these.</summary>
     public IEnumerable<KeyValuePair<string, string>> Environment => Edits.SelectMany(static edits => edits.Envs);
@@ -70,4 +74,9 @@ internal sealed class ContainerDevices(Pod pod, Container container, DeviceRecor
             ],
         };
     }
+
+    /// <param name="request">Empty for all.</param>
+    private static bool IsFor(DeviceRecord.Device device, string request) =>
+        device.Requests.Count == 0 || request.Length == 0
+        || device.Requests.Select(DeviceClaims.BaseRequestOf).Contains(request);
 }

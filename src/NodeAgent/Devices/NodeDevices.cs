@@ -42,40 +42,38 @@ internal sealed class NodeDevices
         Plugins.Load();
     }
 
-    /// <returns>What to call when the plugin has gone.</returns>
+    /// <returns>What to call when the plugin has gone, and what to run until then.</returns>
     /// <exception cref="IOException">The node cannot use it.</exception>
-    public async Task<Action> RegisterAsync(PluginInfo info, string socket)
+    public async Task<(Action Forget, Func<CancellationToken, Task>? Follow)> RegisterAsync(
+        PluginInfo info, string socket)
     {
         if (info.Type == "DevicePlugin")
         {
             await (DevicePlugins.Validate(info.Name, info.SupportedVersions) is { } error
                 ? throw new IOException(error)
                 : Plugins.AddAsync(info.Name, socket));
-            return static () => { };
+            return (static () => { }, null);
         }
 
         string service = ResourceDriver.Services.Intersect(info.SupportedVersions).FirstOrDefault()
             ?? throw new IOException("none of services supported by the plugin "
             + $"({string.Join(' ', info.SupportedVersions)}) "
                 + $"are supported by the kubelet ({string.Join(' ', ResourceDriver.Services)})");
-        var driver = new ResourceDriver(info.Name, service, new PluginSocket(socket, _settings.DriverTimeout, _time));
+        var plugin = new PluginSocket(socket, _settings.DriverTimeout, _time);
+        var driver =
+            new ResourceDriver(info.Name, service, plugin) { Health = new(plugin, _time, () => Drivers.Changed()) };
         Drivers.Add(driver);
         _logger.DevicesRegistered(info.Name);
-        return () => Drivers.Remove(driver);
+        return (() => Drivers.Remove(driver), driver.Health.FollowAsync);
     }
 
     public bool AreHeldBy(string uid) => _records.Has(uid);
 
     /// <summary>By container; null if the pod has no devices.</summary>
-    public ILookup<string, ResourceStatus>? HealthOf(string uid) => !AreHeldBy(uid) ? null
-        : _records[uid].Assignments.OrderBy(static each => each.Resource, StringComparer.Ordinal).ToLookup(
-            static each => each.Container,
-            each => new ResourceStatus
-            {
-                Name = each.Resource,
-                Resources = [.. each.Ids.Select(
-                    id => new ResourceHealth { ResourceID = id, Health = Plugins.HealthOf(each.Resource, id) })],
-            });
+    public ILookup<string, ResourceStatus>? HealthOf(Pod pod) => !AreHeldBy(pod.Metadata.Uid) ? null : (
+        from container in (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? [])
+        from status in HealthOf(Of(pod, container))
+        select (container.Name, Status: status)).ToLookup(static each => each.Name, static each => each.Status);
 
     public ContainerDevices Of(Pod pod, Container container) => new(pod, container, _records[pod.Metadata.Uid]);
 
@@ -103,4 +101,20 @@ internal sealed class NodeDevices
         _assignments.Release(uid);
         return _claims.ReleaseAsync(uid, cancellation);
     }
+
+    private IEnumerable<ResourceStatus> HealthOf(ContainerDevices devices) =>
+    [
+        .. devices.Assignments.OrderBy(static each => each.Resource, StringComparer.Ordinal)
+        .Select(each => new ResourceStatus
+        {
+            Name = each.Resource,
+            Resources = [.. each.Ids.Select(
+                id => new ResourceHealth { ResourceID = id, Health = Plugins.HealthOf(each.Resource, id) })],
+        }),
+        .. devices.ByUse.Where(static use => use.Devices.Any()).Select(use => new ResourceStatus
+        {
+            Name = use.Name,
+            Resources = [.. use.Devices.Select(Drivers.HealthOf).DistinctBy(static health => health.ResourceID)],
+        }),
+    ];
 }

@@ -14,6 +14,8 @@ internal sealed class ResourceDriver(string name, string service, PluginSocket s
 
     public string Name => name;
 
+    public required DriverHealth Health { get; init; }
+
     /// <exception cref="IOException">The driver has failed.</exception>
     public async Task<IEnumerable<DeviceRecord.Device>> PrepareAsync(
         DeviceRecord.Claim claim, CancellationToken cancellation)

@@ -17,6 +17,16 @@ internal sealed class ResourceDrivers(NodeSettings settings, TimeProvider time, 
     /// <summary>During a rolling update a driver has two plugins. The later one is called.</summary>
     private ImmutableList<ResourceDriver> _all = [];
 
+    /// <summary>Called when a device's health has changed.</summary>
+    public Action Changed { get; set; } = static () => { };
+
+    public ResourceHealth HealthOf(DeviceRecord.Device device)
+    {
+        (string health, string? message) = Find(device.Driver)?.Health.Of(device) ?? ("Unknown", null);
+        string id = device.Cdi is [var first, ..] ? first : $"{device.Driver}/{device.Pool}/{device.Name}";
+        return new ResourceHealth { ResourceID = id, Health = health, Message = message };
+    }
+
     public void Add(ResourceDriver driver) => ImmutableInterlocked.Update(ref _all, all => all.Add(driver));
 
     public void Remove(ResourceDriver driver)

@@ -14,7 +14,11 @@ internal sealed class HttpGet : IDisposable
     private const int BodyBytesMax = 10 << 10;
 
     private static readonly HTTPHeader[] DefaultHeaders =
-        [new() { Name = "User-Agent", Value = "kube-probe/1.36" }, new() { Name = "Accept", Value = "*/*" }];
+        [new() { Name = "User-Agent", Value = $"kube-probe/{KubernetesVersion.Newest}" }, new()
+        {
+            Name = "Accept",
+            Value = "*/*",
+        }];
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
@@ -66,7 +70,7 @@ internal sealed class HttpGet : IDisposable
         if (!own.HttpHeaders.Exists(
             static header => header.Name.Equals("User-Agent", StringComparison.OrdinalIgnoreCase)))
         {
-            own.HttpHeaders.Add(new() { Name = "User-Agent", Value = "kube-lifecycle/1.36" });
+            own.HttpHeaders.Add(new() { Name = "User-Agent", Value = $"kube-lifecycle/{KubernetesVersion.Newest}" });
         }
 
         return own;

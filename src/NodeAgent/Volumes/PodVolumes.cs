@@ -187,6 +187,14 @@ internal sealed class PodVolumes(
             _ = VolumeFiles.Of(volume.Source, volume.Pod, volume.Inputs);
             return new VolumeRoot("");
         }
+        catch (AttachmentLimitException exception)
+        {
+            agent.Events.Warning(volume.Pod, "", AttachmentLimitException.Reason, exception.Message);
+            var rejection = new PodTermination(
+                AttachmentLimitException.Reason, $"Pod was rejected: {exception.Message}");
+            remember(state => state with { Termination = state.Termination ?? rejection });
+            return null;
+        }
         catch (Exception exception)
             when (exception is ConfigException or IOException or UnauthorizedAccessException or ApiException)
         {

@@ -273,7 +273,7 @@ internal sealed class PodWorker
                 KeepsFiles = _agent.Settings.KeepsFiles,
                 HasStaleMounts = hasStaleMounts,
                 ReportsNewFields = _agent.Node.KeepsNewFields,
-                DeviceHealth = _agent.Devices.HealthOf(_pod.Metadata.Uid),
+                DeviceHealth = _agent.Devices.HealthOf(_pod),
                 HoldsDevices = _agent.Devices.AreHeldBy(_pod.Metadata.Uid),
                 RuntimeName = _agent.RuntimeName,
                 HostAddresses = _agent.Addresses,

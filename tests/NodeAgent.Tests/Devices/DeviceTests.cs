@@ -51,6 +51,27 @@ public sealed class DeviceTests
     }
 
     [Test]
+    public async Task Status_OfAClaimsDevice_FollowsItsDriver_UntilTheReportExpiresOrTheDriverGoes()
+    {
+        await using TestPlugin driver = await new TestPlugin(_node.Data).StartDriverAsync();
+        await Cluster.AllocateAsync("own", await RunAsync("one", UsesClaim, Claim("own")));
+        Task ReportsAsync(string health, string? message = null) => Cluster.UntilAsync("one", pod =>
+            pod?.Status.ContainerStatuses?[0].AllocatedResourcesStatus
+                is [{ Name: "claim:gpu/r", Resources: [{ ResourceID: "d.io/gpu=a" } device] }]
+            && (device.Health, device.Message) == (health, message));
+
+        await ReportsAsync("Unknown");
+        driver.Report(health: 2, new string('é', 600), timeoutSeconds: 600);
+        await ReportsAsync("Unhealthy", new string('é', 510) + "...");
+        driver.Report(health: 2, timeoutSeconds: 1);
+        await ReportsAsync("Unknown");
+        driver.Report(health: 1, timeoutSeconds: 600);
+        await ReportsAsync("Healthy");
+        await driver.DisposeAsync();
+        await ReportsAsync("Unknown");
+    }
+
+    [Test]
     public async Task Plugin_WithANameOfKubernetes_IsRefused()
     {
         await using var plugin = new TestPlugin(_node.Data);

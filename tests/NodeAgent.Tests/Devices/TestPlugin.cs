@@ -5,6 +5,7 @@ using Grpc.Core;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Csi.Messages;
 using Keelson.NodeAgent.Devices.DriverMessages;
+using Keelson.NodeAgent.Devices.HealthMessages;
 using Keelson.NodeAgent.Devices.PluginMessages;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
@@ -21,6 +22,7 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
     public const string Resource = "d.io/gpu";
 
     private readonly Channel<string> _healthy = Channel.CreateUnbounded<string>();
+    private readonly Channel<ReportedDevice> _reports = Channel.CreateUnbounded<ReportedDevice>();
     private RpcServer? _server;
 
     /// <summary>Such as "allocate a,b" or "prepare NAME".</summary>
@@ -43,6 +45,15 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
 
     /// <param name="devices">Their one-letter names.</param>
     public void SetHealthy(string devices) => _healthy.Writer.TryWrite(devices);
+
+    /// <summary>Has the driver report on its device "a".</summary>
+    public void Report(int health, string message = "", int timeoutSeconds = 0) => _reports.Writer.TryWrite(new()
+    {
+        Device = new() { Pool = "p", Name = "a" },
+        Health = health,
+        Message = message,
+        TimeoutSeconds = timeoutSeconds,
+    });
 
     public async Task<TestPlugin> StartPluginAsync(string resource = Resource)
     {
@@ -92,6 +103,12 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
         Add(router, service, "NodeUnprepareResources", ClaimsRequest.Parser, request => Record(
             $"unprepare {request.Claims[0].Name}",
             new UnprepareResponse { Claims = { [request.Claims[0].Uid] = new() { Error = Error } } }));
+        if (version == "v1")
+        {
+            router.AddServerStream(
+                "v1alpha1.DRAResourceHealth", "NodeWatchResources", new HealthStream(_reports.Reader));
+        }
+
         await ServeAsync($"{data}/plugins_registry/d.io-reg.sock", router);
         return this;
     }
@@ -151,5 +168,18 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
     {
         _server = new RpcServer(new RpcServerOptions { Listen = [ListenAddress.Unix(socket)] }, router);
         await _server.StartAsync();
+    }
+
+    private sealed class HealthStream(ChannelReader<ReportedDevice> reports) : IStreamHandler
+    {
+        public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
+        {
+            while (true)
+            {
+                new HealthReport { Devices = { await reports.ReadAsync(call.CancellationToken) } }.WriteTo(
+                    responses.Begin());
+                await responses.SendAsync();
+            }
+        }
     }
 }

@@ -57,6 +57,26 @@ public sealed class DriverTests
     }
 
     [Test]
+    public async Task Attachment_RefusedForLackOfRoom_CorrectsTheLimit_AndRejectsThePod()
+    {
+        await DescribeAsync("'nodeAllocatableUpdatePeriodSeconds':3600");
+        await _node.StopAgentAsync();
+        _node.DriverTimeout = TimeSpan.FromSeconds(3);
+        await _node.StartAgentAsync();
+        await BindAsync();
+        await _node.RunAsync("data");
+        await Cluster.EventAsync("data", "FailedMount", "MountVolume.WaitForAttach failed");
+
+        _driver.VolumesMax = 2;
+        VolumeAttachment attachment = await CreateAttachmentAsync();
+        attachment.Status.AttachError = new() { ErrorCode = (int)StatusCode.ResourceExhausted };
+        await Cluster.Client.UpdateStatusAsync(attachment);
+        await Cluster.UntilAsync(
+            "data", static pod => pod?.Status is { Phase: "Failed", Reason: "VolumeAttachmentLimitExceeded" });
+        Assert.That((await ListedAsync()).Single().Allocatable!.Count, Is.EqualTo(2));
+    }
+
+    [Test]
     public async Task Volume_IsAwaited_StagedOnce_AndGivenBackByItsLastPod()
     {
         await RegisteredAsync(_driver);
@@ -349,14 +369,16 @@ public sealed class DriverTests
         return await _node.RunningAsync("data");
     }
 
+    private Task<VolumeAttachment> CreateAttachmentAsync() => Cluster.Client.CreateAsync(new VolumeAttachment
+    {
+        Metadata = { Name = CsiNames.OfAttachment(Driver, "7", VolumeNode.Name) },
+        Spec = { Attacher = Driver, NodeName = VolumeNode.Name, Source = { PersistentVolumeName = "data" } },
+    });
+
     /// <summary>As the controller and the driver's attacher do.</summary>
     private async Task AttachAsync()
     {
-        VolumeAttachment attachment = await Cluster.Client.CreateAsync(new VolumeAttachment
-        {
-            Metadata = { Name = CsiNames.OfAttachment(Driver, "7", VolumeNode.Name) },
-            Spec = { Attacher = Driver, NodeName = VolumeNode.Name, Source = { PersistentVolumeName = "data" } },
-        });
+        VolumeAttachment attachment = await CreateAttachmentAsync();
         attachment.Status = new() { Attached = true, AttachmentMetadata = new() { ["slot"] = "3" } };
         await Cluster.Client.UpdateStatusAsync(attachment);
         await Conflicts.RepeatAsync(async () =>

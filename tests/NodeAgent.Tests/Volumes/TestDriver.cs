@@ -22,6 +22,8 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
 
     public NodeCall[] Capabilities { get; set; } = [NodeCall.StageUnstageVolume, NodeCall.ExpandVolume];
 
+    public int VolumesMax { get; set; } = 9;
+
     public string Zone { get; init; } = "north";
 
     public string Version { get; init; } = "1.0.0";
@@ -81,7 +83,7 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
         Add(router, Service, "NodeGetInfo", NoFields.Parser, _ => new NodeGetInfoResponse
         {
             NodeId = "berth-1",
-            MaxVolumesPerNode = 9,
+            MaxVolumesPerNode = VolumesMax,
             AccessibleTopology = new Topology { Segments = { ["hold.example/zone"] = Zone } },
         });
         Add(router, Service, "NodeGetCapabilities", NoFields.Parser, _ => new NodeGetCapabilitiesResponse

@@ -21,23 +21,26 @@ internal sealed class NodeAttachments(AgentContext agent)
 
     /// <returns>What the driver said when it attached the volume.</returns>
     /// <exception cref="VolumeException">It is not attached in time.</exception>
+    /// <exception cref="AttachmentLimitException">That is because the node has no room for it.</exception>
     public async Task<Dictionary<string, string>> WaitAsync(CsiRecord record, CancellationToken cancellation)
     {
         DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;
         TimeSpan delay = Backoff.First;
+        string name = CsiNames.OfAttachment(record.Driver, record.Handle, agent.NodeName);
         while ((await ReportAsync(cancellation)).VolumesAttached?.Exists(volume => volume.Name == record.UniqueName)
             != true)
         {
             if (agent.Clock.Now >= end)
             {
-                throw new VolumeException(Step, $"volume {record.Handle} is not attached according to node status");
+                throw await IsExhaustedAsync(record.Driver, name, cancellation)
+                    ? new AttachmentLimitException()
+                    : new VolumeException(Step, $"volume {record.Handle} is not attached according to node status");
             }
 
             await Task.Delay(delay, agent.Time, cancellation);
             delay = Backoff.After(delay);
         }
 
-        string name = CsiNames.OfAttachment(record.Driver, record.Handle, agent.NodeName);
         return await agent.Client.GetAsync<VolumeAttachment>("", name, cancellation) switch
         {
             { Metadata.DeletionTimestamp: not null } =>
@@ -58,6 +61,38 @@ internal sealed class NodeAttachments(AgentContext agent)
         {
             // The node's next status report catches up.
             agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
+        }
+    }
+
+    /// <summary>
+    /// If so, the node's limit is corrected first, so that the pod's successor goes elsewhere. Only for drivers that
+    /// declare a changing limit (kubernetes, pkg/volume/csi/csi_plugin.go: VerifyExhaustedResource).
+    /// </summary>
+    private async Task<bool> IsExhaustedAsync(string driver, string attachment, CancellationToken cancellation)
+    {
+        CSIDriver? described = await agent.Client.FindAsync<CSIDriver>("", driver, cancellation);
+        if (described?.Spec.NodeAllocatableUpdatePeriodSeconds is null
+            || (await FindErrorAsync(
+                attachment, cancellation))?.ErrorCode != (int)Grpc.Core.StatusCode.ResourceExhausted)
+        {
+            return false;
+        }
+
+        await new CsiNodeInfo(agent).UpdateLimitAsync(
+            driver, await agent.Drivers.Get(driver).DescribeNodeAsync(cancellation), cancellation);
+        return true;
+    }
+
+    private async Task<VolumeError?> FindErrorAsync(string attachment, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await agent.Client.FindAsync<VolumeAttachment>("", attachment, cancellation))?.Status.AttachError;
+        }
+        catch (ApiException exception) when (exception.Reason == "Forbidden")
+        {
+            // A node may read only its own attachments, and one that does not exist is nobody's.
+            return null;
         }
     }
 

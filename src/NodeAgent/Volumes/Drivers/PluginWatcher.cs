@@ -8,6 +8,8 @@ using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.StorageV1;
+using Registered = (
+    System.Action Forget, System.Func<System.Threading.CancellationToken, System.Threading.Tasks.Task>? Follow);
 using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.RegistrationClient;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
@@ -102,13 +104,14 @@ internal sealed class PluginWatcher(AgentContext agent)
 
     private async Task ServeAsync(string path, CancellationToken stop)
     {
-        Action? unregister = null;
+        (Action? unregister, Func<CancellationToken, Task>? follow) = (null, null);
         void Forget() => Interlocked.Exchange(ref unregister, null)?.Invoke();
 
         try
         {
             string logged = "";
-            while (await ValidateAsync(() => RegisterAsync(path, undo => unregister = undo, stop)) is { } error)
+            while (await ValidateAsync(
+                () => RegisterAsync(path, given => (unregister, follow) = given, stop)) is { } error)
             {
                 Forget();
                 if (error != logged)
@@ -119,6 +122,7 @@ internal sealed class PluginWatcher(AgentContext agent)
                 await Task.Delay(RetryDelays.AfterLastingFailure, agent.Time, stop);
             }
 
+            await (follow?.Invoke(stop) ?? Task.CompletedTask);
             await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
         }
         finally
@@ -127,8 +131,8 @@ internal sealed class PluginWatcher(AgentContext agent)
         }
     }
 
-    /// <param name="registered">Gets what takes the registration back.</param>
-    private async Task RegisterAsync(string path, Action<Action> registered, CancellationToken cancellation)
+    /// <param name="registered">Gets what takes the registration back, and what to run until then.</param>
+    private async Task RegisterAsync(string path, Action<Registered> registered, CancellationToken cancellation)
     {
         var socket = new PluginSocket(path, agent.Settings.DriverTimeout, agent.Time);
         PluginInfo info = await socket.CallAsync(
@@ -149,11 +153,11 @@ internal sealed class PluginWatcher(AgentContext agent)
         }
     }
 
-    private async Task RegisterDevicesAsync(PluginInfo info, string endpoint, Action<Action> registered) =>
+    private async Task RegisterDevicesAsync(PluginInfo info, string endpoint, Action<Registered> registered) =>
         registered(await agent.Devices.RegisterAsync(info, _paths.ToMachine(endpoint)));
 
     private async Task RegisterCsiAsync(
-        PluginInfo info, string endpoint, Action<Action> registered, CancellationToken cancellation)
+        PluginInfo info, string endpoint, Action<Registered> registered, CancellationToken cancellation)
     {
         var client = new DriverClient(
             Validate(info) is { } error ? throw new IOException(error) : info.Name,
@@ -162,15 +166,17 @@ internal sealed class PluginWatcher(AgentContext agent)
         NodeGetInfoResponse node = await client.DescribeNodeAsync(cancellation);
         agent.Drivers.Add(client);
         _limits.Start(client.Name, stop => FollowLimitAsync(client.Name, stop));
-        registered(() =>
+        registered((Forget, null));
+        await _info.AddAsync(client.Name, node, cancellation);
+        agent.Logger.DriverRegistered(client.Name, endpoint);
+
+        void Forget()
         {
             if (agent.Drivers.Remove(client))
             {
                 _gone[client.Name] = true;
             }
-        });
-        await _info.AddAsync(client.Name, node, cancellation);
-        agent.Logger.DriverRegistered(client.Name, endpoint);
+        }
     }
 
     /// <summary>Asks a driver how many volumes the node can have, as often as its CSIDriver says.</summary>
