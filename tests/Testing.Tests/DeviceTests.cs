@@ -91,4 +91,51 @@ public sealed class DeviceTests : ClusterFixture
         ResourceClaim claim = (await Client.ListAsync<ResourceClaim>()).Items.Single();
         Assert.That(claim.Status.Allocation?.Devices.Results, Has.Count.EqualTo(2));
     }
+
+    [Test]
+    public async Task Quota_OnAnExtendedResource_CountsPodsAndClaims_EachDeviceOnce()
+    {
+        const string Named = "requests.example.com/tpu";
+        const string OfClass = "requests.deviceclass.resource.kubernetes.io/tpu";
+        static string ClaimOf(string metadata) => $$"""
+            {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {{metadata}},
+             spec: {devices: {requests: [{name: r, exactly: {deviceClassName: tpu} }]} } }
+            """;
+        static string PodOf(string name, string limit) => $$"""
+            {apiVersion: v1, kind: Pod, metadata: {name: {{name}} },
+             spec: {containers: [{name: main, image: any, resources: {limits: { {{limit}} } } }]} }
+            """;
+        async Task<string> UsedAsync()
+        {
+            await Cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
+            ResourceQuotaStatus status = (await Client.GetAsync<ResourceQuota>("default", "tpus")).Status;
+            return $"{status.Used![Named]} {status.Used[OfClass]}";
+        }
+
+        await Cluster.ApplyAsync($$"""
+            {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: tpu},
+             spec: {extendedResourceName: example.com/tpu} }
+            ---
+            {apiVersion: v1, kind: ResourceQuota, metadata: {name: tpus},
+             spec: {hard: { {{Named}}: 3, {{OfClass}}: 3} } }
+            """);
+        Assert.That(await UsedAsync(), Is.EqualTo("0 0"));
+        await Cluster.ApplyAsync(ClaimOf("{name: own}"));
+        await Cluster.ApplyAsync(PodOf("user", "example.com/tpu: 2"));
+        Pod pod = await Cluster.WaitForConditionAsync<Pod>("default", "user", "Ready");
+        Assert.That(await UsedAsync(), Is.EqualTo("3 3"));
+
+        string forged = $$"""
+            {name: forged, annotations: {resource.kubernetes.io/extended-resource-claim: "true"},
+              ownerReferences: [{apiVersion: v1, kind: Pod, name: user, uid: {{pod.Metadata.Uid}}, controller: true}]}
+            """;
+        foreach (string more in (string[])[ClaimOf(forged), PodOf(
+            "other", "deviceclass.resource.kubernetes.io/tpu: 1")])
+        {
+            await Assert.ThatAsync(() => Cluster.ApplyAsync(more), Throws.Exception.Message.Contains("exceeded quota"));
+        }
+
+        await Client.DeleteAsync(pod);
+        Assert.That(await UsedAsync(), Is.EqualTo("1 1"));
+    }
 }

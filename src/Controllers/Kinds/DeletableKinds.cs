@@ -40,10 +40,14 @@ internal sealed class DeletableKinds : IKindFollower, IInformerVisitor
             return;
         }
 
-        // Quotas count the devices of claims, but cannot ask for a kind that the server may not have.
+        // Quotas count the devices of claims by their classes, but cannot ask for a kind that the server may not have.
         if (KindKeys.ResourceOf(kind) == KindKeys.ResourceOf(ResourceClaim.Definition))
         {
             _watches.Read<ResourceClaim>();
+        }
+        else if (KindKeys.ResourceOf(kind) == KindKeys.ResourceOf(DeviceClass.Definition))
+        {
+            _watches.Read<DeviceClass>();
         }
 
         // Only the metadata is cached, unless the process has the whole objects anyway.

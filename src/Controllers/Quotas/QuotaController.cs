@@ -5,6 +5,7 @@ using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Quotas;
+using DeviceClass = Keelson.Objects.ResourceV1.DeviceClass;
 
 namespace Keelson.Controllers.Quotas;
 
@@ -24,6 +25,10 @@ internal sealed class QuotaController : IController, IKindVisitor
     /// <summary>By <see cref="Moment.Elapsed"/>.</summary>
     private readonly ConcurrentDictionary<ObjectKey, TimeSpan> _mismatchSince = new();
 
+    /// <summary>Null unless the server has that kind.</summary>
+    private volatile SharedInformer<DeviceClass>? _classes;
+    private volatile QuotaCounter _counter = new([]);
+
     public QuotaController(Watches watches)
     {
         _watches = watches;
@@ -38,7 +43,16 @@ internal sealed class QuotaController : IController, IKindVisitor
     public void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
         where T : KubernetesObject
     {
-        if (cache.Kind.IsNamespaced)
+        if (informer is SharedInformer<DeviceClass> classes)
+        {
+            _classes = classes;
+            classes.AddHandler(new ChangeHandler<DeviceClass>(_ =>
+            {
+                _counter = new QuotaCounter(classes.Lister.List());
+                _quotas.List().ToList().ForEach(quota => _watches.Add(ObjectKey.Of(quota)));
+            }));
+        }
+        else if (cache.Kind.IsNamespaced)
         {
             _caches.Add(cache);
             informer.AddHandler(new UsageChanges<T>(this, cache.Kind));
@@ -56,9 +70,16 @@ internal sealed class QuotaController : IController, IKindVisitor
             return Plan.Nothing;
         }
 
+        if (_classes is { HasSynced: false })
+        {
+            return new Plan { RequeueAfter = MismatchTimeout };
+        }
+
+        // Handlers may lag behind the cache.
+        var counter = new QuotaCounter(_classes?.Lister.List() ?? []);
         long version = long.Parse(quota.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
         ILookup<bool, IWatchedCache> isFilled = _caches.All
-            .Where(cache => Counts(quota, cache.Kind) && !_watches.Kinds.IsStale(cache.Kind))
+            .Where(cache => Counts(quota, cache.Kind, counter) && !_watches.Kinds.IsStale(cache.Kind))
             .ToLookup(static cache => cache.HasReached(1));
         // Check the version before listing the objects, so that they are at least that new.
         CountedKind[] kinds =
@@ -66,7 +87,7 @@ internal sealed class QuotaController : IController, IKindVisitor
             .. isFilled[true]
                 .Select(cache => new CountedKind(cache.Kind, cache.HasReached(version), cache.List(key.Namespace))),
         ];
-        var count = new QuotaPlan(quota, kinds, now);
+        var count = new QuotaPlan(quota, kinds, counter, now);
         TimeSpan timeLeft = MismatchTimeout - (now.Elapsed - since);
         if (count.HasMismatch && timeLeft > TimeSpan.Zero)
         {
@@ -77,14 +98,14 @@ internal sealed class QuotaController : IController, IKindVisitor
         return isFilled.Contains(false) ? plan with { RequeueAfter = MismatchTimeout } : plan;
     }
 
-    private static bool Counts(ResourceQuota quota, KindDescription kind) =>
-        quota.Spec.Hard?.Keys.Any(resource => QuotaUsage.Counts(kind, resource)) == true;
+    private static bool Counts(ResourceQuota quota, KindDescription kind, QuotaCounter counter) =>
+        quota.Spec.Hard?.Keys.Any(resource => counter.Counts(kind, resource)) == true;
 
     private void Wake(string ns, KindDescription kind, Func<ResourceQuotaSpec, bool> isAffected)
     {
         foreach (ResourceQuota quota in _quotas.List(ns))
         {
-            if (Counts(quota, kind) && isAffected(quota.Spec))
+            if (Counts(quota, kind, _counter) && isAffected(quota.Spec))
             {
                 _watches.Add(ObjectKey.Of(quota));
             }

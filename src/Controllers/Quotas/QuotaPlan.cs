@@ -1,3 +1,4 @@
+using Keelson.Controllers.Kinds;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Quotas;
@@ -24,16 +25,22 @@ internal sealed class QuotaPlan
     /// <summary>Kinds whose caches show less usage than the status, and may be stale.</summary>
     private readonly Queue<KindDescription> _unconfirmed = [];
 
+    private readonly QuotaCounter _counter;
+
+    /// <summary>By kind, what its objects use of each resource that it counts for.</summary>
+    private readonly Dictionary<string, (CountedKind Kind, Dictionary<string, Quantity> Sums)> _counted = [];
+
     private bool _isDue;
     private TimeSpan? _again;
 
     /// <param name="kinds">Resources that none of them counts for keep their amounts.</param>
-    public QuotaPlan(ResourceQuota quota, IEnumerable<CountedKind> kinds, Moment now)
+    public QuotaPlan(ResourceQuota quota, IEnumerable<CountedKind> kinds, QuotaCounter counter, Moment now)
     {
-        (_quota, _now, _hard) = (quota, now, quota.Spec.Hard ?? []);
+        (_quota, _counter, _now, _hard) = (quota, counter, now, quota.Spec.Hard ?? []);
         _used = (quota.Status.Used ?? []).Where(pair => _hard.ContainsKey(pair.Key)).ToDictionary();
         _isDue = !AreEqual(_hard, quota.Status.Hard) || !AreEqual(_used, quota.Status.Used);
-        foreach (CountedKind kind in kinds)
+        // Claims are counted after the pods that they may have been made for.
+        foreach (CountedKind kind in kinds.OrderBy(static kind => kind.Kind.Name != Pod.Definition.Name))
         {
             Count(kind);
         }
@@ -75,34 +82,65 @@ internal sealed class QuotaPlan
 
     private void Count(CountedKind kind)
     {
-        Dictionary<string, Quantity> sums = _hard.Keys.Where(resource => QuotaUsage.Counts(kind.Kind, resource))
+        Dictionary<string, Quantity> sums = _hard.Keys.Where(resource => _counter.Counts(kind.Kind, resource))
             .ToDictionary(static resource => resource, static _ => default(Quantity));
-        foreach ((string resource, Quantity amount) in kind.Objects.SelectMany(UsageOf))
+        Dictionary<string, Pod>? pods = null;
+        foreach (KubernetesObject value in kind.Objects)
         {
-            if (sums.TryGetValue(resource, out Quantity sum))
+            foreach ((string resource, Quantity amount) in UsageOf(value, TakePodOf(value, ref pods)))
             {
-                sums[resource] = QuotaUsage.Add(sum, amount);
+                if (sums.TryGetValue(resource, out Quantity sum))
+                {
+                    sums[resource] = QuotaUsage.Add(sum, amount);
+                }
             }
         }
 
-        foreach ((string resource, Quantity sum) in sums)
+        _counted[KindKeys.ResourceOf(kind.Kind)] = (kind, sums);
+        sums.Keys.ToList().ForEach(Settle);
+    }
+
+    /// <summary>A resource that pods and claims share waits until both are counted.</summary>
+    private void Settle(string resource)
+    {
+        var parts = _counted.Values.Where(part => part.Sums.ContainsKey(resource)).ToList();
+        if (parts.Count == 1 && _counter.IsShared(resource))
         {
-            bool isKnown = _used.TryGetValue(resource, out Quantity before);
-            if (!isKnown || sum > before || (sum < before && kind.IsCurrent))
-            {
-                _used[resource] = sum;
-                _isDue |= !isKnown || sum < before;
-            }
-            else if (sum < before && !_unconfirmed.Contains(kind.Kind))
-            {
-                _unconfirmed.Enqueue(kind.Kind);
-            }
+            return;
+        }
+
+        Quantity sum = parts.Select(part => part.Sums[resource]).Aggregate(QuotaUsage.Add);
+        KindDescription[] stale = [.. from part in parts where !part.Kind.IsCurrent select part.Kind.Kind];
+        bool isKnown = _used.TryGetValue(resource, out Quantity before);
+        if (!isKnown || sum > before || (sum < before && stale.Length == 0))
+        {
+            _used[resource] = sum;
+            _isDue |= !isKnown || sum < before;
+        }
+        else if (sum < before)
+        {
+            stale.Except(_unconfirmed).ToList().ForEach(_unconfirmed.Enqueue);
         }
     }
 
-    private IEnumerable<KeyValuePair<string, Quantity>> UsageOf(KubernetesObject value)
+    /// <summary>The pod that has paid for a claim. Each pays for one at most, whatever other claims say.</summary>
+    /// <param name="pods">Those that have not, by uid; made when first needed.</param>
+    private Pod? TakePodOf(KubernetesObject claim, ref Dictionary<string, Pod>? pods)
     {
-        Dictionary<string, Quantity> usage = QuotaUsage.Of(value, _quota.Spec);
+        if (QuotaCounter.FindPodOf(claim) is not { } owner)
+        {
+            return null;
+        }
+
+        pods ??= _counted.Values.SelectMany(static part => part.Kind.Objects).OfType<Pod>()
+            .DistinctBy(static pod => pod.Metadata.Uid).ToDictionary(static pod => pod.Metadata.Uid);
+        string? named = pods.GetValueOrDefault(owner.Uid)?.Status.ExtendedResourceClaimStatus?.ResourceClaimName;
+        return (named is null || named == claim.Metadata.Name) && pods.Remove(owner.Uid, out Pod? pod) ? pod : null;
+    }
+
+    private IEnumerable<KeyValuePair<string, Quantity>> UsageOf(KubernetesObject value, Pod? payer)
+    {
+        Dictionary<string, Quantity> usage = _counter.Of(value, _quota.Spec, payer);
         return value is Pod pod && IsOverdue(pod) ? usage.Where(static pair => pair.Key == "count/pods") : usage;
     }
 

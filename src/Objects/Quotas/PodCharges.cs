@@ -43,7 +43,8 @@ internal static class PodCharges
     private static bool IsHugePages(string name) => name.StartsWith(HugePages, StringComparison.Ordinal);
 
     private static bool IsExtended(string name) =>
-        name.Contains('/', StringComparison.Ordinal) && !name.Contains("kubernetes.io/", StringComparison.Ordinal);
+        name.StartsWith(DeviceClaims.ClassResourcePrefix, StringComparison.Ordinal)
+        || (name.Contains('/', StringComparison.Ordinal) && !name.Contains("kubernetes.io/", StringComparison.Ordinal));
 
     private static string? After(string prefix, string name) =>
         name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : null;

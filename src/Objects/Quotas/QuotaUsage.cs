@@ -10,8 +10,9 @@ namespace Keelson.Objects.Quotas;
 /// </summary>
 internal static class QuotaUsage
 {
+    public const string OfDeviceClass = ".deviceclass.resource.k8s.io/devices";
+
     private const string OfStorageClass = ".storageclass.storage.k8s.io/";
-    private const string OfDeviceClass = ".deviceclass.resource.k8s.io/devices";
     private const string Claims = "persistentvolumeclaims";
     private const string Storage = "requests.storage";
 

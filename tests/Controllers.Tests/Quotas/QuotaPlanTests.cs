@@ -159,6 +159,7 @@ public sealed class QuotaPlanTests
         ResourceQuota quota, KubernetesObject[] objects, bool isCurrent, TimeSpan timeout = default) => new QuotaPlan(
         quota,
         objects.GroupBy(static item => item.Kind).Select(kind => new CountedKind(kind.Key, isCurrent, [.. kind])),
+        new([]),
         Samples.Now).Decide(timeout);
 
     private static string? Used(Plan plan, string resource) =>

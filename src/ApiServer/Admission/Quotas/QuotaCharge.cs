@@ -24,16 +24,18 @@ internal static class QuotaCharge
     };
 
     /// <returns>The quotas that change, as they are afterwards.</returns>
-    public static ApiResult<List<ResourceQuota>> Of(AdmissionRequest request, IEnumerable<ResourceQuota> quotas)
+    /// <param name="pod">As for <see cref="QuotaCounter.Of"/>.</param>
+    public static ApiResult<List<ResourceQuota>> Of(
+        AdmissionRequest request, IEnumerable<ResourceQuota> quotas, QuotaCounter counter, Pod? pod)
     {
         KubernetesObject value = request.Value;
         // The status of a claim reports what has happened already.
         bool canRefuse = request.Write.Subresource != "status";
         ResourceQuota[] concerned =
-            [.. quotas.Where(quota => LimitedBy(quota, value).Any() && QuotaScopes.Cover(quota.Spec, value))];
+            [.. quotas.Where(quota => LimitedBy(quota, value, counter).Any() && QuotaScopes.Cover(quota.Spec, value))];
         List<(ResourceQuota Quota, Dictionary<string, Quantity> Added)> charges =
-            [.. concerned.Select(quota => (quota, Add(quota, value, request.Before)))];
-        string? error = concerned.Select(quota => FindUncountable(quota, value))
+            [.. concerned.Select(quota => (quota, Add(quota, request, each => counter.Of(each, quota.Spec, pod))))];
+        string? error = concerned.Select(quota => FindUncountable(quota, value, counter))
             .Concat(charges.Select(static charge => FindExcess(charge.Quota, charge.Added)))
             .FirstOrDefault(static error => error is not null);
         return canRefuse && error is not null
@@ -42,24 +44,24 @@ internal static class QuotaCharge
                 .Select(static charge => Charge(charge.Quota, charge.Added)).ToList();
     }
 
-    private static IEnumerable<string> LimitedBy(ResourceQuota quota, KubernetesObject value) =>
-        (quota.Status.Hard ?? []).Keys.Where(resource => QuotaUsage.Counts(value.Kind, resource))
+    private static IEnumerable<string> LimitedBy(ResourceQuota quota, KubernetesObject value, QuotaCounter counter) =>
+        (quota.Status.Hard ?? []).Keys.Where(resource => counter.Counts(value.Kind, resource))
             .Order(StringComparer.Ordinal);
 
     /// <summary>Only increases are charged; the quota controller accounts for decreases.</summary>
     private static Dictionary<string, Quantity> Add(
-        ResourceQuota quota, KubernetesObject value, KubernetesObject? before)
+        ResourceQuota quota, AdmissionRequest request, Func<KubernetesObject, Dictionary<string, Quantity>> usageOf)
     {
-        Dictionary<string, Quantity> had = before is null ? [] : QuotaUsage.Of(before, quota.Spec);
-        return QuotaUsage.Of(value, quota.Spec)
+        Dictionary<string, Quantity> had = request.Before is { } before ? usageOf(before) : [];
+        return usageOf(request.Value)
             .Where(pair => quota.Status.Hard!.ContainsKey(pair.Key) && quota.Status.Used?.ContainsKey(pair.Key) == true
                 && pair.Value > had.GetValueOrDefault(pair.Key))
             .ToDictionary(static pair => pair.Key, pair => pair.Value - had.GetValueOrDefault(pair.Key));
     }
 
-    private static string? FindUncountable(ResourceQuota quota, KubernetesObject value)
+    private static string? FindUncountable(ResourceQuota quota, KubernetesObject value, QuotaCounter counter)
     {
-        string[] resources = [.. LimitedBy(quota, value)];
+        string[] resources = [.. LimitedBy(quota, value, counter)];
         string unbounded = value is Pod pod ? string.Join("; ", PodCharges.FindUnbounded(pod.Spec, resources)) : "";
         return unbounded.Length > 0 ? $"failed quota: {quota.Metadata.Name}: must specify {unbounded}"
             : Array.TrueForAll(resources, resource => quota.Status.Used?.ContainsKey(resource) == true) ? null

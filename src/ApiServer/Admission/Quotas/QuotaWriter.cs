@@ -1,10 +1,13 @@
 using System.Text;
+using Keelson.ApiServer.History;
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Quotas;
+using DeviceClass = Keelson.Objects.ResourceV1.DeviceClass;
 
 namespace Keelson.ApiServer.Admission.Quotas;
 
@@ -14,7 +17,8 @@ namespace Keelson.ApiServer.Admission.Quotas;
 /// </summary>
 /// <param name="known">Says which namespaces have quotas.</param>
 /// <param name="next">Does the write.</param>
-internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuota> known, IClaimWriter next)
+internal sealed class QuotaWriter(
+    ObjectStorage storage, ObjectCache<ResourceQuota> known, ObjectCache<DeviceClass> classes, IClaimWriter next)
     : IClaimWriter
 {
     private readonly PendingQuotas _pending = new(storage);
@@ -33,11 +37,26 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
     private bool IsCharged(AdmissionRequest admitted) =>
         known.In(admitted.Value.Metadata.Namespace) is { Count: > 0 } quotas
         && QuotaCharge.IsPossible(admitted)
-        && Limit(quotas, admitted.Value.Kind);
+        && Limit(quotas, admitted.Value.Kind, CounterFor(admitted.Value));
 
-    private static bool Limit(IEnumerable<ResourceQuota> quotas, KindDescription kind) => quotas
+    /// <summary>Only claims count differently with classes.</summary>
+    private QuotaCounter CounterFor(KubernetesObject value) =>
+        new(value is Objects.ResourceV1.ResourceClaim ? classes.In("") : []);
+
+    /// <summary>
+    /// The pod that a scheduler makes a claim for. Anybody can write the marks of such a claim, so they count only from
+    /// the cluster's own components.
+    /// </summary>
+    private async ValueTask<Pod?> FindPodAsync(AdmissionRequest admitted) =>
+        QuotaCounter.FindPodOf(admitted.Value) is { } owner
+        && ChangeRules.SourceOf(admitted.Write) == ChangeSource.Controllers
+        && await new ObjectReader(storage).ReadAsync(
+            Pod.Definition, admitted.Value.Metadata.Namespace, owner.Name, admitted.Write.Cancellation)
+            is { Value: Pod pod } && pod.Metadata.Uid == owner.Uid ? pod : null;
+
+    private static bool Limit(IEnumerable<ResourceQuota> quotas, KindDescription kind, QuotaCounter counter) => quotas
         .SelectMany(static quota => (quota.Spec.Hard ?? []).Concat(quota.Status.Hard ?? []))
-        .Any(limit => QuotaUsage.Counts(kind, limit.Key));
+        .Any(limit => counter.Counts(kind, limit.Key));
 
     private async ValueTask<ApiResult<WriteOutcome>> WriteLockedAsync(ObjectWrite write, AdmissionRequest admitted)
     {
@@ -77,8 +96,9 @@ internal sealed class QuotaWriter(ObjectStorage storage, ObjectCache<ResourceQuo
         }
 
         using RangeReply found = read.Value;
-        return QuotaCharge.Of(admitted, found.Values.SelectMany(
-            stored => known.Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span))));
+        IEnumerable<ResourceQuota> quotas = found.Values.SelectMany(
+            stored => known.Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span)));
+        return QuotaCharge.Of(admitted, quotas, CounterFor(admitted.Value), await FindPodAsync(admitted));
     }
 
     private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(
