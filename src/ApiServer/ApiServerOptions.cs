@@ -76,6 +76,9 @@ public sealed record ApiServerOptions
     /// <summary>For <c>keelson history</c>. Null records no changes, and leaves recorded ones alone.</summary>
     public ObjectHistoryOptions? History { get; init; }
 
+    /// <summary>What /flagz shows, by names without dashes. It must hold no secret.</summary>
+    public IReadOnlyDictionary<string, string> Flags { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Asks the store's members for their state; null if the server cannot.</summary>
     public Func<Task<StoreReport>>? DescribeStore { get; init; }
 

@@ -52,6 +52,8 @@ internal sealed class Dispatcher
 
     public required HistoryApi History { get; init; }
 
+    public required ZPages Debug { get; init; }
+
     public required StoreReports Store { get; init; }
 
     public required DefinitionCatalog Definitions { get; init; }
@@ -159,6 +161,11 @@ internal sealed class Dispatcher
         if (call.Info.Verb != "get")
         {
             return StatusErrors.MethodNotAllowed;
+        }
+
+        if (Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), Version) is { } page)
+        {
+            return page;
         }
 
         ServedDocuments documents = _documents.From(_kinds.Current);

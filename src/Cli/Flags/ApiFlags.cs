@@ -40,12 +40,33 @@ internal static class ApiFlags
     public static ApiServerOptions WithFlags(this ApiServerOptions options, ParseResult flags) => (options with
     {
         EmulatedVersion = ReadVersion(flags),
+        Flags = Describe(flags),
         TokenFile = flags.GetValue(TokenFile),
         Access = AccessFlags.Read(flags),
         Audit = AuditFlags.Read(flags),
         Encryption = EncryptionFlags.Read(flags),
         Admission = AdmissionFlags.Read(flags),
     }).WithFlowControl(flags).WithServiceRanges(flags).WithTls(flags).WithRetention(flags);
+
+    /// <summary>
+    /// The values of the flags above. Others, such as a URL with a password, are not the API server's.
+    /// </summary>
+    private static Dictionary<string, string> Describe(ParseResult flags)
+    {
+        var own = new Command("flags");
+        AddTo(own);
+        return own.Options.ToDictionary(static option => option.Name[2..], option => flags.GetResult(option) switch
+        {
+            { Tokens.Count: > 0 } given => string.Join(',', given.Tokens.Select(static token => token.Value)),
+            { Implicit: false } => "true",
+            _ => (option.HasDefaultValue ? option.GetDefaultValue() : null) switch
+            {
+                IEnumerable<string> list => string.Join(',', list),
+                bool isOn => isOn ? "true" : "false",
+                var value => $"{value}",
+            },
+        });
+    }
 
     private static KubernetesVersion? ReadVersion(ParseResult flags) =>
         flags.GetValue(Version) is { } text ? ParseVersion(text) : null;

@@ -36,7 +36,7 @@ internal static class FeatureGateFlags
     private const string Off = """
         APIServerIdentity AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth
         AllowServiceLBStatusOnNonLB AuthorizePodWebsocketUpgradeCreatePermission CBORServingAndStorage
-        ClusterTrustBundle ClusterTrustBundleProjection ComponentFlagz ComponentSLIs ComponentStatusz
+        ClusterTrustBundle ClusterTrustBundleProjection ComponentSLIs
         ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules
         DRAResourceClaimGranularStatusAuthorization GenericWorkload HPAScaleToZero KMSv1
         ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet NominatedNodeNameForExpectation OpenAPIEnums
@@ -51,6 +51,7 @@ internal static class FeatureGateFlags
         """;
 
     private const string OnSince136 = """
+        ComponentFlagz ComponentStatusz
         ConstrainedImpersonation DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource
         DRAPartitionableDevices InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers
         MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy

@@ -46,6 +46,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Aggregator = Aggregator,
             Definitions = admission.Definitions.Catalog,
             History = new HistoryApi(storage.Objects, storage.Kinds, storage.History),
+            Debug = new ZPages(options.Flags, time),
             Store = new StoreReports(options.DescribeStore, time),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };

@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// </summary>
 internal sealed class WebhookHandler(HttpMessageHandler inner, bool mayLeaveHost) : DelegatingHandler(inner)
 {
-    public const string UserAgent = "kube-apiserver/v1.36 (keelson)";
+    public static readonly string UserAgent = $"kube-apiserver/v{KubernetesVersion.Newest} (keelson)";
 
     private const int RequestsMax = 10;
 
