@@ -32,6 +32,11 @@ internal static partial class PreflightRules
                 "programs", $"not installed: {string.Join(", ", missing)}", "install containerd, runc and nftables")
             : Finding.Ok("programs", string.Join(", ", needed));
 
+    /// <summary>containerd copies the machine's file into each sandbox, and fails without it.</summary>
+    public static IEnumerable<Finding> OfHostsFile(bool exists) => exists
+        ? []
+        : [Finding.Error("hosts", "no pod starts without /etc/hosts", "echo '127.0.0.1 localhost' >/etc/hosts")];
+
     public static Finding OfPorts(IReadOnlyList<int> needed, IEnumerable<int> used) =>
         needed.Intersect(used).ToArray() is [var first, ..] taken
             ? Finding.Error(

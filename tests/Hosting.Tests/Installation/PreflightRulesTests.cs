@@ -48,4 +48,9 @@ internal sealed class PreflightRulesTests
         $"{Input}policy drop;\n\t}}\n\tchain ufw-user-input {{\n\t\tudp dport 8472 accept\n", "ufw allow 10250/tcp")]
     public void Firewall_ThatDeniesByDefault_GetsItsCommand(string ruleset, string advice) =>
         Assert.That(PreflightRules.OfFirewall(ruleset, [10250]).Advice, Is.EqualTo(advice));
+
+    [TestCase(true, 0)]
+    [TestCase(false, 1)]
+    public void HostsFile_IsMentioned_OnlyIfItIsMissing(bool exists, int findings) =>
+        Assert.That(PreflightRules.OfHostsFile(exists).Count(), Is.EqualTo(findings));
 }
