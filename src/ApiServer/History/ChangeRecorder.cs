@@ -111,11 +111,15 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
     /// <summary>A built-in object may be stored as protobuf, or without today's defaults.</summary>
     private static byte[] ContentOf(ServedKind kind, ReadOnlySpan<byte> stored)
     {
+        if (stored.IsEmpty)
+        {
+            return [];
+        }
+
         bool isCustom = kind.Description.Custom is not null;
-        return stored.IsEmpty ? [] : RecordedContent.Of(
-            isCustom
-                || kind.Codec.IsOwn(stored) ? stored : StorageCodec.Encode(kind.Codec.Decode(stored, default)).Span,
-            isCustom);
+        bool isCurrent = isCustom || kind.Codec.IsOwn(stored);
+        return RecordedContent.Of(
+            isCurrent ? stored : StorageCodec.Encode(kind.Codec.Decode(stored, default)).Span, isCustom);
     }
 
     private ChangeRecord WithStates(ChangeRecord record, ObjectStates states, ReadOnlySpan<byte> key)

@@ -80,15 +80,20 @@ internal static class HistoryCommand
             Format = flags.GetValue(Output) ?? "",
         };
         string? error = words.Length > 2 || words.Any(static word => word is "" or ['-', ..])
-                ? $"expected TYPE or TYPE/NAME, found \"{string.Join(' ', flags.GetValue(Target)!)}\""
-            : request is { At: not null, Name: "" } ? "--at needs one object, such as configmap/settings"
-            : request
-                is { At: not null } and ({ Since: not null } or { Until: not null } or { Format: "table" or "diff" })
-                ? "--at prints one object as yaml or json, and takes neither --since nor --until"
-            : request is { At: null, Format: "yaml" } ? "changes are listed as table, diff or json: yaml needs --at"
-            : null;
+            ? $"expected TYPE or TYPE/NAME, found \"{string.Join(' ', flags.GetValue(Target)!)}\""
+            : FindContradiction(request);
         return error is null ? request : throw new FormatException(error);
     }
+
+    private static string? FindContradiction(HistoryRequest request) => request switch
+    {
+        { At: null, Format: "yaml" } => "changes are listed as table, diff or json: yaml needs --at",
+        { At: null } => null,
+        { Name: "" } => "--at needs one object, such as configmap/settings",
+        { Since: not null } or { Until: not null } or { Format: "table" or "diff" } =>
+            "--at prints one object as yaml or json, and takes neither --since nor --until",
+        _ => null,
+    };
 
     private static async Task RunAsync(HistoryRequest request, ParseResult flags)
     {

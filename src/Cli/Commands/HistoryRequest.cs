@@ -36,11 +36,8 @@ internal sealed record HistoryRequest(string Resource, string Name)
             ("controllers", HasControllers ? "true" : null), ("limit", Limit > 0 ? $"{Limit - count}" : null),
             ("continue", token),
         ];
-        return $"{ChangeList.PathOf(Namespace)}?" + string.Join(
-            '&',
-            from pair in query
-            where pair.Value
-                is { Length: > 0 }
-            select $"{pair.Name}={Uri.EscapeDataString(pair.Value!)}");
+        IEnumerable<string> given = query.Where(static pair => !string.IsNullOrEmpty(pair.Value))
+            .Select(static pair => $"{pair.Name}={Uri.EscapeDataString(pair.Value!)}");
+        return $"{ChangeList.PathOf(Namespace)}?{string.Join('&', given)}";
     }
 }

@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Text.Json;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Output;
@@ -14,6 +15,8 @@ namespace Keelson.Cli.Commands;
 internal sealed class HistoryRun(
     HttpConnection server, HistoryRequest request, ChangeText text, TextWriter output, TextWriter remarks)
 {
+    private const string UnknownPath = "the server could not find the requested resource";
+
     private readonly List<string[]> _rows = [];
     private ChangeEntry? _newest;
     private int _count;
@@ -29,14 +32,7 @@ internal sealed class HistoryRun(
         }
         catch (ApiException exception)
         {
-            throw new IOException(
-                exception is { Code: 404, Reason: "" } or
-                {
-                    Status.Message: "the server could not find the requested resource",
-                }
-                    ? "this API server has no history: it is not Keelson's, or an older release"
-                    : TerminalText.Escape(exception.Message),
-                exception);
+            throw new IOException(Explain(exception), exception);
         }
         catch (JsonException exception)
         {
@@ -44,14 +40,18 @@ internal sealed class HistoryRun(
         }
     }
 
+    private static string Explain(ApiException exception) =>
+        exception is { Code: 404, Reason: "" } or { Status.Message: UnknownPath }
+            ? "this API server has no history: it is not Keelson's, or an older release"
+            : TerminalText.Escape(exception.Message);
+
     private async Task PrintObjectAsync()
     {
         // The server escapes control characters in both formats.
-        using HttpResponseMessage response = await server.OpenAsync(
-            request.PathOf(null, 0), CancellationToken.None, request.Format == "json"
-                ? "application/json"
-                : "application/yaml");
-        foreach (System.Net.Http.Headers.WarningHeaderValue warning in response.Headers.Warning)
+        string accept = request.Format == "json" ? "application/json" : "application/yaml";
+        using HttpResponseMessage response =
+            await server.OpenAsync(request.PathOf(null, 0), CancellationToken.None, accept);
+        foreach (WarningHeaderValue warning in response.Headers.Warning)
         {
             await RemarkAsync($"Warning: {warning.Text.Trim('"')}");
         }
@@ -76,8 +76,8 @@ internal sealed class HistoryRun(
         }
         while (page.Continue is not null && (request.Limit == 0 || _count < request.Limit));
 
-        foreach (string line in _rows.Count == 0 ? [] : ChangeText.Align(
-            [ChangeText.HeaderOf(HasNamespaces), .. _rows]))
+        string[] header = ChangeText.HeaderOf(HasNamespaces);
+        foreach (string line in _rows.Count == 0 ? [] : ChangeText.Align([header, .. _rows]))
         {
             await output.WriteLineAsync(line);
         }
@@ -108,7 +108,7 @@ internal sealed class HistoryRun(
     {
         if (last.Continue is not null)
         {
-            yield return $"There may be older changes: --limit 0 lists all.";
+            yield return "There may be older changes: --limit 0 lists all.";
         }
         else if (_count == 0 || request.Since < last.CompleteSince)
         {

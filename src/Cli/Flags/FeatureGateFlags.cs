@@ -36,12 +36,12 @@ internal static class FeatureGateFlags
     private const string Off = """
         APIServerIdentity AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth
         AllowServiceLBStatusOnNonLB AuthorizePodWebsocketUpgradeCreatePermission CBORServingAndStorage
-        ClusterTrustBundle ClusterTrustBundleProjection ComponentSLIs
-        ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules
-        DRAResourceClaimGranularStatusAuthorization GenericWorkload HPAScaleToZero KMSv1
-        ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet NominatedNodeNameForExpectation OpenAPIEnums
-        PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount StorageVersionAPI StorageVersionMigrator
-        StrictIPCIDRValidation UnknownVersionInteroperabilityProxy UserNamespacesPodSecurityStandards
+        ClusterTrustBundle ClusterTrustBundleProjection ComponentSLIs ContainerStopSignals CoordinatedLeaderElection
+        CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAResourceClaimGranularStatusAuthorization GenericWorkload
+        HPAScaleToZero KMSv1 ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet
+        NominatedNodeNameForExpectation OpenAPIEnums PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount
+        StorageVersionAPI StorageVersionMigrator StrictIPCIDRValidation UnknownVersionInteroperabilityProxy
+        UserNamespacesPodSecurityStandards
         """;
 
     private const string OnSince135 = """
@@ -51,11 +51,11 @@ internal static class FeatureGateFlags
         """;
 
     private const string OnSince136 = """
-        ComponentFlagz ComponentStatusz
-        ConstrainedImpersonation DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource
-        DRAPartitionableDevices InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers
-        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy
-        NodeDeclaredFeatures RelaxedServiceNameValidation ResourceHealthStatus RestartAllContainersOnContainerExits
+        ComponentFlagz ComponentStatusz ConstrainedImpersonation DRAConsumableCapacity DRADeviceBindingConditions
+        DRADeviceTaints DRAExtendedResource DRAPartitionableDevices InPlacePodLevelResourcesVerticalScaling
+        InPlacePodVerticalScalingInitContainers MutablePodResourcesForSuspendedJobs
+        MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NodeDeclaredFeatures
+        RelaxedServiceNameValidation ResourceHealthStatus RestartAllContainersOnContainerExits
         """;
 
     /// <summary>These only tune kube-apiserver, belong to other components, or need a flag that is refused.</summary>

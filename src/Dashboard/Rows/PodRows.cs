@@ -21,7 +21,7 @@ internal static class PodRows
             Containers = [.. containers.Select(static container => new ContainerRow(container.Name, container.Image))],
             Pod = new PodDetails(
                 pod.Spec.NodeName,
-                statuses.Sum(static status => status.RestartCount),
+                (int)Math.Min(statuses.Sum(static status => (long)status.RestartCount), int.MaxValue),
                 failing?.Name ?? containers.FirstOrDefault()?.Name ?? "",
                 [.. SourcesOf(pod, containers).Distinct()]),
         };
@@ -101,8 +101,8 @@ internal static class PodRows
     /// <summary>A Deployment names its ReplicaSets after itself and the hash, so they need not be watched.</summary>
     private static string? FindDeployment(Pod pod, string? owner) =>
         pod.Metadata.Labels?.GetValueOrDefault("pod-template-hash") is { } hash
-        && owner?.Split('/') is ["ReplicaSet", var space, var name] && name.EndsWith(
-            $"-{hash}", StringComparison.Ordinal)
+        && owner?.Split('/') is ["ReplicaSet", var space, var name]
+        && name.EndsWith($"-{hash}", StringComparison.Ordinal)
             ? ObjectRow.IdOf("Deployment", space, name[..^(hash.Length + 1)])
             : null;
 

@@ -18,8 +18,8 @@ internal static class WorkloadRows
         bool isRolling = status.ObservedGeneration < value.Metadata.Generation
             || status.Conditions?.Exists(static condition =>
                 condition is { Type: "Progressing", Reason: not "NewReplicaSetAvailable" }) == true;
-        Verdict state = failure is not null ? new(
-            Health.Bad, failure.Reason, failure.Message, failure.LastTransitionTime)
+        Verdict state =
+            failure is not null ? new(Health.Bad, failure.Reason, failure.Message, failure.LastTransitionTime)
             : value.Spec.Paused ? new(Health.Idle, "Paused")
             : Judge(counts, isRolling || counts.Updated < counts.Total);
         return Of(value, state, value.Spec.Template) with { Replicas = counts };

@@ -14,11 +14,10 @@ internal sealed class HttpGet : IDisposable
     private const int BodyBytesMax = 10 << 10;
 
     private static readonly HTTPHeader[] DefaultHeaders =
-        [new() { Name = "User-Agent", Value = $"kube-probe/{KubernetesVersion.Newest}" }, new()
-        {
-            Name = "Accept",
-            Value = "*/*",
-        }];
+    [
+        new() { Name = "User-Agent", Value = $"kube-probe/{KubernetesVersion.Newest}" },
+        new() { Name = "Accept", Value = "*/*" },
+    ];
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {

@@ -61,6 +61,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
         ServedKind? kind = resource.Length == 0 ? null : ResourceNames.Find(kinds, resource);
         string space = kind is { Description.IsNamespaced: false } ? "" : call.Info.Namespace;
         DateTimeOffset? at = ReadTime(call, "at");
+        string? limitError = call.ReadNumber("limit", out long limit)?.Message;
         string? error =
             $"{resource}{name}{space}".Contains('/', StringComparison.Ordinal) ? "a name cannot contain \"/\""
             : kind is null && resource.Length > 0 && !resource.Contains('.', StringComparison.Ordinal)
@@ -69,8 +70,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
             : name.Length > 0 && space.Length == 0 && kind is { Description.IsNamespaced: true }
                 ? $"a {kind.Description.Name} cannot be found by its name without its namespace"
             : at is not null && name.Length == 0 ? "at: needs the resource and the name of one object"
-            : call.ReadNumber("limit", out _)?.Message;
-        _ = call.ReadNumber("limit", out long limit);
+            : limitError;
         return error is not null
             ? throw new FormatException(error)
             : new ChangeQuery(space, kind is null ? resource : ChangedObject.ResourceOf(kind.Description), name)

@@ -16,6 +16,7 @@ namespace Keelson.NodeAgent.Volumes.Drivers;
 internal sealed class NodeAttachments(AgentContext agent)
 {
     private const string Step = "WaitForAttach";
+    private const int ResourceExhausted = (int)Grpc.Core.StatusCode.ResourceExhausted;
 
     private static readonly ExponentialBackoff Backoff = new(RetryDelays.UntilReady, RetryDelays.AfterFailure);
 
@@ -72,8 +73,7 @@ internal sealed class NodeAttachments(AgentContext agent)
     {
         CSIDriver? described = await agent.Client.FindAsync<CSIDriver>("", driver, cancellation);
         if (described?.Spec.NodeAllocatableUpdatePeriodSeconds is null
-            || (await FindErrorAsync(
-                attachment, cancellation))?.ErrorCode != (int)Grpc.Core.StatusCode.ResourceExhausted)
+            || (await FindErrorAsync(attachment, cancellation))?.ErrorCode != ResourceExhausted)
         {
             return false;
         }

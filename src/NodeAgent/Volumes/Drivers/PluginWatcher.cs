@@ -105,13 +105,13 @@ internal sealed class PluginWatcher(AgentContext agent)
     private async Task ServeAsync(string path, CancellationToken stop)
     {
         (Action? unregister, Func<CancellationToken, Task>? follow) = (null, null);
+        void Remember(Registered given) => (unregister, follow) = given;
         void Forget() => Interlocked.Exchange(ref unregister, null)?.Invoke();
 
         try
         {
             string logged = "";
-            while (await ValidateAsync(
-                () => RegisterAsync(path, given => (unregister, follow) = given, stop)) is { } error)
+            while (await ValidateAsync(() => RegisterAsync(path, Remember, stop)) is { } error)
             {
                 Forget();
                 if (error != logged)
