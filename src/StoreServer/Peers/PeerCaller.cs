@@ -22,7 +22,8 @@ internal sealed class PeerCaller(PeerOptions options)
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await using Stream stream = await PeerSocket.ConnectAsync(url, options, linked.Token);
+            await using Stream plain = await PeerSocket.ConnectAsync(url, options, linked.Token);
+            await using Stream stream = await options.SecureOutgoing(plain, url, linked.Token);
             var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
             await HandshakeAsync(to, stream, reader, linked.Token);
             return await CallAsync(stream, reader, request, cancellationToken);

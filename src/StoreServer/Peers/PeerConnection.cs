@@ -178,24 +178,27 @@ internal sealed class PeerConnection
     {
         using var timeout = new CancellationTokenSource(Options.ConnectTimeout, Options.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        Stream? stream = null;
         try
         {
-            Stream stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
-            try
-            {
-                var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
-                await HandshakeAsync(stream, reader, linked.Token);
-                return new PeerSession(stream, reader, _queue, this);
-            }
-            catch
-            {
-                await stream.DisposeAsync();
-                throw;
-            }
+            stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
+            timeout.CancelAfter(Options.HandshakeTimeout);
+            stream = await Options.SecureOutgoing(stream, url, linked.Token);
+            var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
+            await HandshakeAsync(stream, reader, linked.Token);
+            var session = new PeerSession(stream, reader, _queue, this);
+            stream = null;
+            return session;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            throw new IOException($"{url}: no connection in {Options.ConnectTimeout.TotalSeconds} s");
+            throw new IOException(stream is null
+                ? $"{url}: no connection in {Options.ConnectTimeout.TotalSeconds} s"
+                : $"{url}: no handshake in {Options.HandshakeTimeout.TotalSeconds} s");
+        }
+        finally
+        {
+            await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }
 

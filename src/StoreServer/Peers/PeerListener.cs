@@ -185,7 +185,7 @@ internal sealed class PeerListener : IAsyncDisposable
 
     private async Task<PeerReceiver?> HandshakeAsync(PolledStream incoming, EndpointUrl url)
     {
-        using var timeout = new CancellationTokenSource(_context.Options.ConnectTimeout, _context.Options.Time);
+        using var timeout = new CancellationTokenSource(_context.Options.HandshakeTimeout, _context.Options.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
         Stream stream = await _context.Options.SecureIncoming(incoming, url, linked.Token);
         var receiver = new PeerReceiver(stream, _events, _context);

@@ -32,8 +32,14 @@ internal sealed record PeerOptions
     /// </summary>
     public int IdleTicksMax { get; init; } = 8;
 
-    /// <summary>The time limit for connecting, TLS and the hello together.</summary>
+    /// <summary>The time limit for connecting. For a single request it includes TLS and the hello.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// The time limit for TLS and the hello of a lane. An overloaded machine that misses it begins the same work again,
+    /// so it is as long as etcd's (client/pkg/transport/transport.go).
+    /// </summary>
+    public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The first retry delay after a connection was lost; it doubles up to <see cref="RetryMax"/>.</summary>
     public TimeSpan RetryMin { get; init; } = TimeSpan.FromMilliseconds(50);

@@ -9,6 +9,7 @@ internal static class PeerSocket
 {
     private const int Backlog = 128;
 
+    /// <summary>The stream is not secure yet.</summary>
     public static async Task<Stream> ConnectAsync(
         EndpointUrl url, PeerOptions options, CancellationToken cancellationToken)
     {
@@ -26,7 +27,7 @@ internal static class PeerSocket
                 ? new UnixDomainSocketEndPoint(url.Host)
                 : url.ToIPEndPoint() ?? (EndPoint)new DnsEndPoint(url.Host, url.Port);
             await socket.ConnectAsync(target, cancellationToken);
-            return await options.SecureOutgoing(new NetworkStream(socket, ownsSocket: true), url, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
         }
         catch
         {

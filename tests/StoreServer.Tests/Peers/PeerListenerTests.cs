@@ -186,7 +186,7 @@ public sealed class PeerListenerTests
     public async Task Silence_DuringOrAfterTheHandshake_ClosesTheConnectionSoon()
     {
         await using PeerNode node = PeerNode.Start(
-            1, options => options with { IdleTicksMax = 3, ConnectTimeout = TimeSpan.FromMilliseconds(100) });
+            1, options => options with { IdleTicksMax = 3, HandshakeTimeout = TimeSpan.FromMilliseconds(100) });
         using RawPeer silent = await RawPeer.ConnectAsync(node);
         await silent.WaitUntilClosedAsync();
         using RawPeer half = await RawPeer.ConnectAsync(node);

@@ -34,6 +34,7 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
             Tick = TimeSpan.FromMilliseconds(20),
             IdleTicksMax = 3000,
             ConnectTimeout = TimeSpan.FromSeconds(30),
+            HandshakeTimeout = TimeSpan.FromSeconds(30),
             RetryMin = TimeSpan.FromMilliseconds(10),
             RetryMax = TimeSpan.FromMilliseconds(100),
         });

@@ -34,6 +34,28 @@ public sealed class PeerTransportTests
         Assert.That(remotes, Is.All.EqualTo("127.0.0.9"));
     }
 
+    // Goal: machines that are so overloaded that TLS takes seconds still form a cluster.
+    [Test]
+    public async Task Handshake_ThatTakesFourSeconds_SucceedsWithTheDefaults()
+    {
+        static PeerOptions Slow(PeerOptions options) => new()
+        {
+            Cluster = options.Cluster,
+            Self = options.Self,
+            Random = options.Random,
+            SecureIncoming = static async (stream, _, cancellation) =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(4), cancellation);
+                return stream;
+            },
+        };
+        await using PeerNode one = PeerNode.Start(1, Slow);
+        await using PeerNode two = PeerNode.Start(2, Slow);
+        one.SetPeersTo(two);
+        await TestWait.UntilAsync(() => !two.Hellos.IsEmpty, "a connection");
+        Assert.That(two.Hellos.Select(static hello => hello.From), Is.All.EqualTo(one.Id));
+    }
+
     [Test]
     public async Task Messages_ThousandBothWays_ArriveOnceAndInTheOrderOfTheirLane()
     {
