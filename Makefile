@@ -59,6 +59,7 @@ fuzz: ## Fuzz the parsers, continuing from the last run
 
 compare: ## Compare with kube-apiserver under random requests
 ## SECONDS=60 SEED=n ONLY=pods,custom CASES=file KUBE_APISERVER=path
+## RELEASE=path (an earlier program instead: what is refused after an upgrade)
 	@eng/compare.sh --seconds "$(or $(SECONDS),60)" --only "$(ONLY)" --cases "$(CASES)" $(if $(SEED),--seed "$(SEED)")
 
 simulate: ## Simulate clusters in virtual time, continuing from the last run

@@ -12,9 +12,12 @@ internal static class Program
 {
     private const int ProgressSeconds = 15;
 
-    private static readonly Option<FileInfo> Server = ProgramOption("--keelson");
-    private static readonly Option<FileInfo> Upstream = ProgramOption("--kube-apiserver");
-    private static readonly Option<FileInfo> Etcd = ProgramOption("--etcd");
+    private static readonly Option<FileInfo> Server = ProgramOption("--keelson", "the program under test");
+    private static readonly Option<FileInfo> Upstream = ProgramOption("--kube-apiserver", "of version 1.34");
+    private static readonly Option<FileInfo> Etcd = ProgramOption("--etcd", "for kube-apiserver");
+    private static readonly Option<FileInfo> Release =
+        ProgramOption("--release", "an earlier Keelson instead: finds what only an upgraded cluster refuses");
+
     private static readonly Option<int> Duration = Optional("--seconds", 60, "0 runs a single case");
     private static readonly Option<int> Seed = Optional("--seed", Random.Shared.Next(1 << 30), "of the first case");
     private static readonly Option<int> Tries = Optional("--shrink", 300, "runs to spend on shrinking a difference");
@@ -29,7 +32,7 @@ internal static class Program
         using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, static _ => Environment.Exit(2));
         RootCommand root = new("sends the same random requests to Keelson and kube-apiserver")
         {
-            Server, Upstream, Etcd, Duration, Seed, Tries, Only, Replay, Folder,
+            Server, Upstream, Etcd, Release, Duration, Seed, Tries, Only, Replay, Folder,
         };
         root.SetAction(static (line, _) => RunAsync(line));
         try
@@ -44,8 +47,8 @@ internal static class Program
         }
     }
 
-    private static Option<FileInfo> ProgramOption(string name) =>
-        new Option<FileInfo>(name) { Required = true }.AcceptExistingOnly();
+    private static Option<FileInfo> ProgramOption(string name, string description) =>
+        new Option<FileInfo>(name) { Description = description }.AcceptExistingOnly();
 
     private static Option<T> Optional<T>(string name, T otherwise, string description) =>
         new(name) { DefaultValueFactory = _ => otherwise, Description = description };
@@ -92,13 +95,20 @@ internal static class Program
 
     private static async Task<Comparison> StartAsync(ServerPair servers, ParseResult line, Findings findings)
     {
-        Console.WriteLine("starting etcd, kube-apiserver and Keelson");
-        return new Comparison(
-            await servers.StartUpstreamAsync(line.GetValue(Upstream)!.FullName, line.GetValue(Etcd)!.FullName),
-            await servers.StartKeelsonAsync(line.GetValue(Server)!.FullName),
-            findings)
+        string PathOf(Option<FileInfo> option) =>
+            line.GetValue(option)?.FullName ?? throw new ArgumentException($"{option.Name} is required");
+        bool isUpgrade = line.GetValue(Release) is not null;
+        Console.WriteLine(isUpgrade ? "starting both releases" : "starting etcd, kube-apiserver and Keelson");
+        ComparedServer expected = await (isUpgrade
+            ? servers.StartReleaseAsync(PathOf(Release))
+            : servers.StartUpstreamAsync(PathOf(Upstream), PathOf(Etcd)));
+        ComparedServer actual = await (isUpgrade
+            ? servers.StartUpgradedAsync(PathOf(Release), PathOf(Server))
+            : servers.StartKeelsonAsync(PathOf(Server)));
+        return new Comparison(expected, actual, findings)
         {
             Tries = line.GetValue(Tries),
+            FindsOnlyRefusals = isUpgrade,
         };
     }
 

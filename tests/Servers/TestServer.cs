@@ -37,7 +37,9 @@ public sealed class TestServer : IAsyncDisposable
 
     public string Address => _node.Address;
 
-    public static async Task<TestServer> StartAsync(Objects.KubernetesVersion? version = null)
+    /// <param name="prepare">Writes to the store before the server starts.</param>
+    public static async Task<TestServer> StartAsync(
+        Objects.KubernetesVersion? version = null, Func<Etcd.IKeyValueStore, Task>? prepare = null)
     {
         string directory = Directory.CreateTempSubdirectory("keelson-client-").FullName;
         var socket = EndpointUrl.Unix(Path.Combine(directory, "store.sock"));
@@ -48,6 +50,7 @@ public sealed class TestServer : IAsyncDisposable
             AdvertiseClientUrls = [socket],
         };
         StoreNode store = (await StoreNode.StartAsync(options, NullLogger.Instance))!;
+        await (prepare?.Invoke(store.KeyValues!) ?? Task.CompletedTask);
         var certificates = new CertificateFiles(directory, TimeProvider.System);
         ApiServerNode node = await ApiServerNode.StartAsync(
             new ApiServerOptions

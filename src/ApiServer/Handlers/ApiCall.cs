@@ -24,6 +24,9 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
+    /// <inheritdoc cref="EffectiveVersion.IsLenient"/>
+    public bool IsLenient { get; init; }
+
     /// <summary>Long work is done in steps, each in a turn.</summary>
     public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
 

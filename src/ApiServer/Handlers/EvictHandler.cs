@@ -30,7 +30,8 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
         }
 
         DeleteOptions options = ((Eviction)body.Value).DeleteOptions ?? new DeleteOptions();
-        StatusError? error = RefuseUnsafe(options, call.Info.Name) ?? RequestOptions.Check(options)
+        StatusError? error = (call.IsLenient ? null : RefuseUnsafe(options, call.Info.Name))
+            ?? RequestOptions.Check(options)
             ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });
         return error is null ? StatusResponses.Created : error;
     }

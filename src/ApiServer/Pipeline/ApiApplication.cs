@@ -34,6 +34,8 @@ internal sealed class ApiApplication(
 
     public required RequestGate Gate { get; init; }
 
+    public required EffectiveVersion Version { get; init; }
+
     /// <summary>Null if no request is recorded.</summary>
     public AuditTrail? Audit { get; init; }
 
@@ -269,6 +271,7 @@ internal sealed class ApiApplication(
             Unsent = server.UnsentAnswers,
             Authorize = access.CheckAsync,
             Turns = arrival.Turns,
+            IsLenient = Version.IsLenient,
             Logger = logger,
         };
         if (info.Verb == "watch")

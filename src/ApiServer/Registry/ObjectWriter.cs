@@ -145,7 +145,11 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
     private async ValueTask<ApiResult<WriteResult>> RetryAsync(WriteIntent intent, WriteRequest request)
     {
-        request = request.Version == Version.Current ? request : request with { Version = Version.Current };
+        if ((request.Version, request.IsLenient) != (Version.Current, Version.IsLenient))
+        {
+            request = request with { Version = Version.Current, IsLenient = Version.IsLenient };
+        }
+
         StoredValue? current = null;
         if (!intent.IsCreation)
         {

@@ -31,6 +31,10 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         {
             ObjectLifecycle.Wipe(value.Metadata);
         }
+        else if (request.IsLenient)
+        {
+            Leniency.ResetMetadata(value, shown.Metadata, request);
+        }
 
         if (request.Options is not PatchOptions)
         {
@@ -75,7 +79,8 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         if (shown is Objects.AutoscalingV1.Scale scale)
         {
             scale.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
-            scale.Spec.Replicas = ScaleView.Validate(before) is null ? scale.Spec.Replicas : ScaleView.NoReplicas;
+            bool hasReplicas = request.IsLenient || ScaleView.Validate(before) is null;
+            scale.Spec.Replicas = hasReplicas ? scale.Spec.Replicas : ScaleView.NoReplicas;
         }
 
         return shown;

@@ -12,11 +12,16 @@ internal static class WriteValidation
     public static StatusError? Run(KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         IReadOnlyList<FieldFault> errors = Check(value, before, request);
-        if (errors.Count > 0 && before is { Kind.Custom: null } && IsLenient(request, errors))
+        if (errors.Count > 0 && before is { Kind.Custom: null } && MayKeepErrors(request, errors))
         {
             // An object that was stored under older rules may keep its errors, or it could never lose a finalizer.
             HashSet<FieldFault> known = [.. Check(before, before, request)];
             errors = [.. errors.Where(error => !known.Contains(error))];
+        }
+
+        if (errors.Count > 0 && request.IsLenient && value.Kind.Custom is null)
+        {
+            errors = Leniency.Apply(value.Kind.Name, errors, request.Warnings);
         }
 
         if (errors.Count == 0 && request.Warnings is { } warnings)
@@ -31,7 +36,7 @@ internal static class WriteValidation
     }
 
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
-    private static bool IsLenient(WriteRequest request, IReadOnlyList<FieldFault> errors) =>
+    private static bool MayKeepErrors(WriteRequest request, IReadOnlyList<FieldFault> errors) =>
         request.Subresource != Strategies.PodResize.Subresource && errors[^1].Field != "[]";
 
     private static IReadOnlyList<FieldFault> Check(

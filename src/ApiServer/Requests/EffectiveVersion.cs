@@ -6,4 +6,7 @@ internal sealed class EffectiveVersion(KubernetesVersion first)
     private volatile int _minor = first.Minor;
 
     public KubernetesVersion Current { get => new(_minor); set => _minor = value.Minor; }
+
+    /// <summary>The cluster began under Keelson 0.3 or earlier, which validated less.</summary>
+    public bool IsLenient { get; set; }
 }

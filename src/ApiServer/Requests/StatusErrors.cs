@@ -211,7 +211,7 @@ internal static class StatusErrors
 
     private static string ResourceOf(KindDescription kind) => kind.Plural + GroupSuffix(kind);
 
-    private static StatusCause CauseOf(FieldFault error) =>
+    public static StatusCause CauseOf(FieldFault error) =>
         new() { Reason = error.Reason, Message = error.Message, Field = error.Field };
 
     private static string GroupSuffix(KindDescription kind) => kind.Group.Length == 0 ? "" : $".{kind.Group}";

@@ -81,7 +81,9 @@ internal sealed class DescribedKinds
         var compared = new ComparedKind(kind.Plural, kind.IsNamespaced, ShapeOf(kind), sample)
         {
             Subresources = [.. kind.Subresources.Intersect(Subresources)],
-            SelectableFields = [.. kind.SelectableFields.Select(static field => field.Name)],
+            // Only Keelson selects the events of events.k8s.io by their source.
+            SelectableFields = [.. kind.SelectableFields.Select(static field => field.Name)
+                .Where(name => name != "source" || kind.Group.Length == 0)],
             IsConfiguration = Configuration.Contains(kind.Name),
             // kube-apiserver leaves a policy's status to the controller manager, and delays that of a busy FlowSchema.
             IsOnlyCreated = kind.Verbs is ["create"] || kind.Name is "ValidatingAdmissionPolicy" or "FlowSchema",

@@ -13,6 +13,12 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
     /// <summary>The runs to spend on shrinking a case.</summary>
     public int Tries { get; init; } = 300;
 
+    /// <summary>
+    /// Only a request that Keelson alone refuses counts. Conflicts do not: they follow from earlier differences in
+    /// resource versions and field managers.
+    /// </summary>
+    public bool FindsOnlyRefusals { get; init; }
+
     public async Task RunAsync(RandomSteps generator, string origin)
     {
         foreach ((Mismatch mismatch, RecordedCase found) in await ExploreAsync(generator))
@@ -28,12 +34,18 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
     {
         findings.Requests += steps.Count;
         JsonNode[] responses = await SendAsync(steps);
-        foreach (Mismatch mismatch in
-            Mismatch.Find(steps[^1], responses[0], responses[1]).Where(each => !findings.IsKnown(each)))
+        foreach (Mismatch mismatch in Find(steps[^1], responses).Where(each => !findings.IsKnown(each)))
         {
             await ShrinkAsync(steps, mismatch.Signature, origin);
         }
     }
+
+    private static bool IsSuccess(JsonNode response) => (int)response["code"]! is >= 200 and < 300;
+
+    private List<Mismatch> Find(Step step, JsonNode[] responses) =>
+        !FindsOnlyRefusals || (IsSuccess(responses[0]) && (int)responses[1]["code"]! is 0 or (>= 400 and not 409))
+            ? Mismatch.Find(step, responses[0], responses[1])
+            : [];
 
     private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(RandomSteps generator)
     {
@@ -45,11 +57,12 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
             JsonNode[] responses = await Task.WhenAll(left.SendAsync(step), right.SendAsync(step));
             generator.Observe(step, responses[0]);
             findings.Requests++;
-            List<Mismatch> mismatches = Mismatch.Find(step, responses[0], responses[1]);
+            List<Mismatch> mismatches = Find(step, responses);
             found.AddRange(mismatches.Select(each => (each, new RecordedCase([.. history, step], responses[0]))));
-            bool[] succeeded = [.. responses.Select(static response => (int)response["code"]! is >= 200 and < 300)];
+            bool[] succeeded = [.. responses.Select(IsSuccess)];
             findings.Successes += succeeded[0] ? 1 : 0;
-            bool differs = mismatches.Count > 0 || AcceptedDifferences.IsDefect(step, responses[0], responses[1]);
+            bool differs = mismatches.Count > 0 || succeeded[0] != succeeded[1]
+                || AcceptedDifferences.IsDefect(step, responses[0], responses[1]);
             if (differs && succeeded.Contains(true) && !step.IsDryRun)
             {
                 // The servers may hold different objects now.
@@ -71,8 +84,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         async Task<bool> DiffersAsync(IReadOnlyList<Step> tried)
         {
             JsonNode[] responses = await SendAsync(tried);
-            Mismatch? same =
-                Mismatch.Find(tried[^1], responses[0], responses[1]).Find(each => each.Signature == signature);
+            Mismatch? same = Find(tried[^1], responses).Find(each => each.Signature == signature);
             last = same is null ? last : (same, new RecordedCase(tried, responses[0]));
             return same is not null;
         }

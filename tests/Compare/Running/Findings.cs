@@ -30,7 +30,7 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     {
         _signatures.Add(mismatch.Signature);
         string summary = $"# {origin}: {mismatch.Signature}\n"
-            + $"#   kube-apiserver: {Cut(mismatch.Expected)}\n#   Keelson:        {Cut(mismatch.Actual)}";
+            + $"#   expected: {Cut(mismatch.Expected)}\n#   found:    {Cut(mismatch.Actual)}";
         log.WriteLine(summary);
         cases.WriteLine($"{summary}\n{found}");
         cases.Flush();

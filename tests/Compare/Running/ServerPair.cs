@@ -22,6 +22,22 @@ internal sealed class ServerPair(string folder) : IDisposable
     public Task<ComparedServer> StartKeelsonAsync(string program) =>
         ConnectAsync(Own(PodServer.StartEmpty(program, folder, null, $"--emulated-version={DescribedKinds.Version}")));
 
+    public Task<ComparedServer> StartReleaseAsync(string release) =>
+        ConnectAsync(Own(PodServer.StartEmpty(release, folder)));
+
+    /// <summary>The program, on the data of a cluster that the release began.</summary>
+    public Task<ComparedServer> StartUpgradedAsync(string release, string program)
+    {
+        using ServerProcess first = PodServer.StartEmpty(release, folder);
+        first.Stop();
+        var plan = new ApiServerPlan(store: null);
+        ServerProcess next = Own(new ServerProcess(new ServerKind("keelson", program, [plan.Command]), folder, plan));
+        Directory.Delete(next.Folder);
+        Directory.Move(first.Folder, next.Folder);
+        next.Start();
+        return ConnectAsync(next);
+    }
+
     public void Dispose()
     {
         while (_owned.TryPop(out IDisposable? owned))

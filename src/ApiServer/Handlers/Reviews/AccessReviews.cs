@@ -1,9 +1,11 @@
 using System.Text;
 using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.AuthorizationV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Handlers.Reviews;
 
@@ -21,7 +23,7 @@ internal static class AccessReviews
     {
         ResourceAttributes? resource = review.Spec.ResourceAttributes;
         NonResourceAttributes? path = review.Spec.NonResourceAttributes;
-        if (Refuse([.. ErrorsOf(resource, path), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
+        if (Refuse([.. ErrorsOf(resource, path, call), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
         {
             return refusal;
         }
@@ -33,7 +35,7 @@ internal static class AccessReviews
     public static async ValueTask<ApiResult<KubernetesObject>> HandleAsync(
         SubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
-        if (Refuse([.. ErrorsOf(review.Spec), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
+        if (Refuse([.. ErrorsOf(review.Spec, call), .. ErrorsOf(review.Metadata, "")]) is { } refusal)
         {
             return refusal;
         }
@@ -47,7 +49,7 @@ internal static class AccessReviews
         LocalSubjectAccessReview review, Authorizer authorizer, ApiCall call)
     {
         string ns = call.Info.Namespace;
-        List<StatusCause> errors = [.. ErrorsOf(review.Spec), .. ErrorsOf(review.Metadata, ns)];
+        List<StatusCause> errors = [.. ErrorsOf(review.Spec, call), .. ErrorsOf(review.Metadata, ns)];
         if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != ns)
         {
             errors.Add(Error(
@@ -110,17 +112,25 @@ internal static class AccessReviews
         };
     }
 
-    private static IEnumerable<StatusCause> ErrorsOf(SubjectAccessReviewSpec spec) =>
+    private static IEnumerable<StatusCause> ErrorsOf(SubjectAccessReviewSpec spec, ApiCall call) =>
     [
-        .. ErrorsOf(spec.ResourceAttributes, spec.NonResourceAttributes),
+        .. ErrorsOf(spec.ResourceAttributes, spec.NonResourceAttributes, call),
         .. spec.User.Length == 0 && spec.Groups is not { Count: > 0 }
             ? [Error("spec.user", "at least one of user or group must be specified", "\"\"")]
             : Array.Empty<StatusCause>(),
     ];
 
-    private static IEnumerable<StatusCause> ErrorsOf(ResourceAttributes? resource, NonResourceAttributes? path) =>
-        ErrorsOfChoice(resource, path).Concat(Validation.Cluster.ReviewSelectorRules.Check(resource).Select(
-            static error => new StatusCause { Reason = error.Reason, Message = error.Message, Field = error.Field }));
+    private static IEnumerable<StatusCause> ErrorsOf(
+        ResourceAttributes? resource, NonResourceAttributes? path, ApiCall call)
+    {
+        IReadOnlyList<FieldFault> errors = [.. Validation.Cluster.ReviewSelectorRules.Check(resource)];
+        if (call.IsLenient)
+        {
+            errors = Leniency.Apply(SubjectAccessReview.Definition.Name, errors, new ResponseWarnings(call.Http));
+        }
+
+        return ErrorsOfChoice(resource, path).Concat(errors.Select(StatusErrors.CauseOf));
+    }
 
     private static IEnumerable<StatusCause> ErrorsOfChoice(ResourceAttributes? resource, NonResourceAttributes? path) =>
         resource is not null && path is not null

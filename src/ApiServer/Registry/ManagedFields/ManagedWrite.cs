@@ -14,6 +14,8 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public DateTimeOffset Now => now;
 
+    public bool IsLenient => request.IsLenient;
+
     public KindDescription Kind => request.BodyKind;
 
     public string ApiVersion { get; } = request.BodyKind.ApiVersion;

@@ -61,7 +61,11 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
-        RestoreNulls((value as CustomObject)?.Content, next.Value, write.Kind.Schema);
+        if (value is CustomObject custom && !write.IsLenient)
+        {
+            RestoreNulls(custom.Content, next.Value, write.Kind.Schema);
+        }
+
         FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
         List<(ManagerId Manager, FieldSet Fields)> conflicts =
             managers.RemoveChanged(write.ApiVersion, changes, write.Type, _name);

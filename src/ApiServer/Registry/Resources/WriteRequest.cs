@@ -32,6 +32,9 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// <summary>Whose fields and rules apply. The writer sets it.</summary>
     public KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
 
+    /// <summary>What Keelson 0.3 accepted is accepted. The writer sets it.</summary>
+    public bool IsLenient { get; init; }
+
     public UserInfo User { get; init; } = UserInfo.Anonymous;
 
     public bool IsDryRun { get; init; }

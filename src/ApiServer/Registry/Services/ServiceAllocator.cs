@@ -44,7 +44,8 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
 
         ServiceFields.Align(service.Spec, before ?? new ServiceSpec());
         var errors = new FieldFaults();
-        new ServiceFamilies(known.Value.Families).Decide(service.Spec, before, errors);
+        var families = new ServiceFamilies(known.Value.Families) { IsLenient = request.Write.IsLenient };
+        families.Decide(service.Spec, before, errors);
         return AllocationErrors.Invalid(service, errors)
             ?? await AssignAddressesAsync(service, before, known.Value, request)
             ?? await AssignPortsAsync(service, before, request);

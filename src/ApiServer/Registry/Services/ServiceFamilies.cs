@@ -20,6 +20,9 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static readonly FieldPath Families = FieldPath.Of("spec", "ipFamilies");
     private static readonly FieldPath Addresses = FieldPath.Of("spec", "clusterIPs");
 
+    /// <summary>A headless service that gets a selector keeps its families, as it did in Keelson 0.3.</summary>
+    public bool IsLenient { get; init; }
+
     /// <param name="spec">Of a type that has addresses.</param>
     /// <param name="before">Null for a new service.</param>
     /// <param name="errors">Receives why the cluster cannot have this service.</param>
@@ -55,10 +58,10 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static bool IsHeadlessSelectorless(ServiceSpec spec) =>
         spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
 
-    private static bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
+    private bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
-        && IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before)
+        && (IsLenient || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
         && (spec.IpFamilies is not { Count: > 0 } || ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies))

@@ -89,13 +89,13 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
 
     private async Task<KubernetesVersion> ChooseAsync(CancellationToken stop)
     {
-        KubernetesVersion first = options.EmulatedVersion ?? KubernetesVersion.Newest;
         // A used store gets no write: it may be full.
-        if (first > KubernetesVersion.Oldest && !await store.IsUsedAsync(stop))
+        if (!await store.IsUsedAsync(stop))
         {
-            await store.ChooseAsync(first, stop);
+            await store.ChooseAsync(options.EmulatedVersion ?? KubernetesVersion.Newest, stop);
         }
 
+        Served.IsLenient = await store.IsUpgradedAsync(stop);
         return (await store.ReadAsync(stop)).Version;
     }
 

@@ -28,11 +28,11 @@ internal sealed class VersionStore(IKeyValueStore store)
     }
 
     /// <summary>Whether any server has stored objects here.</summary>
-    public async Task<bool> IsUsedAsync(CancellationToken stop)
-    {
-        using RangeReply read = Need(await store.RangeAsync(new RangeCommand(KeyBounds.Single(FirstObject)), stop));
-        return read.Values.Count > 0;
-    }
+    public async Task<bool> IsUsedAsync(CancellationToken stop) => await CreationOfAsync(FirstObject, stop) is not null;
+
+    /// <summary>Whether there were objects before there was a version, which Keelson 0.3 did not store.</summary>
+    public async Task<bool> IsUpgradedAsync(CancellationToken stop) =>
+        await CreationOfAsync(FirstObject, stop) is { } first && !(await CreationOfAsync(Key, stop) < first);
 
     /// <summary>Does nothing if the store is used, or another server has chosen a version.</summary>
     public Task ChooseAsync(KubernetesVersion version, CancellationToken stop) => PutAsync(
@@ -87,6 +87,12 @@ internal sealed class VersionStore(IKeyValueStore store)
 
     private static T Need<T>(RpcResult<T> result)
         where T : class => result.IsOK ? result.Value : throw new IOException(result.Status.Message);
+
+    private async Task<Revision?> CreationOfAsync(byte[] key, CancellationToken stop)
+    {
+        using RangeReply read = Need(await store.RangeAsync(new RangeCommand(KeyBounds.Single(key)), stop));
+        return read.Values is [var stored] ? stored.CreateRevision : null;
+    }
 
     private async Task<Dictionary<string, KubernetesVersion>> ListAsync(string prefix, CancellationToken stop)
     {

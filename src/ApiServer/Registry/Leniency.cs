@@ -1,0 +1,49 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
+using Keelson.Validation;
+
+namespace Keelson.ApiServer.Registry;
+
+/// <summary>
+/// What a cluster from Keelson 0.3 or earlier goes on accepting, so that an upgrade breaks no manifest and no client.
+/// </summary>
+internal static class Leniency
+{
+    /// <summary>Turns the errors that were none then into warnings, unless others refuse the request anyway.</summary>
+    public static IReadOnlyList<FieldFault> Apply(
+        string kind, IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
+    {
+        FieldFault[] left = [.. errors.Where(error => !NewerRules.Contains(kind, error))];
+        foreach (FieldFault error in left is [] ? errors : [])
+        {
+            warnings?.Add($"{error.Field}: {error.Message} (a new cluster refuses this)");
+        }
+
+        return left;
+    }
+
+    /// <summary>Undoes the changes of metadata that had no effect then, and are validated today.</summary>
+    public static void ResetMetadata(KubernetesObject value, ObjectMeta before, WriteRequest request)
+    {
+        ObjectMeta metadata = value.Metadata;
+        metadata.GenerateName = before.GenerateName;
+        if (!ObjectLifecycle.IsVersion(metadata.ResourceVersion))
+        {
+            metadata.ResourceVersion = before.ResourceVersion;
+        }
+
+        if (request.Subresource.Length > 0)
+        {
+            metadata.DeletionTimestamp = before.DeletionTimestamp;
+            metadata.DeletionGracePeriodSeconds = before.DeletionGracePeriodSeconds;
+        }
+
+        if (value is Objects.AutoscalingV1.Scale)
+        {
+            (metadata.Labels, metadata.Annotations, metadata.Generation) = (null, null, 0);
+            (metadata.OwnerReferences, metadata.Finalizers) = (null, null);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+namespace Keelson.Validation;
+
+/// <summary>
+/// The errors that Kubernetes 1.34 finds and Keelson 0.3 did not. In a cluster from that time they are only warnings.
+/// A rule that is added for a field of 1.34 needs a row here; `make compare RELEASE=…` finds those that are missing.
+/// </summary>
+internal static class NewerRules
+{
+    /// <summary>A part of each. An empty one matches everything, and a field is written without its indexes.</summary>
+    private static readonly (string Kind, string Field, string Message)[] Rows =
+    [
+        ("", "metadata.managedFields.", ""),
+        ("", "metadata.selfLink", "cannot be set"),
+        ("", "metadata.deletionTimestamp", "cannot be set"),
+        ("", "metadata.deletionGracePeriodSeconds", "cannot be set"),
+        ("", "metadata.managedFields", "cannot be set"),
+        ("", "metadata.finalizers", "neither a standard finalizer"),
+
+        // Pods and their templates.
+        ("", "metadata.annotations", "scheduler.alpha.kubernetes.io/tolerations"),
+        ("", "annotations.scheduler.alpha.kubernetes.io/tolerations", ""),
+        ("", "securityContext.seLinuxChangePolicy", "\"MountOption\""),
+        ("", "resources.claims", "Required value"),
+        ("", "resizePolicy", "Required value"),
+        ("", "resizePolicy", "\"RestartContainer\""),
+        ("", "resourceFieldRef.resource", "Required value"),
+        ("Pod", "spec.ephemeralContainers.", "Unsupported value"),
+        ("", "volumeMounts.mountPropagation", "Unsupported value"),
+        ("", "volumeMounts.recursiveReadOnly", "Unsupported value"),
+
+        ("AccessReview", "spec.resourceAttributes.fieldSelector", ""),
+        ("AccessReview", "spec.resourceAttributes.labelSelector", ""),
+        ("APIService", "spec.service.port", ""),
+        ("APIService", "status.conditions", ""),
+        ("CertificateSigningRequest", "spec.request", "asn1:"),
+        ("CertificateSigningRequest", "spec.request", "verification"),
+        ("CertificateSigningRequest", "status.certificate", "<certificate data>"),
+        ("CertificateSigningRequest", "status.conditions", "Required value"),
+        ("CertificateSigningRequest", "status.conditions.status", "\"Unknown\""),
+        ("Event", "count", "immutable"),
+        ("Event", "source", "immutable"),
+        ("Event", "firstTimestamp", "immutable"),
+        ("Event", "lastTimestamp", "immutable"),
+        ("FlowSchema", "status.conditions", ""),
+        ("FlowSchema", "subjects.serviceAccount.name", ""),
+        ("Namespace", "spec.finalizers[", ""),
+        ("Node", "metadata.annotations", "scheduler.alpha.kubernetes.io/taints"),
+        ("Node", "annotations.scheduler.alpha.kubernetes.io/taints", ""),
+        ("Node", "nodeSwapStatus", ""),
+        ("PriorityLevelConfiguration", "spec", "spec of 'exempt'"),
+        ("PriorityLevelConfiguration", "spec.exempt", ""),
+        ("PriorityLevelConfiguration", "queuing.handSize", "entropy"),
+        ("PriorityLevelConfiguration", "status.conditions", ""),
+        ("ResourceClaim", "status.allocation.", ""),
+        ("ResourceClaim", "status.devices", ""),
+        ("ResourceClaim", "status.reservedFor[", ""),
+        ("ResourceClaim", "status.reservedFor", "Too many"),
+        ("ResourceClaim", "status.reservedFor", "new entries"),
+        ("Service", "loadBalancer.ingress.ipMode", "Unsupported value"),
+        ("ValidatingAdmissionPolicy", "expressionWarnings.fieldRef", "JSONPath"),
+        ("VolumeAttachment", "inlineVolumeSpec", ""),
+    ];
+
+    public static bool Contains(string kind, FieldFault error)
+    {
+        string plain = string.Concat(error.Field.Split('[', ']').Where(static (_, index) => index % 2 == 0));
+        return Rows.Any(row => kind.EndsWith(row.Kind, StringComparison.Ordinal)
+            && (row.Field.EndsWith('[') ? error.Field : plain).Contains(row.Field, StringComparison.Ordinal)
+            && error.Message.Contains(row.Message, StringComparison.Ordinal));
+    }
+}
