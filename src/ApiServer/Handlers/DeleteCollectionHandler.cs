@@ -14,6 +14,12 @@ namespace Keelson.ApiServer.Handlers;
 /// </summary>
 internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter writer) : IResourceHandler
 {
+    /// <summary>
+    /// So many are deleted in the order of their names, as upstream deletes all. Controllers rely on it unawares: one
+    /// that sees a child go before its parent creates it again. The rest is deleted concurrently, to end in time.
+    /// </summary>
+    private const int OrderedMax = 256;
+
     private const int ConcurrencyMax = 16;
     private const int NotFoundCode = 404;
 
@@ -57,6 +63,7 @@ internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter wri
 
     private async Task<StatusError?> DeleteAllAsync(ListCursor cursor, DeleteOptions options, WriteRequest request)
     {
+        int ordered = OrderedMax;
         while (!cursor.IsDone)
         {
             List<string> names = [];
@@ -65,19 +72,21 @@ internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter wri
                 names.Add(ObjectKeys.NameIn(stored.Key.Span));
                 return true;
             });
-            if ((unread ?? await DeleteAsync(names, options, request)) is { } error)
+            string[][] groups = [.. names.Take(ordered).Chunk(1), .. names.Skip(ordered).Chunk(ConcurrencyMax)];
+            if ((unread ?? await DeleteAsync(groups, options, request)) is { } error)
             {
                 return error;
             }
+
+            ordered = Math.Max(0, ordered - names.Count);
         }
 
         return null;
     }
 
-    private async Task<StatusError?> DeleteAsync(
-        IReadOnlyList<string> names, DeleteOptions options, WriteRequest request)
+    private async Task<StatusError?> DeleteAsync(string[][] groups, DeleteOptions options, WriteRequest request)
     {
-        foreach (string[] some in names.Chunk(ConcurrencyMax))
+        foreach (string[] some in groups)
         {
             StatusError?[] errors =
                 await Task.WhenAll(some.Select(name => DeleteAsync(options, request with { Name = name })));
