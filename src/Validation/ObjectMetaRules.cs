@@ -260,8 +260,7 @@ public static class ObjectMetaRules
         }
     }
 
-    private static string? Write(DateTimeOffset? time) =>
-        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string? Write(DateTimeOffset? time) => time is { } given ? Rfc3339.InSeconds(given) : null;
 
     private static void WriteOwners(Json.JsonWriter json, List<OwnerReference> owners) =>
         ListCodec.WriteJson(json, owners, OwnerReference.WriteJson);

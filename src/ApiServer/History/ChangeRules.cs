@@ -9,12 +9,9 @@ namespace Keelson.ApiServer.History;
 /// <summary>Decides which writes are recorded, and whose they are.</summary>
 internal static class ChangeRules
 {
-    /// <summary>The masters apply the manifests folder as themselves, but people have written it.</summary>
-    private const string ManifestsManager = "keelson-manifests";
-
     public static ChangeSource SourceOf(WriteRequest request) =>
         request.User.Name is "system:kube-scheduler" or "system:kube-controller-manager"
-        || (request.User.Name == UserInfo.Server.Name && request.Manager != ManifestsManager)
+        || request.User.Name == UserInfo.Server.Name
         || request.User.Name.StartsWith("system:node:", StringComparison.Ordinal)
         || request.User.Name.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
             ? ChangeSource.Controllers

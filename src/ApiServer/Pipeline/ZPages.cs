@@ -71,7 +71,7 @@ internal sealed class ZPages(IReadOnlyDictionary<string, string> flags, TimeProv
 
     private JsonObject DescribeStatus(KubernetesVersion version) => new()
     {
-        ["startTime"] = _started.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
+        ["startTime"] = Rfc3339.InSeconds(_started),
         ["uptimeSeconds"] = Math.Max(0, (long)(time.GetUtcNow() - _started).TotalSeconds),
         ["goVersion"] = System.Runtime.InteropServices.RuntimeInformation.FrameworkDescription,
         ["binaryVersion"] = KubernetesVersion.Newest.ToGitVersion().TrimStart('v'),

@@ -76,7 +76,7 @@ internal sealed class JoinTokens(ApiClient client)
         };
         if (end is { } time)
         {
-            texts["expiration"] = time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+            texts["expiration"] = Rfc3339.InSeconds(time);
         }
 
         var metadata = new ObjectMeta { Namespace = SystemNamespace, Name = NamePrefix + id };

@@ -22,8 +22,7 @@ internal static class CellText
     public static string Share(int count, int? wanted) =>
         string.Create(CultureInfo.InvariantCulture, $"{count}/{wanted ?? 0}");
 
-    public static string Time(DateTimeOffset? time) =>
-        (time ?? default).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string Time(DateTimeOffset? time) => Rfc3339.InSeconds(time ?? default);
 
     public static string Join(IEnumerable<string>? items) => string.Join(',', items ?? []);
 

@@ -62,8 +62,7 @@ public readonly record struct FieldValue
 
     public static FieldValue FromQuantity(Quantity value) => value.ToString();
 
-    public static FieldValue FromTime(DateTimeOffset? value) =>
-        value?.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static FieldValue FromTime(DateTimeOffset? value) => value is { } time ? Rfc3339.InSeconds(time) : null;
 
     public static FieldValue FromIntOrString(IntOrString value) =>
         value.Text is { } text ? FromString(text) : FromNullable(value.Number);

@@ -117,7 +117,6 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         ("firstTimestamp", FieldValue.FromTime(value.DeprecatedFirstTimestamp)),
         ("lastTimestamp", FieldValue.FromTime(value.DeprecatedLastTimestamp)),
         ("count", FieldValue.FromNullable(value.DeprecatedCount)),
-        ("eventTime", value.EventTime?.UtcDateTime.ToString(
-            "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture)),
+        ("eventTime", value.EventTime is { } time ? Rfc3339.InMicroseconds(time) : null),
     ];
 }

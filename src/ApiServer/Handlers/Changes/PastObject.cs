@@ -49,8 +49,7 @@ internal sealed class PastObject(ObjectStorage storage, HistoryTrimmer history, 
         return state.IsOK ? Respond(state.Value) : state.Error;
     }
 
-    private static string Format(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string Format(DateTimeOffset time) => Rfc3339.InSeconds(time);
 
     private ValueTask<ApiResult<ChangePage>> ReadAsync(long until) =>
         _reader.ReadObjectAsync(_object, ChangeKey.StampOf(until), since: 0, limit: 1, call.Cancellation);

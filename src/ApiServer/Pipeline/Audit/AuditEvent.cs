@@ -42,8 +42,8 @@ internal static class AuditEvent
             WriteStatus(json, request);
             bool isWhole = WriteBody(json, "requestObject", request.Notes.Request, omitsManagedFields)
                 & WriteBody(json, "responseObject", request.Notes.Response, omitsManagedFields);
-            json.WriteString("requestReceivedTimestamp", TextOf(request.Received));
-            json.WriteString("stageTimestamp", TextOf(now));
+            json.WriteString("requestReceivedTimestamp", Rfc3339.InMicroseconds(request.Received));
+            json.WriteString("stageTimestamp", Rfc3339.InMicroseconds(now));
             WriteAnnotations(
                 json, request.Notes.Annotations.Concat(isWhole ? [] : [new("audit.k8s.io/truncated", "true")]));
             json.WriteEndObject();
@@ -51,9 +51,6 @@ internal static class AuditEvent
 
         return [.. line.WrittenSpan, (byte)'\n'];
     }
-
-    private static string TextOf(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
 
     private static void WriteRequest(Utf8JsonWriter json, AuditedRequest request)
     {
