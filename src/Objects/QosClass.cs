@@ -18,18 +18,21 @@ public static class QosClass
         List<ResourceRequirements> all = pod.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
             ? [pod.Resources]
             : [.. (pod.InitContainers ?? []).Concat(pod.Containers ?? []).Select(container => container.Resources)];
-        return all.TrueForAll(static requirements => Resources.All(name => IsGuaranteed(requirements, name)))
-                ? "Guaranteed"
-            : all.Exists(static requirements =>
-                Resources.Any(name => IsNamed(requirements.Requests, name) || IsNamed(requirements.Limits, name)))
-            ? "Burstable"
-            : "BestEffort";
+        if (!all.Exists(IsAnyNamed))
+        {
+            return "BestEffort";
+        }
+
+        return all.TrueForAll(IsGuaranteed) ? "Guaranteed" : "Burstable";
     }
 
-    /// <summary>Request and limit are equal.</summary>
-    private static bool IsGuaranteed(ResourceRequirements resources, string name) =>
+    private static bool IsAnyNamed(ResourceRequirements resources) =>
+        Resources.Any(name => IsNamed(resources.Requests, name) || IsNamed(resources.Limits, name));
+
+    /// <summary>Requests and limits are equal.</summary>
+    private static bool IsGuaranteed(ResourceRequirements resources) => Resources.All(name =>
         IsNamed(resources.Limits, name) && IsNamed(resources.Requests, name)
-        && resources.Limits![name] == resources.Requests![name];
+        && resources.Limits![name] == resources.Requests![name]);
 
     private static bool IsNamed(Dictionary<string, Quantity>? amounts, string name) =>
         amounts?.TryGetValue(name, out Quantity amount) == true && !amount.IsZero;

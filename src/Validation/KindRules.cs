@@ -144,7 +144,12 @@ public static class KindRules
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before)
     {
         var errors = new FieldFaults();
-        CheckMetadata(value, before, errors);
+        ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        if (MetadataProfiles.ChecksFinalizersOfStatus(value))
+        {
+            CheckFinalizers(value, errors);
+        }
+
         if (ByKind.TryGetValue(value.Kind, out IKindRules? rules))
         {
             rules.CheckStatusChange(value, before, errors);

@@ -14,6 +14,8 @@ internal static class MetadataProfiles
         && value.Kind.Group is not ("admissionregistration.k8s.io" or "apiextensions.k8s.io" or "apiregistration.k8s.io"
             or "coordination.k8s.io" or "node.k8s.io");
 
+    public static bool ChecksFinalizersOfStatus(KubernetesObject value) => value is not Objects.BatchV1.CronJob;
+
     /// <summary>An update checks generateName by the kind's rule for names, not only as a part of a path.</summary>
     public static bool ChecksNamesAgain(KubernetesObject value) =>
         (value is Objects.AppsV1.ControllerRevision || value.Kind.Group is not ("apps" or "autoscaling"))

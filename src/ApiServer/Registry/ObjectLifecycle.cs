@@ -15,6 +15,12 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     /// <summary>Whether a client's resourceVersion names a version.</summary>
     public static bool IsVersion(string version) => version is not ("" or "0");
 
+    /// <summary>
+    /// Whether the client's uid names a deleted object that had the same name. This error comes before all others.
+    /// </summary>
+    public static bool HasOtherUid(KubernetesObject value, KubernetesObject before) =>
+        value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
+
     /// <summary>The error for an update that was meant for an earlier object of the same name.</summary>
     public static StatusError RefuseUid(WriteRequest request, string sent, string stored) => StatusErrors.Conflict(
         request.PathKind,

@@ -51,7 +51,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
             || strategy.AllowsUnconditionalUpdate || request.View is ScaleView;
         var intent = new WriteIntent
         {
-            Change = before => mayReplace || HasOtherUid(value, before)
+            Change = before => mayReplace || ObjectLifecycle.HasOtherUid(value, before)
                 ? value.Clone()
                 : StatusErrors.NoVersion(request.PathKind, request.Name),
             Create = strategy.CreatesOnUpdate && request.Subresource.Length == 0 ? () => AsNew(value, request) : null,
@@ -73,12 +73,6 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     /// </summary>
     public ValueTask<ApiResult<WriteResult>> DeleteAsync(DeleteOptions options, WriteRequest request) =>
         WriteAsync(new WriteIntent { Delete = options }, request);
-
-    /// <summary>
-    /// Whether the client's uid names a deleted object that had the same name. This error comes before all others.
-    /// </summary>
-    private static bool HasOtherUid(KubernetesObject value, KubernetesObject before) =>
-        value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
 
     /// <summary>
     /// A uid means that the client has read an object which is deleted by now. It must not come back (apiserver,

@@ -88,6 +88,12 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
 
     private ApiResult<KubernetesObject> ToStored(ObjectView view, KubernetesObject shown, KubernetesObject? before)
     {
+        // The precondition of an update comes before the view's own checks.
+        if (request.Options is UpdateOptions && before is not null && ObjectLifecycle.HasOtherUid(shown, before))
+        {
+            return ObjectLifecycle.RefuseUid(request, shown.Metadata.Uid, before.Metadata.Uid);
+        }
+
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {

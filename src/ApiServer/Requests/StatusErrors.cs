@@ -67,22 +67,12 @@ internal static class StatusErrors
         };
 
     /// <summary>The object has changed since the client read it.</summary>
-    public static StatusError Conflict(KindDescription kind, string name, string why) => new(
-        409, "Conflict", $"Operation cannot be fulfilled on {ResourceOf(kind)} \"{name}\": {why}")
-    {
-        Group = kind.Group,
-        Kind = kind.Plural,
-        Name = name,
-    };
+    public static StatusError Conflict(KindDescription kind, string name, string why, string subresource = "") =>
+        ConflictOf(subresource.Length == 0 ? kind.Plural : $"{kind.Plural}/{subresource}", kind, name, why);
 
     /// <summary>The same where Kubernetes names the kind instead of the resource.</summary>
-    public static StatusError ConflictOfKind(KindDescription kind, string name, string why) => new(
-        409, "Conflict", $"Operation cannot be fulfilled on {kind.Name}{GroupSuffix(kind)} \"{name}\": {why}")
-    {
-        Group = kind.Group,
-        Kind = kind.Name,
-        Name = name,
-    };
+    public static StatusError ConflictOfKind(KindDescription kind, string name, string why) =>
+        ConflictOf(kind.Name, kind, name, why);
 
     /// <summary>Objects of this kind can only be replaced by a client that names the version it replaces.</summary>
     public static StatusError NoVersion(KindDescription kind, string name)
@@ -206,6 +196,14 @@ internal static class StatusErrors
         {
             Group = kind.Group,
             Kind = kind.Plural,
+            Name = name,
+        };
+
+    private static StatusError ConflictOf(string subject, KindDescription kind, string name, string why) =>
+        new(409, "Conflict", $"Operation cannot be fulfilled on {subject}{GroupSuffix(kind)} \"{name}\": {why}")
+        {
+            Group = kind.Group,
+            Kind = subject,
             Name = name,
         };
 

@@ -20,7 +20,19 @@ internal static class ScalarRules
             SchemaType.Number => type is SchemaType.Integer or SchemaType.Number,
             _ => type == schema.Type,
         };
-        if (!fits)
+        if (fits)
+        {
+            return;
+        }
+
+        // For a string with a format, kube-openapi compares the formats (pkg/validation/validate/type.go).
+        if (schema is { Type: SchemaType.String, Format.Length: > 0 } && StringFormats.Find(schema.Format) is not null
+            && !value.IsNull && value is not DocumentList)
+        {
+            string format = type switch { SchemaType.Integer => "int64", SchemaType.Number => "float64", _ => "" };
+            found.WrongType(path, format, schema.Format);
+        }
+        else
         {
             found.WrongType(path, NameOf(type), NameOf(schema.Type));
         }

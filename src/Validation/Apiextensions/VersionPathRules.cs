@@ -73,7 +73,7 @@ internal static class VersionPathRules
 
     private static string? ValidateSelectable(string path, JSONSchemaProps? schema)
     {
-        string[] steps = path.Split('.');
+        string[] steps = path.Split('[')[0].Split('.');
         foreach (string name in steps.Skip(1))
         {
             schema = schema?.Properties is { Count: > 0 } named
@@ -81,9 +81,9 @@ internal static class VersionPathRules
                 : schema?.AdditionalProperties?.Schema;
         }
 
-        return path.Contains('[', StringComparison.Ordinal) ? "is an invalid path: array notation is not allowed"
-            : steps[0].Length > 0 ? $"is an invalid path: expected [ or . but got: {steps[0]}"
+        return steps[0].Length > 0 ? $"is an invalid path: expected [ or . but got: {steps[0]}"
             : schema is null ? "is an invalid path: does not refer to a valid field"
+            : path.Contains('[', StringComparison.Ordinal) ? "is an invalid path: array notation is not allowed"
             : steps[1] == "metadata" ? "must not point to fields in metadata"
             : schema.Type is "string" or "boolean" or "integer" ? null
             : "must point to a field of type string, boolean or integer. Enum string fields and strings with formats "

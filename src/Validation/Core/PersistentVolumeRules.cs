@@ -66,7 +66,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
         PersistentSourceRules.Check(spec, value.Metadata.Name, Spec, errors);
         if (spec is { HostPath: { } directory, PersistentVolumeReclaimPolicy: "Recycle" }
-            && directory.Path.AsSpan().Trim("/.").IsEmpty)
+            && directory.Path.StartsWith('/') && directory.Path.AsSpan().Trim("/.").IsEmpty)
         {
             errors.Forbidden(
                 Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");

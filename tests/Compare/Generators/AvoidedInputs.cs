@@ -16,7 +16,7 @@ internal static class AvoidedInputs
     {
         foreach ((JsonNode node, ValueShape own) in shape.Walk(value).ToList())
         {
-            if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDisabledInPod(node))
+            if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node))
             {
                 node.Detach();
             }
@@ -35,11 +35,12 @@ internal static class AvoidedInputs
         return value;
     }
 
-    private static bool IsDisabledInPod(JsonNode node) =>
+    private static bool IsDropped(JsonNode node) =>
         node.Parent is JsonObject { Parent: JsonArray { Parent: JsonObject } list }
         && (list.GetPropertyName(), node.GetPropertyName()) switch
         {
             ("volumes", "image") or ("containers" or "ephemeralContainers", "restartPolicy") => true,
+            ("endpoints", "deprecatedTopology") => true,
             ("initContainers", "restartPolicy") => node.ToString() != "Always",
             _ => false,
         };

@@ -10,19 +10,25 @@ namespace Keelson.Compare.Running;
 /// </summary>
 internal static partial class AcceptedDifferences
 {
+    /// <summary>Marks a refusal of an object that was invalid before the request, too.</summary>
+    public const string StoredErrors = "storedErrors";
+
     /// <summary>Whether kube-apiserver shows a defect that Keelson does not copy. The case ends there.</summary>
     public static bool IsDefect(Step step, JsonNode expected, JsonNode actual) => (int)expected["code"]! switch
     {
+        422 when expected[StoredErrors] is not null && actual[StoredErrors] is null => true,
+        200 or 422 when ResizesOtherResources(expected, actual) => true,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
                 && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
         // It forgets all managers of an object when a list's element lacks its key.
         < 300 when actual.At("body.metadata.managedFields").Text().Contains("\"k:{}\"") => true,
-        < 300 when step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)
+        < 300 when (step.Body.Text().Contains("[{}") || (step.IsCustom && step.Resource.Contains("/status")))
             && expected.At("body.metadata.managedFields") is null
             && actual.At("body.metadata.managedFields") is not null => true,
         200 when StoresUnchanged(step, expected, actual) || SplitsManager(expected) => true,
+        200 when EndsPageOtherwise(step, expected, actual) => true,
         // Without an apiVersion, it decodes a patch's result as an internal type, which knows none of the fields.
         400 or 422 when step.Method == "PATCH" && !step.IsCustom && step.Body.Text().Contains("apiVersion")
             && NothingDecoded().IsMatch(expected.TextAt("body.message")) => true,
@@ -53,10 +59,7 @@ internal static partial class AcceptedDifferences
             }
         }
 
-        if (step.IsDryRun)
-        {
-            RemoveEchoes(step, response);
-        }
+        RemoveEchoes(step, response);
 
         // Here, admin access is checked only in a claim that is otherwise valid.
         if (response.At("body.details.causes") is JsonArray { Count: > 1 } causes)
@@ -86,11 +89,15 @@ internal static partial class AcceptedDifferences
         }
     }
 
-    /// <summary>In a dry run, it sends back what its storage would drop.</summary>
+    /// <summary>If it stores nothing, as in a dry run, it sends back what its storage would drop.</summary>
     private static void RemoveEchoes(Step step, JsonNode response)
     {
-        response.At("body.metadata.selfLink").Detach();
-        if (step.Method != "GET" && (int)response["code"]! == 201)
+        if (step.IsDryRun || response.At("body.metadata.deletionTimestamp") is not null)
+        {
+            response.At("body.metadata.selfLink").Detach();
+        }
+
+        if (step.IsDryRun && (int)response["code"]! == 201)
         {
             response.At("body.metadata.resourceVersion").Detach();
         }
@@ -122,6 +129,20 @@ internal static partial class AcceptedDifferences
         return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
     }
 
+    /// <summary>It does not notice other resources than CPU and memory in a container that had none.</summary>
+    private static bool ResizesOtherResources(JsonNode expected, JsonNode actual) =>
+        actual.TextAt("body.message").Contains("only cpu and memory resources")
+        && !expected.TextAt("body.message").Contains("only cpu and memory resources");
+
+    /// <summary>With a selector, a full page may have a token although the next one is empty.</summary>
+    private static bool EndsPageOtherwise(Step step, JsonNode expected, JsonNode actual) =>
+        step.Path.Contains("Selector=")
+        && (expected.TextAt("body.metadata.continue") is "") != (actual.TextAt("body.metadata.continue") is "")
+        && NamesIn(expected).SequenceEqual(NamesIn(actual));
+
+    private static IEnumerable<string> NamesIn(JsonNode page) => page.Tree().OfType<JsonObject>()
+        .Select(static node => node.TextAt("metadata.name")).Where(static name => name.Length > 0);
+
     /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
     private static bool SplitsManager(JsonNode expected) => expected.At("body.metadata.managedFields").Children()
         .GroupBy(static each => $"{each["manager"]} {each["operation"]} {each["apiVersion"]} {each["subresource"]}")
@@ -145,13 +166,14 @@ internal static partial class AcceptedDifferences
     private static partial Regex ConvertedNames();
 
     /// <summary>Only in the metadata of an embedded object does Kubernetes put a map's key in brackets.</summary>
-    [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]\d][^\]]*)\](?=[^"]*metadata\.)""")]
+    [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]]*)\](?=[^"]*metadata\.)""")]
     private static partial Regex MapKeys();
 
     [GeneratedRegex("was undeterminable|unknown field \"metadata\"")]
     private static partial Regex NothingDecoded();
 
-    [GeneratedRegex("^failed to create (manager for existing fields|typed live object)|panic")]
+    [GeneratedRegex(
+        "^failed to create (manager for existing fields|typed live object)|^strconv|^invalid resource name|panic")]
     private static partial Regex Failures();
 
     [GeneratedRegex(

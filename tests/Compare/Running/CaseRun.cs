@@ -27,6 +27,11 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
     {
         step = Step.Parse(_aliases.Resolve(step.ToString()));
         JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
+        if (step.Method is "PUT" or "PATCH" && (int)response["code"]! == 422 && await HasStoredErrorsAsync(step))
+        {
+            response[AcceptedDifferences.StoredErrors] = true;
+        }
+
         return _aliases.Normalize(response, isStored: !step.IsDryRun && (int)response["code"]! < 300);
     }
 
@@ -41,6 +46,13 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
     }
 
     private static bool IsMissing(JsonNode response) => (int)response["code"]! == 404;
+
+    /// <summary>Whether even an update that changes nothing is refused.</summary>
+    private async Task<bool> HasStoredErrorsAsync(Step step)
+    {
+        var probe = new Step("PATCH", $"{step.Resource}?dryRun=All", new JsonObject());
+        return (int)(await server.SendAsync(probe with { ContentType = Step.MergePatch }))["code"]! == 422;
+    }
 
     private async Task<JsonNode> TrackAsync(Step step)
     {

@@ -70,15 +70,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)served).Spec.Replicas;
-        if (replicas == NoReplicas && before.Kind.Custom?.Scale is { } paths)
+        // Another name gets its own error later.
+        if (served.Metadata.Name == before.Metadata.Name && Refuse((Scale)served, before) is { } error)
         {
-            return StatusErrors.BadRequest($"the spec replicas field \"{paths.SpecReplicasPath}\" cannot be empty");
-        }
-
-        if (before is not CustomObject && served.Metadata.Name == before.Metadata.Name
-            && StatusErrors.InvalidIfAny(served, KindRules.Check(served, null, Names.FaultsOfSubdomain)) is { } invalid)
-        {
-            return invalid;
+            return error;
         }
 
         KubernetesObject value = before.Clone();
@@ -89,6 +84,24 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         SetReplicas(value, replicas);
         // The schema may not know the path.
         return value is CustomObject changed ? CustomVersions.Relabel(changed, value.Kind) : value;
+    }
+
+    private static StatusError? Refuse(Scale scale, KubernetesObject before)
+    {
+        if (before.Kind.Custom?.Scale is { } paths)
+        {
+            return scale.Spec.Replicas == NoReplicas
+                ? StatusErrors.BadRequest($"the spec replicas field \"{paths.SpecReplicasPath}\" cannot be empty")
+                : null;
+        }
+
+        (string sent, string stored) = (scale.Metadata.Uid, before.Metadata.Uid);
+        return StatusErrors.InvalidIfAny(scale, KindRules.Check(scale, null, Names.FaultsOfSubdomain))
+            ?? (sent.Length == 0 || sent == stored ? null : StatusErrors.Conflict(
+                before.Kind,
+                before.Metadata.Name,
+                $"Precondition failed: UID in precondition: {sent}, UID in object meta: {stored}",
+                subresource: "scale"));
     }
 
     private static void SetReplicas(KubernetesObject value, int replicas)

@@ -15,6 +15,11 @@ internal static class PodResize
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
+    /// <summary>Such a spec is validated as it was sent, and always refused.</summary>
+    public static bool ChangesCounts(PodSpec spec, PodSpec before) =>
+        (spec.Containers?.Count ?? 0) != (before.Containers?.Count ?? 0)
+        || (spec.InitContainers?.Count ?? 0) != (before.InitContainers?.Count ?? 0);
+
     /// <summary>
     /// The stored containers with the new resources. If the containers themselves differ, the new ones, so that the
     /// validation refuses them.
@@ -165,7 +170,7 @@ internal static class PodResize
 
     private static void CheckKept(
         Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? before, FieldPath field,
-            FieldFaults errors)
+        FieldFaults errors)
     {
         if (before?.Keys.Any(name => amounts?.ContainsKey(name) != true) == true)
         {

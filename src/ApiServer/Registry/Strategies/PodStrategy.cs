@@ -82,6 +82,10 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         {
             after.Spec.EphemeralContainers = pod.Spec.EphemeralContainers;
         }
+        else if (PodResize.ChangesCounts(pod.Spec, after.Spec))
+        {
+            after.Spec = pod.Spec;
+        }
         else
         {
             after.Spec.Containers = PodResize.Merge(pod.Spec.Containers, after.Spec.Containers);
