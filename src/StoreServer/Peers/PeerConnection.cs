@@ -178,27 +178,33 @@ internal sealed class PeerConnection
     {
         using var timeout = new CancellationTokenSource(Options.ConnectTimeout, Options.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        Stream? stream = null;
+        (string awaited, TimeSpan limit) = ("connection", Options.ConnectTimeout);
         try
         {
-            stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
-            timeout.CancelAfter(Options.HandshakeTimeout);
-            stream = await Options.SecureOutgoing(stream, url, linked.Token);
-            var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
-            await HandshakeAsync(stream, reader, linked.Token);
-            var session = new PeerSession(stream, reader, _queue, this);
-            stream = null;
-            return session;
+            Stream stream = await PeerSocket.ConnectAsync(url, Options, linked.Token);
+            (awaited, limit) = ("handshake", Options.HandshakeTimeout);
+            timeout.CancelAfter(limit);
+            return await OpenAsync(stream, url, linked.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            throw new IOException(stream is null
-                ? $"{url}: no connection in {Options.ConnectTimeout.TotalSeconds} s"
-                : $"{url}: no handshake in {Options.HandshakeTimeout.TotalSeconds} s");
+            throw new IOException($"{url}: no {awaited} in {limit.TotalSeconds} s");
         }
-        finally
+    }
+
+    private async Task<PeerSession> OpenAsync(Stream stream, EndpointUrl url, CancellationToken cancellationToken)
+    {
+        try
         {
-            await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
+            stream = await Options.SecureOutgoing(stream, url, cancellationToken);
+            var reader = new PeerFrameReader(stream) { PayloadBytesMax = ResponseBytesMax };
+            await HandshakeAsync(stream, reader, cancellationToken);
+            return new PeerSession(stream, reader, _queue, this);
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
         }
     }
 
