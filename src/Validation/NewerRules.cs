@@ -6,7 +6,9 @@ namespace Keelson.Validation;
 /// </summary>
 internal static class NewerRules
 {
-    /// <summary>A part of each. An empty one matches everything, and a field is written without its indexes.</summary>
+    /// <summary>
+    /// A part of each; an empty one matches everything. A field has no indexes, unless it ends with the bracket of one.
+    /// </summary>
     private static readonly (string Kind, string Field, string Message)[] Rows =
     [
         ("", "metadata.managedFields.", ""),
@@ -56,6 +58,7 @@ internal static class NewerRules
         ("ResourceClaim", "status.reservedFor[", ""),
         ("ResourceClaim", "status.reservedFor", "Too many"),
         ("ResourceClaim", "status.reservedFor", "new entries"),
+        ("RuntimeClass", "scheduling.tolerations", "Duplicate value"),
         ("Service", "loadBalancer.ingress.ipMode", "Unsupported value"),
         ("ValidatingAdmissionPolicy", "expressionWarnings.fieldRef", "JSONPath"),
         ("VolumeAttachment", "inlineVolumeSpec", ""),

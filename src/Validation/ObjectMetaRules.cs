@@ -1,4 +1,5 @@
 using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Validation;
 

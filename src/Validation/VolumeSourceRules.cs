@@ -10,8 +10,15 @@ internal static partial class VolumeSourceRules
     private const int PortalLengthMax = 64;
     private const int DriverNameLengthMax = 63;
 
-    public static void Check(HostPathVolumeSource source, FieldPath field, FieldFaults errors) =>
+    public static void Check(HostPathVolumeSource source, FieldPath field, FieldFaults errors)
+    {
+        if (!errors.Require(field.Child("path"), source.Path))
+        {
+            errors.Skip(field);
+        }
+
         PathRules.CheckNoBacksteps(source.Path, field.Child("path"), errors);
+    }
 
     public static void Check(NFSVolumeSource source, FieldPath field, FieldFaults errors)
     {

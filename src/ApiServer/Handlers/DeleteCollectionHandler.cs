@@ -15,8 +15,8 @@ namespace Keelson.ApiServer.Handlers;
 internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter writer) : IResourceHandler
 {
     /// <summary>
-    /// So many are deleted in the order of their names, as upstream deletes all. Controllers rely on it unawares: one
-    /// that sees a child go before its parent creates it again. The rest is deleted concurrently, to end in time.
+    /// This many are deleted in the order of their names, which is how upstream deletes all. Controllers depend on it:
+    /// one that sees a child go before its parent creates it again. The rest is deleted concurrently, to end in time.
     /// </summary>
     private const int OrderedMax = 256;
 

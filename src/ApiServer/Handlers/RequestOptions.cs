@@ -81,7 +81,7 @@ internal static class RequestOptions
     /// <summary>Null if the only value is "All", or there is none.</summary>
     private static StatusCause? CheckDryRun(IReadOnlyList<string> values)
     {
-        string all = string.Join(", ", values.Select(static value => $"\"{value}\""));
+        string all = string.Join(',', values.Select(static value => $"\"{value}\""));
         return values.All(static value => value == All)
             ? null
             : Unsupported("dryRun", $"[{all}]", $"\"{All}\"");

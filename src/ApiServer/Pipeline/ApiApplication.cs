@@ -232,34 +232,15 @@ internal sealed class ApiApplication(
             return page;
         }
 
-        HttpRequest request = context.Request;
-        if (dispatcher.Aggregator.Find(request, user) is { } proxied)
+        if (dispatcher.Aggregator.Find(context.Request, user) is { } proxied)
         {
             return proxied;
         }
 
         await dispatcher.CatchUpAsync(info, cancellation);
         // Negotiated before anything is done: a client that cannot read the response would not know whether its write
-        // happened. Behind a proxy, the other server chooses the format.
-        ApiResult<Serializer> serializer = info is { IsResource: true, Subresource: not "proxy" }
-            ? dispatcher.Negotiation.Choose(
-                request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))
-            : new ObjectJsonSerializer();
-        if (!serializer.IsOK)
-        {
-            return serializer.Error;
-        }
-
-        Serializer form =
-            info.Verb != "watch" && request.IsTrue("pretty") && serializer.Value.ContentType == MediaRange.Json
-                ? new PrettySerializer(serializer.Value)
-                : serializer.Value;
-        if (Audit is not null && AuditNotes.Of(context) is { WantsResponse: true } notes)
-        {
-            form = new AuditingSerializer(form, notes);
-        }
-
-        serializer = RedactingSerializer.Wrap(form, info, user, request);
+        // happened.
+        ApiResult<Serializer> serializer = ChooseSerializer(context, info, user);
         if (!serializer.IsOK)
         {
             return serializer.Error;
@@ -294,6 +275,31 @@ internal sealed class ApiApplication(
         {
             server.Running.Leave();
         }
+    }
+
+    private ApiResult<Serializer> ChooseSerializer(HttpContext context, RequestInfo info, UserInfo user)
+    {
+        HttpRequest request = context.Request;
+        // Behind a proxy, the other server chooses the format.
+        ApiResult<Serializer> serializer = info is { IsResource: true, Subresource: not "proxy" }
+            ? dispatcher.Negotiation.Choose(
+                request.Headers.Accept.ToString(), ShapeOf(info), request.Parameter("includeObject"))
+            : new ObjectJsonSerializer();
+        if (!serializer.IsOK)
+        {
+            return serializer;
+        }
+
+        Serializer form =
+            info.Verb != "watch" && request.IsTrue("pretty") && serializer.Value.ContentType == MediaRange.Json
+                ? new PrettySerializer(serializer.Value)
+                : serializer.Value;
+        if (Audit is not null && AuditNotes.Of(context) is { WantsResponse: true } notes)
+        {
+            form = new AuditingSerializer(form, notes);
+        }
+
+        return RedactingSerializer.Wrap(form, info, user, request);
     }
 
     /// <summary>An authenticated request, with its flow control ticket.</summary>

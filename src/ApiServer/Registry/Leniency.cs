@@ -16,12 +16,17 @@ internal static class Leniency
         string kind, IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
     {
         FieldFault[] left = [.. errors.Where(error => !NewerRules.Contains(kind, error))];
-        foreach (FieldFault error in left is [] ? errors : [])
+        if (left.Length > 0)
+        {
+            return left;
+        }
+
+        foreach (FieldFault error in errors)
         {
             warnings?.Add($"{error.Field}: {error.Message} (a new cluster refuses this)");
         }
 
-        return left;
+        return [];
     }
 
     /// <summary>Undoes the changes of metadata that had no effect then, and are validated today.</summary>

@@ -1,10 +1,10 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Keelson.Client;
 using Keelson.Hosting.Machines;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.RbacV1;
 

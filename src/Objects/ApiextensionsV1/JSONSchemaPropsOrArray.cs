@@ -7,7 +7,7 @@ public sealed partial class JSONSchemaPropsOrArray
 {
     internal static JSONSchemaPropsOrArray ReadJson(ref JsonObjectReader json) => json.IsArray
         ? new JSONSchemaPropsOrArray { JSONSchemas = ListCodec.ReadJson(ref json, JSONSchemaProps.ReadJson) }
-        : new JSONSchemaPropsOrArray { Schema = JSONSchemaProps.ReadJson(ref json) };
+        : new JSONSchemaPropsOrArray { Schema = NestedSchemas.Read(ref json) };
 
     internal static void WriteJson(JsonWriter json, JSONSchemaPropsOrArray value)
     {

@@ -6,7 +6,7 @@ namespace Keelson.Objects.ApiextensionsV1;
 public sealed partial class JSONSchemaPropsOrBool
 {
     internal static JSONSchemaPropsOrBool ReadJson(ref JsonObjectReader json) => json.IsObject
-        ? new JSONSchemaPropsOrBool { Allows = true, Schema = JSONSchemaProps.ReadJson(ref json) }
+        ? new JSONSchemaPropsOrBool { Allows = true, Schema = NestedSchemas.Read(ref json) }
         : new JSONSchemaPropsOrBool { Allows = json.Bool() };
 
     internal static void WriteJson(JsonWriter json, JSONSchemaPropsOrBool value)

@@ -7,7 +7,7 @@ public sealed partial class JSONSchemaPropsOrStringArray
 {
     internal static JSONSchemaPropsOrStringArray ReadJson(ref JsonObjectReader json) => json.IsArray
         ? new JSONSchemaPropsOrStringArray { Property = ListCodec.ReadJson(ref json, TextCodec.ReadJson) }
-        : new JSONSchemaPropsOrStringArray { Schema = JSONSchemaProps.ReadJson(ref json) };
+        : new JSONSchemaPropsOrStringArray { Schema = NestedSchemas.Read(ref json) };
 
     internal static void WriteJson(JsonWriter json, JSONSchemaPropsOrStringArray value)
     {

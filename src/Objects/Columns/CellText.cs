@@ -1,4 +1,5 @@
 using Keelson.Objects.Codecs;
+using Keelson.Objects.Json;
 
 namespace Keelson.Objects.Columns;
 

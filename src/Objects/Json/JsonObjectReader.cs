@@ -27,7 +27,6 @@ public ref struct JsonObjectReader
     internal static readonly JsonReaderOptions OuterOptions = new() { MaxDepth = DepthMax + 2 };
 
     private readonly ReadOnlySpan<byte> _document;
-    private readonly ICollection<FieldProblem>? _problems;
     private Utf8JsonReader _json;
 
     /// <summary>The part of the document that <see cref="_json"/> began with.</summary>
@@ -51,9 +50,12 @@ public ref struct JsonObjectReader
     {
         _document = _rest = document;
         _json = new Utf8JsonReader(document, options);
-        _problems = problems;
+        Problems = problems;
         _json.Read();
     }
+
+    /// <summary>Receives unknown and duplicate fields; may be null.</summary>
+    internal ICollection<FieldProblem>? Problems { get; set; }
 
     /// <summary>Skips the fields that no table column shows. A table of pods then costs about a quarter less.</summary>
     internal bool SkipsDetails { get; init; }
@@ -146,7 +148,7 @@ public ref struct JsonObjectReader
         return Accept(field, ref seen);
     }
 
-    public readonly void NoteDuplicate() => _problems?.Add(new FieldProblem(IsDuplicate: true, _nameOffset));
+    public readonly void NoteDuplicate() => Problems?.Add(new FieldProblem(IsDuplicate: true, _nameOffset));
 
     public void Skip()
     {
@@ -163,7 +165,7 @@ public ref struct JsonObjectReader
     /// <summary>Skips the property's value and records the field as unknown.</summary>
     internal void SkipUnknown()
     {
-        _problems?.Add(new FieldProblem(IsDuplicate: false, _nameOffset));
+        Problems?.Add(new FieldProblem(IsDuplicate: false, _nameOffset));
         Skip();
     }
 

@@ -1,4 +1,4 @@
-namespace Keelson.Objects;
+namespace Keelson.Objects.Json;
 
 /// <summary>Times as Kubernetes writes them, in UTC.</summary>
 internal static class Rfc3339

@@ -46,20 +46,20 @@ internal static class VersionPathRules
 
     public static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath field, FieldFaults errors)
     {
+        if (version is { SelectableFields.Count: > 0, Schema: null or { OpenAPIV3Schema: null } })
+        {
+            errors.Invalid(field, "", field.ToString() == "spec.selectableFields"
+                ? "may only be set when validations.schema is included"
+                : "may only be set when `version.schema.openAPIV3Schema` is not included");
+            return;
+        }
+
         HashSet<string> seen = [];
         foreach ((int index, SelectableField selectable) in (version.SelectableFields ?? []).Index())
         {
-            FieldPath fieldPath = field.At(index).Child("jsonPath");
-            string path = selectable.JsonPath;
-            if (path.Length == 0)
-            {
-                errors.Required(fieldPath);
-            }
-            else if (ValidateSelectable(path, version.Schema?.OpenAPIV3Schema) is { } error)
-            {
-                errors.Invalid(fieldPath, path, error);
-            }
-            else if (!seen.Add(path))
+            (FieldPath fieldPath, string path) = (field.At(index).Child("jsonPath"), selectable.JsonPath);
+            if (errors.Require(fieldPath, path)
+                && CheckSelectable(path, version.Schema?.OpenAPIV3Schema, fieldPath, errors) && !seen.Add(path))
             {
                 errors.Duplicate(fieldPath, path);
             }
@@ -71,7 +71,8 @@ internal static class VersionPathRules
         }
     }
 
-    private static string? ValidateSelectable(string path, JSONSchemaProps? schema)
+    /// <summary>False if the path leads nowhere.</summary>
+    private static bool CheckSelectable(string path, JSONSchemaProps? schema, FieldPath field, FieldFaults errors)
     {
         string[] steps = path.Split('[')[0].Split('.');
         foreach (string name in steps.Skip(1))
@@ -81,13 +82,21 @@ internal static class VersionPathRules
                 : schema?.AdditionalProperties?.Schema;
         }
 
-        return steps[0].Length > 0 ? $"is an invalid path: expected [ or . but got: {steps[0]}"
-            : schema is null ? "is an invalid path: does not refer to a valid field"
-            : path.Contains('[', StringComparison.Ordinal) ? "is an invalid path: array notation is not allowed"
-            : steps[1] == "metadata" ? "must not point to fields in metadata"
-            : schema.Type is "string" or "boolean" or "integer" ? null
-            : "must point to a field of type string, boolean or integer. Enum string fields and strings with formats "
-                + "are allowed.";
+        string? wrong = steps[0].Length > 0 ? $"expected [ or . but got: {steps[0]}"
+            : schema is null ? "does not refer to a valid field"
+            : path.Contains('[', StringComparison.Ordinal) ? "array notation is not allowed"
+            : null;
+        if (wrong is not null)
+        {
+            errors.Invalid(field, path, $"is an invalid path: {wrong}");
+            return false;
+        }
+
+        const string WrongType = "must point to a field of type string, boolean or integer. Enum string fields and "
+            + "strings with formats are allowed.";
+        errors.InvalidIf(field, path, steps[1] == "metadata" ? "must not point to fields in metadata" : null);
+        errors.InvalidIf(field, path, schema!.Type is "string" or "boolean" or "integer" ? null : WrongType);
+        return true;
     }
 
     private static void CheckBelow(string path, FieldPath field, FieldFaults errors, params string[] roots)

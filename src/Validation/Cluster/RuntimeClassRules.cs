@@ -27,12 +27,11 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
         LabelRules.Check(scheduling.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), errors);
         // Upstream's path contains the list's name twice.
         TolerationRules.Check(scheduling.Tolerations, tolerations.Child("tolerations"), errors);
-        HashSet<(string, string, string, string, long?)> seen = [];
+        HashSet<(string, string, string, string)> seen = [];
         for (int index = 0; index < (scheduling.Tolerations?.Count ?? 0); index++)
         {
             Toleration toleration = scheduling.Tolerations![index];
-            long? seconds = toleration.TolerationSeconds;
-            if (!seen.Add((toleration.Key, toleration.Operator, toleration.Value, toleration.Effect, seconds)))
+            if (!seen.Add((toleration.Key, toleration.Operator, toleration.Value, toleration.Effect)))
             {
                 errors.Duplicate(tolerations.At(index), FieldValue.Of(toleration, Toleration.WriteJson));
             }

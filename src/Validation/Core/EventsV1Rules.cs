@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Json;
 using Event = Keelson.Objects.EventsV1.Event;
 
 namespace Keelson.Validation.Core;

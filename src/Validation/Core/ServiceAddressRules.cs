@@ -44,7 +44,7 @@ internal static class ServiceAddressRules
             return;
         }
 
-        if (addresses.Count > 1 && !NetworkRules.AreOfDifferentVersions(addresses))
+        if (addresses.Count > 1 && addresses.DistinctBy(NetworkRules.IsVersion6).Count() == 1)
         {
             errors.Invalid(Addresses, addresses, "may specify no more than one IP for each IP family");
         }

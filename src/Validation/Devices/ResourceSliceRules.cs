@@ -158,14 +158,14 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         errors.InvalidIf(field.Child("name"), device.Name, Names.FaultsOfDnsLabel(device.Name));
         foreach ((string name, DeviceAttribute attribute) in device.Attributes ?? [])
         {
-            FieldPath path = field.Child("attributes").Key(name);
+            FieldPath path = field.Child("attributes").Key(Shorten(name));
             DeviceRules.CheckQualifiedName(name, path, errors);
             CheckAttribute(attribute, path, errors);
         }
 
         foreach (string name in device.Capacity?.Keys.ToArray() ?? [])
         {
-            DeviceRules.CheckQualifiedName(name, field.Child("capacity").Key(name), errors);
+            DeviceRules.CheckQualifiedName(name, field.Child("capacity").Key(Shorten(name)), errors);
         }
 
         int count = (device.Attributes?.Count ?? 0) + (device.Capacity?.Count ?? 0);
@@ -218,4 +218,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
             + @"(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?\z",
         RegexOptions.CultureInvariant)]
     private static partial Regex SemanticVersion();
+
+    /// <summary>In a path, upstream leaves out the middle of a name that is far too long.</summary>
+    private static string Shorten(string name) => name.Length > 96 ? $"{name[..47]}...{name[^46..]}" : name;
 }

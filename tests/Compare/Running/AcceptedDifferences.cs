@@ -18,6 +18,8 @@ internal static partial class AcceptedDifferences
     {
         422 when expected[StoredErrors] is not null && actual[StoredErrors] is null => true,
         200 or 422 when ResizesOtherResources(expected, actual) => true,
+        // It confuses the name and the namespace of a webhook's service.
+        422 when expected.TextAt("body.message").Contains("clientConfig.service.name") => true,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)

@@ -4,6 +4,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.ApiServer.Storage;
+using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 

@@ -20,8 +20,9 @@ internal static class FieldManager
     {
         try
         {
-            ManagerList managers = Choose(
-                write.Subresource.Length == 0 ? value.Metadata.ManagedFields : null, before?.Metadata.ManagedFields);
+            // In a custom object, upstream cannot tell an empty list from a missing one.
+            bool isSent = write.Subresource.Length == 0 && value is not CustomObject { Metadata.ManagedFields: [] };
+            ManagerList managers = Choose(isSent ? value.Metadata.ManagedFields : null, before?.Metadata.ManagedFields);
             if (managers.Count > 0 || before is null)
             {
                 await UpdateAsync(managers, value, before, write);
