@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Logs;
@@ -11,7 +12,31 @@ internal sealed class NodeRemoval(NodeSettings settings, TimeProvider time)
     /// <summary>A pod's own is not known here. This is its default.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
     private IEnumerable<string> PodUids => PodFolder.All(settings.DataDirectory).Select(static folder => folder.Uid);
+
+    /// <summary>
+    /// For a runtime that was just started: containerd listens before it has loaded its containers, and refuses calls
+    /// until then (containerd, internal/cri/instrument: checkInitialized).
+    /// </summary>
+    /// <exception cref="RuntimeException">The runtime still refuses.</exception>
+    public async Task WaitUntilServingAsync(IContainerRuntime runtime)
+    {
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await runtime.ListPodSandboxAsync("", CancellationToken.None);
+                return;
+            }
+            catch (RuntimeException) when (time.GetElapsedTime(began) < StartTimeout)
+            {
+                await Task.Delay(RetryDelays.UntilReady, time);
+            }
+        }
+    }
 
     /// <param name="hasOthers">Whether the runtime may have pods of another node, which stay.</param>
     /// <exception cref="RuntimeException">The runtime does not respond.</exception>

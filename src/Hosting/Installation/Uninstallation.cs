@@ -94,6 +94,7 @@ internal sealed class Uninstallation(string directory, HostContext context)
         using var runtime = new CriRuntime(socket, context.Time);
         try
         {
+            await (isOwn ? pods.WaitUntilServingAsync(runtime) : Task.CompletedTask);
             await pods.EndPodsAsync(runtime, hasOthers: !isOwn);
             if (!isOwn && await runtime.ReadHostsFolderAsync(CancellationToken.None) is not "" and var hosts)
             {
