@@ -19,14 +19,15 @@ internal static partial class AcceptedDifferences
         422 when expected[StoredErrors] is not null && actual[StoredErrors] is null => true,
         200 or 422 when ResizesOtherResources(expected, actual) => true,
         // It confuses the name and the namespace of a webhook's service.
-        422 when expected.TextAt("body.message").Contains("clientConfig.service.name") => true,
+        422 when NamesWebhookService(expected) && NamesWebhookService(actual) => true,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
                 && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
         // It forgets all managers of an object when a list's element lacks its key.
         < 300 when actual.At("body.metadata.managedFields").Text().Contains("\"k:{}\"") => true,
-        < 300 when (step.Body.Text().Contains("[{}") || (step.IsCustom && step.Resource.Contains("/status")))
+        < 300 when (step.Body.Text().Contains("[{}")
+                || (step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)))
             && expected.At("body.metadata.managedFields") is null
             && actual.At("body.metadata.managedFields") is not null => true,
         200 when StoresUnchanged(step, expected, actual) || SplitsManager(expected) => true,
@@ -130,6 +131,9 @@ internal static partial class AcceptedDifferences
 
         return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
     }
+
+    private static bool NamesWebhookService(JsonNode response) =>
+        response.TextAt("body.message").Contains("clientConfig.service.name");
 
     /// <summary>It does not notice other resources than CPU and memory in a container that had none.</summary>
     private static bool ResizesOtherResources(JsonNode expected, JsonNode actual) =>
