@@ -15,6 +15,8 @@ internal static class WellKnown
     public const string ServiceNameLabel = "kubernetes.io/service-name";
     public const string HeadlessLabel = "service.kubernetes.io/headless";
 
+    public const string NodeLeaseNamespace = "kube-node-lease";
+
     public const string MirrorAnnotation = "kubernetes.io/config.mirror";
     public const string LastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
     public const string TriggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";

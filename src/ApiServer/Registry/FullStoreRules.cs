@@ -44,5 +44,5 @@ internal static class FullStoreRules
         || (before is Pod or Objects.PolicyV1.PodDisruptionBudget && admitted.Write.Subresource == "status");
 
     private static bool IsSystemLease(KubernetesObject value) =>
-        value is Lease { Metadata.Namespace: "kube-system" or "kube-node-lease" };
+        value is Lease { Metadata.Namespace: "kube-system" or WellKnown.NodeLeaseNamespace };
 }

@@ -71,7 +71,7 @@ internal static class SystemObjects
     private static IEnumerable<KubernetesObject> List() =>
     [
         Named(new Namespace(), "default"),
-        Named(new Namespace(), "kube-node-lease"),
+        Named(new Namespace(), WellKnown.NodeLeaseNamespace),
         Named(new Namespace(), "kube-public"),
         Named(new Namespace(), "kube-system"),
         Named(

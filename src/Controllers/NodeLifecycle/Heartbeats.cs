@@ -12,8 +12,6 @@ namespace Keelson.Controllers.NodeLifecycle;
 /// </summary>
 internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IObjectHandler<Node>
 {
-    public const string LeaseNamespace = "kube-node-lease";
-
     private readonly ConcurrentDictionary<string, long> _lastSeen = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, DateTimeOffset?> _renewals = new(StringComparer.Ordinal);
 
@@ -45,7 +43,8 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
     public void Observe(Lease lease)
     {
         string node = lease.Metadata.Name;
-        if (lease.Metadata.Namespace == LeaseNamespace && _renewals.GetValueOrDefault(node) != lease.Spec.RenewTime)
+        if (lease.Metadata.Namespace == WellKnown.NodeLeaseNamespace
+            && _renewals.GetValueOrDefault(node) != lease.Spec.RenewTime)
         {
             MarkSeen(node);
             _renewals[node] = lease.Spec.RenewTime;
@@ -58,7 +57,7 @@ internal sealed class Heartbeats(TimeProvider time) : IObjectHandler<Lease>, IOb
 
     public void Deleted(Lease last)
     {
-        if (last.Metadata.Namespace == LeaseNamespace)
+        if (last.Metadata.Namespace == WellKnown.NodeLeaseNamespace)
         {
             _renewals.TryRemove(last.Metadata.Name, out _);
         }

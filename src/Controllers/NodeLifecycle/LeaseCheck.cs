@@ -30,7 +30,8 @@ internal sealed class LeaseCheck(Heartbeats heartbeats)
         bool followsOutage = !_unanswered.TryAdd(node, true);
         return new Plan
         {
-            Query = new ServerQuery.Current(Lease.Definition, new ObjectKey(Heartbeats.LeaseNamespace, node), Decide),
+            Query = new ServerQuery.Current(
+                Lease.Definition, new ObjectKey(WellKnown.NodeLeaseNamespace, node), Decide),
 
             // There may be no lease, or on another API server no right to read it. Then the cache decides.
             WhenRefused = refusal => refusal.Code is 429 or > 500 ? Later : Decide(null),

@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Nodes;
 /// <summary>The Lease that serves as a node's heartbeat (client-go, component-helpers/apimachinery/lease).</summary>
 internal sealed class NodeLease(AgentContext agent)
 {
-    private const string Space = "kube-node-lease";
+    private const string Space = WellKnown.NodeLeaseNamespace;
 
     /// <summary>Others consider the node dead this long after the last renewal.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);

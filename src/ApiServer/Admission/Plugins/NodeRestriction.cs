@@ -17,8 +17,6 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// </summary>
 internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
-    private const string LeaseNamespace = "kube-node-lease";
-
     private static readonly StorageCodec NodeCodec = new(Node.Definition);
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
@@ -58,8 +56,8 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         Pod pod => ValidatePod(node, pod, request),
         Node value => NodeMetadataRules.Validate(node, value, (Node?)request.Before),
         PersistentVolumeClaim claim => ValidateClaim(node, claim, request),
-        Lease lease => lease.Metadata.Namespace != LeaseNamespace
-                ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
+        Lease lease => lease.Metadata.Namespace != WellKnown.NodeLeaseNamespace
+                ? $"can only access leases in the \"{WellKnown.NodeLeaseNamespace}\" system namespace"
             : lease.Metadata.Name != node
                 ? "can only access node lease with the same name as the requesting node"
             : null,

@@ -37,7 +37,7 @@ internal sealed class RepairExemption(ObjectReader objects)
         bool isExemptNamespace = ns == SystemNamespace || ns == service?.Namespace;
         return (kind.Group, kind.Plural, attributes.Path.Subresource, attributes.Operation) switch
         {
-            ("coordination.k8s.io", "leases", "", _) => ns is "kube-node-lease" or SystemNamespace,
+            ("coordination.k8s.io", "leases", "", _) => ns is WellKnown.NodeLeaseNamespace or SystemNamespace,
             ("", "nodes", "status", _) => true,
             // Taints of nodes that have gone or come back.
             ("", "nodes", "", "UPDATE") => !isNode,

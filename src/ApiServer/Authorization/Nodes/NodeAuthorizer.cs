@@ -12,8 +12,6 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 /// </summary>
 internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cacher cacher)
 {
-    private const string LeaseNamespace = "kube-node-lease";
-
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly NodeVerdict Allowed = new(true);
@@ -65,7 +63,8 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     private static NodeVerdict DecideLease(string node, AccessRequest request) =>
         request.Verb is not ("get" or "create" or "update" or "patch" or "delete")
             ? "can only get, create, update, patch, or delete a node lease"
-        : request.Namespace != LeaseNamespace ? $"can only access leases in the \"{LeaseNamespace}\" system namespace"
+        : request.Namespace != WellKnown.NodeLeaseNamespace
+            ? $"can only access leases in the \"{WellKnown.NodeLeaseNamespace}\" system namespace"
         // For a creation, admission checks the name.
         : request.Verb != "create" && request.Name != node
             ? "can only access node lease with the same name as the requesting node"
