@@ -46,6 +46,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         {
             Metrics = _filters.Metrics,
             Gate = _filters.Gate,
+            Heartbeats = new(time),
             Version = _context.Version,
             Audit = _filters.Audit,
             Flows = _filters.Flows.Control,

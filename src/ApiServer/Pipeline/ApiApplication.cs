@@ -34,6 +34,8 @@ internal sealed class ApiApplication(
 
     public required RequestGate Gate { get; init; }
 
+    public required HeartbeatBatches Heartbeats { get; init; }
+
     public required EffectiveVersion Version { get; init; }
 
     /// <summary>Null if no request is recorded.</summary>
@@ -146,6 +148,8 @@ internal sealed class ApiApplication(
         }
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
+        // Those of simulated nodes, in this process, follow a test's clock.
+        await (context.Connection.RemotePort > 0 ? Heartbeats.WaitAsync(info) : Task.CompletedTask);
         // A watch needs a seat to start. Connections to pods need none: nodes do their work.
         using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
             ? null
