@@ -16,20 +16,14 @@ namespace Keelson.ApiServer.Handlers;
 /// </summary>
 internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParameters parameters) : Response
 {
-    /// <summary>Interval of bookmarks (apiserver, pkg/storage/cacher: bookmarkFrequency).</summary>
-    private const int BookmarkMilliseconds = 60_000;
-
-    /// <summary>A last bookmark shortly before the end lets the client resume from there.</summary>
-    private const int LastBookmarkMilliseconds = 2000;
-
     /// <summary>Bytes sent at a time.</summary>
     private const int PieceBytes = 64 << 10;
 
     private readonly PooledBuffer _frames = new();
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
+    private BookmarkSchedule _bookmarks;
     private long _bookmarkAt;
     private Revision _bookmarked;
-    private bool _isRemote;
 
     /// <summary>In the watch cache's milliseconds.</summary>
     public required long EndsAt { get; init; }
@@ -42,8 +36,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
-        _isRemote = http.Connection.RemotePort > 0;
-        var watcher = new WatchSignal(source.Scope) { IsRemote = _isRemote };
+        var watcher = new WatchSignal(source.Scope) { Port = http.Connection.RemotePort };
+        _bookmarks = new BookmarkSchedule(watcher.Port, EndsAt);
         source.Cache.Log.Register(watcher);
         try
         {
@@ -76,7 +70,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
         // Without a version and without initial events, the watch begins now.
         source.Position = source.Position.Value == 0 ? source.Cacher.Reached : source.Position;
-        _bookmarkAt = FindNextBookmark();
+        _bookmarkAt = _bookmarks.FirstAfter(source.Cacher.Now);
         Revision first = source.Position;
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
         for (long last = long.MaxValue; source.Cacher.Now < EndsAt && source.Position.Value < last;)
@@ -176,12 +170,12 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
 
         Revision demanded = source.Cacher.Overrides.BookmarkAt;
-        bool isDemanded = _bookmarked < demanded && demanded <= source.Position && !_isRemote;
+        bool isDemanded = _bookmarked < demanded && demanded <= source.Position && _bookmarks.Port == 0;
         if (_wantsBookmarks && (isDemanded || source.Cacher.Now >= _bookmarkAt))
         {
             _bookmarked = source.Position;
             Serializer.WriteBookmark(_frames, source.Kind, source.Position, endsInitialEvents: false);
-            _bookmarkAt = FindNextBookmark();
+            _bookmarkAt = _bookmarks.NextAfter(source.Cacher.Now);
         }
 
         return await FlushAsync(output, cancellation);
@@ -258,14 +252,6 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
 
         return isWritten;
-    }
-
-    /// <summary>After the regular interval, or shortly before the end.</summary>
-    private long FindNextBookmark()
-    {
-        long now = source.Cacher.Now;
-        long last = EndsAt - LastBookmarkMilliseconds;
-        return now < last ? Math.Min(now + BookmarkMilliseconds, last) : long.MaxValue;
     }
 
     /// <summary>False if the client has disconnected.</summary>

@@ -44,6 +44,8 @@ internal sealed class WatchDeadlines
             ];
         }
 
+        // What a connection's watches write in a row leaves in one send.
+        Array.Sort(due, static (one, other) => one.Port.CompareTo(other.Port));
         Array.ForEach(due, static watcher => watcher.Wake());
     }
 }

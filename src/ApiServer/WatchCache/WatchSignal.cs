@@ -14,8 +14,11 @@ internal sealed class WatchSignal(WatchScope scope) : IValueTaskSource
 
     public WatchScope Scope => scope;
 
+    /// <summary>Of the client's connection; 0 for a client in this process.</summary>
+    public int Port { get; init; }
+
     /// <summary>Whether its events are sent over a network connection.</summary>
-    public bool IsRemote { get; init; }
+    public bool IsRemote => Port > 0;
 
     /// <summary>Belongs to <see cref="WatchDeadlines"/>.</summary>
     public long? Due { get; set; }

@@ -11,6 +11,9 @@ internal sealed class WatcherSet
 
     public static readonly TimeSpan SlicePeriod = TimeSpan.FromMilliseconds(25);
 
+    /// <summary>Slices grow if the last watcher would otherwise be woken later than this.</summary>
+    public static readonly TimeSpan SweepMax = TimeSpan.FromSeconds(4);
+
     private readonly Lock _lock = new();
     private readonly HashSet<WatchSignal> _remote = [];
 
@@ -52,7 +55,7 @@ internal sealed class WatcherSet
             _isWanted = true;
             if (!_isSweeping)
             {
-                _ = SweepAsync(time);
+                _ = SweepWhileWantedAsync(time);
             }
         }
     }
@@ -65,16 +68,29 @@ internal sealed class WatcherSet
         }
     }
 
+    private static async Task SweepAsync(WatchSignal[] watchers, int size, TimeProvider time)
+    {
+        long began = time.GetTimestamp();
+        for (int next = 0; next < watchers.Length;)
+        {
+            int due = (int)(watchers.Length * Math.Min(1, time.GetElapsedTime(began) / SweepMax));
+            for (int end = Math.Min(watchers.Length, Math.Max(next + size, due)); next < end; next++)
+            {
+                watchers[next].Wake();
+            }
+
+            await Task.Delay(SlicePeriod, time);
+            // Timers pass the queued requests. Behind them, a busy server makes fewer sends with more events each.
+            await Task.Yield();
+        }
+    }
+
     /// <summary>While events keep coming, sweeps go at half the pace.</summary>
-    private async Task SweepAsync(TimeProvider time)
+    private async Task SweepWhileWantedAsync(TimeProvider time)
     {
         for (int size = SliceSize; BeginSweep() is { } watchers; size = SliceSize / 2)
         {
-            foreach (WatchSignal[] slice in watchers.Chunk(size))
-            {
-                Array.ForEach(slice, static watcher => watcher.Wake());
-                await Task.Delay(SlicePeriod, time);
-            }
+            await SweepAsync(watchers, size, time);
         }
     }
 

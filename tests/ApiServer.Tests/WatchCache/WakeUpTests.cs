@@ -1,5 +1,4 @@
 using Keelson.ApiServer.WatchCache;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.WatchCache;
 
@@ -7,12 +6,11 @@ namespace Keelson.ApiServer.Tests.WatchCache;
 public sealed class WakeUpTests
 {
     [Test]
-    public Task Crowd_AfterABurstOfEvents_IsWokenInSlices_AndTwiceInAll() => Task.Run(static () =>
+    public void Crowd_AfterABurstOfEvents_IsWokenInSlices_AndTwiceInAll() => VirtualThread.Run(static async time =>
     {
-        (FakeTimeProvider time, WatcherSet set, WatchSignal local) = (new(), new(), new(default));
-        WatchSignal[] nodes =
-            [.. Enumerable.Range(0, 1000).Select(static _ => new WatchSignal(default) { IsRemote = true })];
-        Array.ForEach([.. nodes, local], set.Add);
+        (WatcherSet set, WatchSignal local) = (new(), new(default));
+        set.Add(local);
+        List<TimeSpan> woken = AddCrowd(set, 1000, time);
 
         for (int happened = 0; happened < 50; happened++)
         {
@@ -20,15 +18,54 @@ public sealed class WakeUpTests
             Assert.That(TakeWakeUp(local), Is.True);
         }
 
-        List<int> woken = [];
-        for (int tick = 0; tick < 50; tick++)
+        await Task.Delay(TimeSpan.FromMinutes(1), time);
+        Assert.That(woken.CountBy(static at => at).Max(static slice => slice.Value), Is.EqualTo(WatcherSet.SliceSize));
+        Assert.That(woken, Has.Count.EqualTo(2000));
+    });
+
+    [Test]
+    public void Crowd_OnABusyServer_WaitsBehindOtherWork_ButNotForLong() => VirtualThread.Run(static async time =>
+    {
+        var set = new WatcherSet();
+        List<TimeSpan> woken = AddCrowd(set, 50_000, time);
+        TimeSpan request = TimeSpan.FromMilliseconds(100);
+
+        set.Wake(time);
+        while (woken.Count < 50_000)
         {
-            woken.Add(nodes.Count(TakeWakeUp));
-            time.Advance(WatcherSet.SlicePeriod);
+            // The slice's timer fires while a request is in the queue.
+            time.RunNextTimer();
+            await Task.Yield();
+            int before = woken.Count;
+            await Task.Yield();
+            time.Pass(request);
+            Assert.That(woken, Has.Count.EqualTo(before));
+            await Task.Yield();
+            await Task.Yield();
         }
 
-        Assert.That((woken.Max(), woken.Sum()), Is.EqualTo((WatcherSet.SliceSize, 2 * nodes.Length)));
+        Assert.That(woken[^1], Is.InRange(WatcherSet.SweepMax, WatcherSet.SweepMax + (3 * request)));
     });
+
+    [Test]
+    public void Bookmarks_OfOneConnection_ComeTogetherAfterTheFirst_AndAtLeastEveryMinute()
+    {
+        long[] BookmarksOf(int port, long start)
+        {
+            var schedule = new BookmarkSchedule(port, EndsAt: 300_000);
+            List<long> times = [start];
+            for (long at = schedule.FirstAfter(start); at != long.MaxValue; at = schedule.NextAfter(at))
+            {
+                times.Add(at);
+            }
+
+            return [.. times];
+        }
+
+        Assert.That(BookmarksOf(120, 1234), Is.EqualTo([1234, 61_234, 120_000, 180_000, 240_000, 298_000]));
+        Assert.That(BookmarksOf(120, 45_000), Is.EqualTo([45_000, 105_000, 120_000, 180_000, 240_000, 298_000]));
+        Assert.That(BookmarksOf(122, 45_000), Is.EqualTo([45_000, 105_000, 119_000, 179_000, 239_000, 298_000]));
+    }
 
     [Test]
     public void Deadline_WakesItsWatch_UnlessItWasMovedOrRemoved()
@@ -43,6 +80,28 @@ public sealed class WakeUpTests
         deadlines.WakeDue(2100);
 
         Assert.That(watchers.Select(TakeWakeUp), Is.EqualTo([true, true, false, false]));
+    }
+
+    /// <returns>The time of each wake-up so far.</returns>
+    private static List<TimeSpan> AddCrowd(WatcherSet set, int count, VirtualTime time)
+    {
+        List<TimeSpan> woken = [];
+        async Task FollowAsync(WatchSignal watcher)
+        {
+            set.Add(watcher);
+            while (true)
+            {
+                await watcher.WaitAsync();
+                woken.Add(time.Passed);
+            }
+        }
+
+        for (int port = 1; port <= count; port++)
+        {
+            _ = FollowAsync(new WatchSignal(default) { Port = port });
+        }
+
+        return woken;
     }
 
     private static bool TakeWakeUp(WatchSignal watcher)
