@@ -155,7 +155,7 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         AnswerHeader header = store.Header(item.HeaderRevision);
         return item switch
         {
-            WatchItem.Events events => new(header, ReplyReader.ReadEvents(events.Encoded.ToArray())),
+            WatchItem.Events events => new(header, ReplyReader.ReadEvents(events.Encoded)),
             WatchItem.Compacted compacted => new(header, [])
             {
                 End = EtcdErrors.Compacted,

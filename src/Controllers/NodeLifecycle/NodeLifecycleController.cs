@@ -50,7 +50,8 @@ internal sealed class NodeLifecycleController : IController
 
         bool isDown = NodeTaints.IsDown(node);
         Eviction eviction = isDown ? _limiter.For(node, now.Elapsed) : Eviction.Later;
-        IEnumerable<Pod> pods = _pods.ByIndex(PodsByNode.Name, key.Name).Where(pod => !_restored.Contains(pod, node));
+        IEnumerable<Pod> pods = (isDown ? _pods.ByIndex(PodsByNode.Name, key.Name) : [])
+            .Where(pod => !_restored.Contains(pod, node));
         Plan plan = NodePlan.Of(node, pods, _heartbeats.AgeOf(key.Name), eviction, now);
         if (_known.TryAdd(key.Name, node.Metadata.Uid))
         {

@@ -23,7 +23,7 @@ internal static class NodePlan
         [(WellKnown.OSLabel, WellKnown.BetaOSLabel), (WellKnown.ArchLabel, WellKnown.BetaArchLabel)];
 
     /// <param name="node">The one to plan for.</param>
-    /// <param name="pods">On the node.</param>
+    /// <param name="pods">On the node; they matter only if it is down.</param>
     /// <param name="heartbeatAge">Since its last heartbeat.</param>
     /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
     public static Plan Of(

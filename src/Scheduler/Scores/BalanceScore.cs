@@ -25,18 +25,29 @@ internal sealed class BalanceScore(PodNeeds needs, NodeTable nodes) : NodeScore
                 }
             }
 
-            scores[index] = (long)((1 - DeviationOf(shares, count)) * ScoreMax);
+            scores[index] = (long)((1 - DeviationOf(shares.AsSpan(0, count))) * ScoreMax);
         }
     }
 
-    private static double DeviationOf(double[] shares, int count)
+    private static double DeviationOf(ReadOnlySpan<double> shares)
     {
-        if (count <= 2)
+        if (shares.Length <= 2)
         {
-            return count < 2 ? 0 : Math.Abs((shares[0] - shares[1]) / 2);
+            return shares.Length < 2 ? 0 : Math.Abs((shares[0] - shares[1]) / 2);
         }
 
-        double mean = shares.Take(count).Average();
-        return Math.Sqrt(shares.Take(count).Average(share => (share - mean) * (share - mean)));
+        (double sum, double squares) = (0, 0);
+        foreach (double share in shares)
+        {
+            sum += share;
+        }
+
+        foreach (double share in shares)
+        {
+            double distance = share - (sum / shares.Length);
+            squares += distance * distance;
+        }
+
+        return Math.Sqrt(squares / shares.Length);
     }
 }
