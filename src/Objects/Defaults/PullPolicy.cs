@@ -14,8 +14,7 @@ internal static class PullPolicy
         string last = name[(name.LastIndexOf('/') + 1)..];
         int colon = last.IndexOf(':', StringComparison.Ordinal);
         bool isLatest = colon < 0 ? at < 0 : last[(colon + 1)..] == "latest";
-        // Image names have no upper case letters. A name with some is invalid, and its tag unknown.
-        bool isName = last.Length > 0 && !(colon < 0 ? last : last[..colon]).AsSpan().ContainsAnyInRange('A', 'Z');
-        return isLatest && isName ? "Always" : "IfNotPresent";
+        // An invalid name has no tag.
+        return isLatest && ImageNames.Validate(image) is null ? "Always" : "IfNotPresent";
     }
 }

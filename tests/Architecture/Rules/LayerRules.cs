@@ -81,7 +81,7 @@ internal static class LayerRules
         new("Keelson.Objects",
             ["CsiNames.cs", "CustomFieldAttribute.cs", "CustomKindAttribute.cs", "GoStrings.cs", "IntOrString.cs",
                 "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs", "QuantityFormat.cs",
-                "QuantityText.cs", "Seconds.cs", "WellKnown.cs", "KubernetesVersion.cs"],
+                "QuantityText.cs", "Seconds.cs", "WellKnown.cs", "KubernetesVersion.cs", "ImageNames.cs"],
             ["Json"], ["Protobuf", "RawJson.cs"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"],
             ["Patches"], ["Columns", "Defaults", "Schemas"], ["Custom"], [Layers.Top],
             ["AppliedJson.cs", "Credentials", "ManagedFields", "PodResources.cs", "QosClass.cs", "Rules/IKindRules.cs",

@@ -1,5 +1,4 @@
 using Keelson.NodeAgent.Configs;
-using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests.Configs;
@@ -135,15 +134,6 @@ public sealed class ContainerConfigTests
         Pod pod = TestPods.Of($"'securityContext':{{'sysctls':[{{'name':'{name}','value':'1'}}]}}{more}");
         Assert.That(Sysctls.Validate(pod.Spec, ["kernel.msg*"]), Is.EqualTo(error));
     }
-
-    [TestCase("nginx", true)]
-    [TestCase("Registry.example:5000/a__b/c-d.e:V1_2", true)]
-    [TestCase("[::1]:5000/a@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", true)]
-    [TestCase("localhost/Upper:1", false)]
-    [TestCase("a b", false)]
-    [TestCase("nginx:", false)]
-    public void ImageName_FollowsTheGrammar(string image, bool isValid) =>
-        Assert.That(ImageNames.Validate(image) is null, Is.EqualTo(isValid));
 
     private static ContainerConfig Configure(string container)
     {

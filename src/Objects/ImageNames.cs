@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Keelson.NodeAgent.Images;
+namespace Keelson.Objects;
 
 /// <summary>Checks names of images by the grammar of references (github.com/distribution/reference).</summary>
 internal static partial class ImageNames
