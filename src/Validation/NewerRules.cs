@@ -16,6 +16,8 @@ internal static class NewerRules
         ("", "metadata.deletionTimestamp", "cannot be set"),
         ("", "metadata.deletionGracePeriodSeconds", "cannot be set"),
         ("", "metadata.managedFields", "cannot be set"),
+        ("", "metadata.ownerReferences", "cannot be set"),
+        ("", "metadata.finalizers", "cannot be set"),
         ("", "metadata.finalizers", "neither a standard finalizer"),
 
         // Pods and their templates.

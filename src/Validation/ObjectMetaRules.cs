@@ -100,9 +100,10 @@ public static class ObjectMetaRules
             ("creationTimestamp", metadata.CreationTimestamp is not null),
             ("deletionTimestamp", metadata.DeletionTimestamp is not null),
             ("deletionGracePeriodSeconds", metadata.DeletionGracePeriodSeconds is not null),
-            ("ownerReferences", metadata.OwnerReferences is { Count: > 0 }),
-            ("finalizers", metadata.Finalizers is { Count: > 0 }),
-            ("managedFields", metadata.ManagedFields is { Count: > 0 }),
+            // Even an empty list counts.
+            ("ownerReferences", metadata.OwnerReferences is not null),
+            ("finalizers", metadata.Finalizers is not null),
+            ("managedFields", metadata.ManagedFields is not null),
         ];
         foreach ((string name, bool isSet) in others)
         {

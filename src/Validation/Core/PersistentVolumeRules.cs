@@ -40,8 +40,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         AccessModeRules.Check(spec.AccessModes, field, errors);
         PersistentSourceRules.Check(spec, "", field, errors);
         PersistentVolumeSpec rest = PersistentSourceRules.OnlySource(spec);
-        (rest.AccessModes, rest.VolumeAttributesClassName) = (spec.AccessModes, spec.VolumeAttributesClassName);
-        CheckClasses(rest, field, errors);
+        rest.AccessModes = spec.AccessModes;
         errors.Overlap(start, () => rest.CheckFields(field, errors));
     }
 
@@ -72,7 +71,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
                 Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
         }
 
-        CheckClasses(spec, Spec, errors);
+        CheckClasses(spec, errors);
         if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !SupportsMountOptions(spec))
         {
             errors.Forbidden(
@@ -144,12 +143,12 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         }
     }
 
-    private static void CheckClasses(PersistentVolumeSpec spec, FieldPath path, FieldFaults errors)
+    private static void CheckClasses(PersistentVolumeSpec spec, FieldFaults errors)
     {
         if (spec.StorageClassName.Length > 0)
         {
             errors.InvalidIf(
-                path.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
+                Spec.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
         }
 
         if (spec.VolumeAttributesClassName is not { } name)
@@ -157,7 +156,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
             return;
         }
 
-        FieldPath field = path.Child("volumeAttributesClassName");
+        FieldPath field = Spec.Child("volumeAttributesClassName");
         if (name.Length == 0)
         {
             errors.Required(field, "an empty string is disallowed");
@@ -169,7 +168,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
         if (spec.Csi is null)
         {
-            errors.Required(path.Child("csi"), "has to be specified when using volumeAttributesClassName");
+            errors.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
         }
     }
 

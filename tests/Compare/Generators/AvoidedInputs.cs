@@ -16,7 +16,8 @@ internal static class AvoidedInputs
     {
         foreach ((JsonNode node, ValueShape own) in shape.Walk(value).ToList())
         {
-            if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node))
+            if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node)
+                || IsEmptyPodResources(node))
             {
                 node.Detach();
             }
@@ -34,6 +35,11 @@ internal static class AvoidedInputs
         value.At("metadata.deletionGracePeriodSeconds").Detach();
         return value;
     }
+
+    /// <summary>With these, Kubernetes 1.34 ignores the containers' resources for the pod's QoS class.</summary>
+    private static bool IsEmptyPodResources(JsonNode node) =>
+        node is JsonObject { Parent: JsonObject spec } && spec.ContainsKey("containers")
+        && node.GetPropertyName() == "resources" && !node.Tree().OfType<JsonValue>().Any();
 
     private static bool IsDropped(JsonNode node) =>
         node.Parent is JsonObject { Parent: JsonArray { Parent: JsonObject } list }

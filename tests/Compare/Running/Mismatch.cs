@@ -73,9 +73,13 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
         response.At("body.message").Detach();
         IEnumerable<string> errors = causes.Children()
             .Select(static cause => $"{cause["field"]}: {cause["message"]} ({cause["reason"]})")
-            .Concat(causes is null ? message.Split("\n  ") : [message.Split(": ")[0]]);
+            .Concat(causes is null ? Lines(message) : [message.Split(": ")[0]]);
         return [.. errors.Select(AcceptedDifferences.WithoutInternals)];
     }
+
+    /// <summary>A message may quote a YAML body, whose lines are no errors.</summary>
+    private static string[] Lines(string message) =>
+        message.Contains("provided is unrecognized") ? [message] : message.Split("\n  ");
 
     private static IEnumerable<Mismatch> Compare(
         string path, JsonNode? expected, JsonNode? actual) => (expected, actual) switch

@@ -3,7 +3,7 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.Objects.Tests.Patches;
 
-/// <summary>Goal: merge patches follow RFC 7386.</summary>
+/// <summary>Goal: merge patches follow RFC 7386, except that nulls in a list's objects go, as in Kubernetes.</summary>
 public sealed class MergePatchTests
 {
     // The cases of appendix A, with other names.
@@ -12,7 +12,8 @@ public sealed class MergePatchTests
     [TestCase("""{"a":1,"b":2}""", """{"a":null,"c":null}""", """{"b":2}""")]
     [TestCase("""{"a":[1]}""", """{"a":2}""", """{"a":2}""")]
     [TestCase("""{"a":{"b":1,"c":2}}""", """{"a":{"b":3,"c":null}}""", """{"a":{"b":3}}""")]
-    [TestCase("""{"a":[{"b":1}]}""", """{"a":[1,null,{"c":null}]}""", """{"a":[1,null,{"c":null}]}""")]
+    [TestCase("""{"a":[{"b":1}]}""", """{"a":[1,null,{"c":null}]}""", """{"a":[1,null,{}]}""")]
+    [TestCase("""{"a":{"b":1}}""", """{"a":[{"c":null}]}""", """{"a":[{"c":null}]}""")]
     [TestCase("""{"a":1}""", """{"b":{"c":{"d":null}}}""", """{"a":1,"b":{"c":{}}}""")]
     [TestCase("""{"a":1}""", """["c"]""", """["c"]""")]
     [TestCase("[1]", """{"a":1,"b":null}""", """{"a":1}""")]
@@ -29,9 +30,14 @@ public sealed class MergePatchTests
         return Documents.Parse(expected?.ToJsonString() ?? "null").DeepEquals(MergePatch.Apply(document, patch));
     }
 
-    /// <summary>The algorithm in section 2, implemented with JsonNode.</summary>
+    /// <summary>The algorithm in section 2 and that exception, implemented with JsonNode.</summary>
     private static JsonNode? Merge(JsonNode? target, JsonNode? patch)
     {
+        if (patch is JsonArray list && target is not JsonObject)
+        {
+            return new JsonArray([.. list.Select(static element => Merge(null, element))]);
+        }
+
         if (patch is not JsonObject changes)
         {
             return patch?.DeepClone();

@@ -79,7 +79,6 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
         KubernetesObject value = before.Clone();
         value.Metadata.Name = served.Metadata.Name;
         value.Metadata.Namespace = served.Metadata.Namespace;
-        value.Metadata.Uid = served.Metadata.Uid;
         value.Metadata.ResourceVersion = served.Metadata.ResourceVersion;
         SetReplicas(value, replicas);
         // The schema may not know the path.
