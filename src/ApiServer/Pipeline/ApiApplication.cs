@@ -148,7 +148,7 @@ internal sealed class ApiApplication(
         }
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
-        // Those of simulated nodes, in this process, follow a test's clock.
+        // Simulated nodes, in this process, do not wait: a test's clock would stop for each batch.
         await (context.Connection.RemotePort > 0 ? Heartbeats.WaitAsync(info) : Task.CompletedTask);
         // A watch needs a seat to start. Connections to pods need none: nodes do their work.
         using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
