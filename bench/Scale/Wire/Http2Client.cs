@@ -20,18 +20,19 @@ internal sealed class Http2Client(
     /// </summary>
     private static readonly SemaphoreSlim Handshakes = new(256);
 
-    private readonly Lock _lock = new();
     private Http2Link? _link;
 
+    /// <summary>Takes no lock: a link reports responses under its own, and whoever is told may send at once.</summary>
     public void Send(Exchange exchange)
     {
-        lock (_lock)
+        while (Volatile.Read(ref _link) is var link && link?.TrySend(exchange) != true)
         {
-            if (_link?.TrySend(exchange) != true)
+            Http2Link next = new(new HeaderCodec([(":scheme", "https"), (":authority", $"{servers[0]}"), .. headers]));
+            if (Interlocked.CompareExchange(ref _link, next, link) == link)
             {
-                _link = new(new HeaderCodec([(":scheme", "https"), (":authority", $"{servers[0]}"), .. headers]));
-                _link.TrySend(exchange);
-                _ = _link.RunAsync(Task.Run(ConnectAsync));
+                next.TrySend(exchange);
+                _ = next.RunAsync(Task.Run(ConnectAsync));
+                return;
             }
         }
     }
