@@ -14,7 +14,7 @@ suite_seconds_max=1800
 declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
 logs=.state/test
 # What failed without being a test: the format, a host that crashed, an unexpected skip.
-broken=0
+broken=()
 is_program_pending=false
 build_seconds=0 program_seconds=0
 trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
@@ -163,6 +163,12 @@ has_program_ended() { $is_program_pending && [ -s "$logs/program.status" ]; }
 # $@: logs of suites. Prints the failed tests with their messages, stacks and output.
 failures_in() { awk 'FNR == 1 || /^  (Passed|Skipped) / { shown = 0 } /^  Failed / { shown = 1 } shown' "$@"; }
 
+# $1: what failed without being a test. It is repeated at the end.
+report_broken() {
+    warn "$1"
+    broken+=("$1")
+}
+
 # $1: its name, $2: its exit status. Adds to what is counted.
 report_suite() {
     local log=$logs/$1.log numbers suite_failed suite_passed suite_skipped
@@ -173,9 +179,8 @@ report_suite() {
     numbers=$(awk '/^Test Run (Successful|Failed)/ { ended = 1 } ended { count[$1] = $2 }
         END { if (ended) print count["Failed:"] + 0, count["Passed:"] + 0 }' "$log")
     if [ -z "$numbers" ]; then
-        warn "$1 printed no summary (exit $2): its host crashed or hung after these lines of $log:"
+        report_broken "$1 printed no summary (exit $2): its host crashed, or hung for $suite_seconds_max s; see $log"
         tail -n 40 "$log" >&2
-        broken=$((broken + 1))
         return
     fi
     read -r suite_failed suite_passed <<<"$numbers"
@@ -186,7 +191,7 @@ report_suite() {
     if [ "$2" -ne 0 ]; then
         failures_in "$log" | head -n 200 || true
         # Failures are counted above; a bad exit without one is a crash after the summary.
-        [ "$suite_failed" -gt 0 ] || { warn "$1 exited with $2 although no test failed"; broken=$((broken + 1)); }
+        [ "$suite_failed" -gt 0 ] || report_broken "$1 exited with $2 although no test failed"
     fi
 }
 
@@ -202,7 +207,7 @@ report_skips() {
     say "skipped tests"
     if ! awk -f eng/skips.awk tests/expected-skips.txt "$logs"/*.trx; then
         warn "unexpected skips fail CI: provide what the tests need, or list the reason in tests/expected-skips.txt"
-        [ "${KEELSON_STRICT_SKIPS:-}" != 1 ] || broken=$((broken + 1))
+        [ "${KEELSON_STRICT_SKIPS:-}" != 1 ] || broken+=("a test was skipped for an UNEXPECTED reason")
     fi
 }
 
@@ -270,15 +275,17 @@ done
 
 if ! $quick && ! has_succeeded "$logs/format.status"; then
     cat "$logs/format.log" >&2
-    warn "some files are not formatted: run make format"
-    broken=$((broken + 1))
+    report_broken "some files are not formatted: run make format"
 fi
 
 report_slowest
 $quick || say "built after $build_seconds s, the program after $program_seconds s, everything after $SECONDS s"
 [ "$skipped" -eq 0 ] || report_skips
 [ "$failed" -eq 0 ] || repeat_failures
-failed=$((failed + broken))
+for reason in "${broken[@]}"; do
+    warn "$reason"
+done
+failed=$((failed + ${#broken[@]}))
 verdict=0
 [ "$failed" -eq 0 ] || verdict=1
 [ $((passed + failed)) -gt 0 ] || { warn "no test was executed"; verdict=1; }
