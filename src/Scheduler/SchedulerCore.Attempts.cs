@@ -55,7 +55,7 @@ internal sealed partial class SchedulerCore
         NodeFilter[] own = NodeFilters.ForVolumes(pod, claims, _cluster, _reservations.Assumed, needs.Rules);
         own = devices is null
             ? own
-            : [.. own, new DeviceFilter(devices, needs, _cluster.Nodes, (_catalog, Book), random)];
+            : [.. own, new DeviceFilter(devices, needs, _cluster.Nodes, (Catalog, Book), random)];
         return TryConsult(queued, own) ?? Place(queued, own, own, now);
     }
 
@@ -117,7 +117,7 @@ internal sealed partial class SchedulerCore
     private Decision HandleNoFit(QueuedPod queued, NodeFilter[] filters, NodeFilter[] own, TimeSpan now)
     {
         (NodeTable nodes, PodNeeds needs) = (_cluster.Nodes, queued.Profile.Needs);
-        var refusals = NodeRefusals.Of(needs, filters, nodes, _refusals);
+        var refusals = NodeRefusals.Of(needs, filters, _cluster, _refusals);
         string reason = FitReport.Write(nodes.Count, refusals, filters);
         DeviceFilter? devices = Find<DeviceFilter>(own);
         string prefix = $"{reason} {(devices is null ? FitReport.NoDevices : FitReport.NotDeallocated)}";

@@ -13,8 +13,6 @@ namespace Keelson.Scheduler;
 // Dynamic resource allocation: a pod's devices are chosen with its node, and written before it is bound.
 internal sealed partial class SchedulerCore
 {
-    private readonly DeviceCatalog _catalog = new();
-
     /// <summary>ResourceClaims that have come, gone, or got or lost their devices.</summary>
     private readonly HashSet<ObjectKey> _resourceClaims = [];
 
@@ -22,7 +20,9 @@ internal sealed partial class SchedulerCore
 
     public ClaimLookup Claims { private get; init; } = new();
 
-    private ClaimBook Book => field ??= new(Claims);
+    private DeviceCatalog Catalog => field ??= new() { NodeChanged = _cluster.Nodes.Touch };
+
+    private ClaimBook Book => field ??= new(Claims) { Usage = { PoolChanged = Catalog.Touch } };
 
     private DeviceReservations Devices => field ??= new(Book);
 
@@ -30,15 +30,15 @@ internal sealed partial class SchedulerCore
 
     public void PutSlice(string slice, ResourceSlice? value)
     {
-        _catalog.PutSlice(slice, value);
+        Catalog.PutSlice(slice, value);
         _haveDevicesChanged = true;
     }
 
     public void PutDeviceClass(string deviceClass, DeviceClass? value)
     {
-        _catalog.PutClass(deviceClass, value);
+        Catalog.PutClass(deviceClass, value);
         _haveDevicesChanged = true;
-        if (_cluster.Nodes.PutDeviceResources(_catalog.ExtendedResources.Keys))
+        if (_cluster.Nodes.PutDeviceResources(Catalog.ExtendedResources.Keys))
         {
             (_haveNeighboursChanged, _mayAnyNodeFit) = (true, true);
         }
@@ -68,14 +68,14 @@ internal sealed partial class SchedulerCore
     private PodDevices? ReadDevices(Pod pod, PodNeeds needs)
     {
         bool hasAny = pod.Spec.ResourceClaims is [_, ..] || (needs.Extended.Length > 0
-            && Array.Exists(needs.Extended, resource => _catalog.ExtendedResources.ContainsKey(resource.Name)));
+            && Array.Exists(needs.Extended, resource => Catalog.ExtendedResources.ContainsKey(resource.Name)));
         if (!hasAny || !needs.Rules.Filters(SchedulerPlugins.DynamicResources))
         {
             return null;
         }
 
         Book.RefreshUnseen();
-        return new PodDevices(pod, Book, _catalog);
+        return new PodDevices(pod, Book, Catalog);
     }
 
     /// <summary>A claim whose devices are on a node that cannot take the pod starts over.</summary>

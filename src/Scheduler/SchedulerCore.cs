@@ -97,6 +97,10 @@ internal sealed partial class SchedulerCore(
     {
         _claims.Add(claim);
         _reservations.Touch(claim);
+        foreach (string user in _cluster.UsersOf(claim))
+        {
+            _cluster.Nodes.Changes.Mark(_cluster.FindPod(user)!.Node);
+        }
     }
 
     public void VolumeChanged(PersistentVolume volume)
@@ -111,6 +115,13 @@ internal sealed partial class SchedulerCore(
 
     /// <summary>Something that may help any pod with a claim.</summary>
     public void StorageChanged() => _hasStorageGrown = true;
+
+    /// <summary>The drivers or attachments of a node have changed.</summary>
+    public void StorageChanged(string node)
+    {
+        _cluster.Nodes.Touch(node);
+        StorageChanged();
+    }
 
     public void PutPod(Pod pod, TimeSpan now)
     {
@@ -463,12 +474,10 @@ internal sealed partial class SchedulerCore(
 
         NodeFilter[] filters = NodeFilters.For(pod, _cluster);
         // Anti-affinity bars whole domains, so a change on one node can open another.
-        IEnumerable<int> nodes = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
-            ? Enumerable.Range(0, _cluster.Nodes.Length)
-            : _freedNodes;
+        bool fits = _mayAnyNodeFit || (_freedNodes.Count > 0 && HasAntiAffinity(pod))
+            ? Placement.FindAll(pod, []).Length > 0
+            : _freedNodes.Any(filters.Admit);
         var preemption = new Preemption(_cluster, budgets: static _ => [], own: []);
-        return nodes.Any(Admits) || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
-
-        bool Admits(int node) => _cluster.Nodes.Objects[node] is not null && filters.Admit(node);
+        return fits || _freedNodes.Any(node => preemption.CanMakeRoom(pod, filters, node));
     }
 }

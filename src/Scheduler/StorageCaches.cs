@@ -24,6 +24,10 @@ internal static class StorageCaches
             where T : KubernetesObject, IDescribedKind =>
             Follow<T>(static _ => "storage", static (scheduler, _) => scheduler.StorageChanged());
 
+        ILister<T> FollowForNode<T>(Func<T, string> nodeOf)
+            where T : KubernetesObject, IDescribedKind => Follow<T>(
+                value => $"storage/{nodeOf(value)}", (scheduler, value) => scheduler.StorageChanged(nodeOf(value)));
+
         informers.For<PersistentVolume>().AddIndex(Index, ClaimOrClassOf);
         informers.For<CSIStorageCapacity>().AddIndex(Index, ClassOf);
         informers.For<VolumeAttachment>().AddIndex(Index, NodeOf);
@@ -35,9 +39,9 @@ internal static class StorageCaches
             static (scheduler, volume) => scheduler.VolumeChanged(volume));
         ILister<StorageClass> classes = FollowForAll<StorageClass>();
         ILister<CSIDriver> drivers = FollowForAll<CSIDriver>();
-        ILister<CSINode> nodes = FollowForAll<CSINode>();
+        ILister<CSINode> nodes = FollowForNode<CSINode>(static node => node.Metadata.Name);
         ILister<CSIStorageCapacity> capacities = FollowForAll<CSIStorageCapacity>();
-        ILister<VolumeAttachment> attachments = FollowForAll<VolumeAttachment>();
+        ILister<VolumeAttachment> attachments = FollowForNode<VolumeAttachment>(static use => use.Spec.NodeName);
         return new StorageLookup
         {
             Claim = key => claims.Find(key.Namespace, key.Name),

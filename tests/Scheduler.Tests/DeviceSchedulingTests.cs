@@ -29,6 +29,30 @@ public sealed class DeviceSchedulingTests
     }
 
     [Test]
+    public void Pods_ThatWereRefusedAlike_GetWhatIsReleasedOrOffered(
+        [Values("'nodeName':'a'", "'allNodes':true")] string where, [Values] bool isReleased)
+    {
+        _cluster.Offer(Gpus(1), where);
+        string first = _cluster.Claim(Request("r"));
+        _cluster.Place(first);
+        for (int refused = 0; refused < 3; refused++)
+        {
+            Assert.That(_cluster.Place(_cluster.Claim(Request("r"))), Does.Contain("cannot allocate all claims"));
+        }
+
+        if (isReleased)
+        {
+            _cluster.Change(first, static claim => claim.Status = new());
+        }
+        else
+        {
+            _cluster.Offer(Gpus(1), where, "'name':'more','resourceSliceCount':1");
+        }
+
+        Assert.That(_cluster.Later(), Is.EqualTo("r:0"));
+    }
+
+    [Test]
     public void Pod_WithAClaimFromATemplate_IsPlacedAsSoonAsItIsMade()
     {
         _cluster.Offer(Gpus(1));

@@ -163,8 +163,17 @@ public sealed class VolumeSchedulingTests
         Reserve("a");
         Assert.That(ReasonOf(PodOf(AddClaim("b", "disks"))), Does.Contain("1 node(s) exceed max volume count."));
         _stored.RemoveAll(static item => item is VolumeAttachment);
-        _scheduler.StorageChanged();
+        _scheduler.StorageChanged("large");
         Assert.That(Next(), Is.InstanceOf<Decision.Reserve>());
+    }
+
+    [Test]
+    public void Limit_ThatIsReachedLater_IsTheReasonFromThenOn()
+    {
+        AddClass("elsewhere", Driver, ",'allowedTopologies':[{'matchLabelExpressions':[{'key':'k','values':['v']}]}]");
+        Assert.That(ReasonOf(PodOf(AddClaim("a", "elsewhere"))), Does.Contain($"2 node(s) {NoVolume}"));
+        Add<CSINode>("large", $"'spec':{{'drivers':[{{'name':'{Driver}','allocatable':{{'count':0}} }}]}}");
+        Assert.That(((Decision.Wait)Next()!).Reason, Does.Contain($"1 node(s) {NoVolume}, 1 node(s) exceed max"));
     }
 
     [TestCase("east__north", "small")]
@@ -283,6 +292,8 @@ public sealed class VolumeSchedulingTests
         {
             PersistentVolume volume => () => _scheduler.VolumeChanged(volume),
             PersistentVolumeClaim => () => _scheduler.ClaimChanged(ObjectKey.Of(value)),
+            CSINode => () => _scheduler.StorageChanged(value.Metadata.Name),
+            VolumeAttachment attachment => () => _scheduler.StorageChanged(attachment.Spec.NodeName),
             _ => _scheduler.StorageChanged,
         };
         tell();

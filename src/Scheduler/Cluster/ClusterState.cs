@@ -96,10 +96,9 @@ internal sealed class ClusterState
         return topology;
     }
 
-    /// <inheritdoc cref="DomainSums.Read"/>
-    public Dictionary<int, int> SumsOf(PodTally tally, Topology topology, SpreadNodes? counted) =>
+    public DomainSums SumsOf(PodTally tally, Topology topology, SpreadNodes? counted) =>
         (_sums.Find(sums => sums.IsOf(tally, topology, counted)) ?? _sums.Add(new(tally, topology, counted)))
-            .Read(Nodes.Changes);
+            .Refresh(Nodes.Changes);
 
     /// <summary>The number of domains that have a node that counts.</summary>
     public int CountDomains(Topology topology, SpreadNodes counted) =>

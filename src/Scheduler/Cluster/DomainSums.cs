@@ -8,13 +8,25 @@ internal sealed class DomainSums(PodTally tally, Topology topology, SpreadNodes?
 {
     private readonly Dictionary<int, (int Domain, int Pods)> _added = [];
     private readonly Dictionary<int, int> _sums = [];
+
+    /// <summary>How many nodes have each number of pods.</summary>
+    private readonly Dictionary<int, int> _nodesByPods = [];
+
     private long? _version;
+
+    /// <summary>The nodes that count and have pods.</summary>
+    public int OccupiedNodes => _added.Count;
+
+    /// <summary>The pods on the emptiest of those.</summary>
+    public int PodsPerNodeMin => _nodesByPods.Where(static entry => entry.Value > 0).Min(static entry => entry.Key);
 
     public bool IsOf(PodTally pods, Topology domains, SpreadNodes? nodes) =>
         tally == pods && topology == domains && (counted?.AreSame(nodes) ?? nodes is null);
 
-    /// <summary>A copy, for the domains that have pods: preemption moves pods while filters keep their sums.</summary>
-    public Dictionary<int, int> Read(ChangeOrder changes)
+    /// <summary>For the domains that have pods. Preemption moves pods while filters keep their sums.</summary>
+    public Dictionary<int, int> Copy() => new(_sums);
+
+    public DomainSums Refresh(ChangeOrder changes)
     {
         IEnumerable<int> nodes = _version is { } version && changes.Version - version <= tally.ByNode.Count
             ? changes.After(version)
@@ -25,14 +37,18 @@ internal sealed class DomainSums(PodTally tally, Topology topology, SpreadNodes?
         }
 
         _version = changes.Version;
-        return new(_sums);
+        return this;
     }
 
     private void Recount(int node)
     {
-        if (_added.Remove(node, out var before) && (_sums[before.Domain] -= before.Pods) == 0)
+        if (_added.Remove(node, out var before))
         {
-            _sums.Remove(before.Domain);
+            _nodesByPods[before.Pods]--;
+            if ((_sums[before.Domain] -= before.Pods) == 0)
+            {
+                _sums.Remove(before.Domain);
+            }
         }
 
         int domain = topology.DomainOf[node];
@@ -40,6 +56,7 @@ internal sealed class DomainSums(PodTally tally, Topology topology, SpreadNodes?
         {
             _added[node] = (domain, pods);
             CollectionsMarshal.GetValueRefOrAddDefault(_sums, domain, out _) += pods;
+            CollectionsMarshal.GetValueRefOrAddDefault(_nodesByPods, pods, out _)++;
         }
     }
 }

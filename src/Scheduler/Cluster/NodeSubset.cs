@@ -24,6 +24,8 @@ internal sealed class NodeSubset
 
     public int Count { get; }
 
+    public IEnumerable<int> Slots => _parts.SelectMany(static part => part);
+
     public int this[int position]
     {
         get

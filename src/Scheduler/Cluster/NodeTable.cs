@@ -50,8 +50,11 @@ internal sealed class NodeTable
     /// <summary>Of nodes that came, went, or got other labels or taints.</summary>
     public ChangeOrder RuleChanges { get; } = new();
 
-    /// <summary>Of anything about a node or its pods.</summary>
+    /// <summary>Of anything about a node, its pods, its volumes or its devices.</summary>
     public ChangeOrder Changes { get; } = new();
+
+    /// <summary>The pods that <see cref="WithoutPodsBelow"/> has taken from their node. Tallies have them.</summary>
+    public IReadOnlyList<PodRow> Withheld { get; private set; } = [];
 
     /// <summary>The cache of <see cref="NodeResults"/>.</summary>
     public NodeResult[] Results { get; private set; } = new NodeResult[FirstLength];
@@ -113,6 +116,15 @@ internal sealed class NodeTable
         return slot;
     }
 
+    /// <summary>The volumes or devices of a node have changed.</summary>
+    public void Touch(string name)
+    {
+        if (FindSlot(name) is { } slot)
+        {
+            Changes.Mark(slot);
+        }
+    }
+
     /// <returns>False if they are the same as before.</returns>
     public bool PutDeviceResources(IReadOnlyCollection<string> resources)
     {
@@ -150,7 +162,7 @@ internal sealed class NodeTable
     {
         List<PodRow> all = Pods[node];
         List<PodRow> lower = all.FindAll(pod => pod.Priority < priority);
-        Pods[node] = all.FindAll(pod => pod.Priority >= priority);
+        (Pods[node], Withheld) = (all.FindAll(pod => pod.Priority >= priority), lower);
         lower.ForEach(pod => Account(pod, -1));
         try
         {
@@ -159,7 +171,7 @@ internal sealed class NodeTable
         finally
         {
             lower.ForEach(pod => Account(pod, 1));
-            Pods[node] = all;
+            (Pods[node], Withheld) = (all, []);
         }
     }
 

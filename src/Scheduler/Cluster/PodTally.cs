@@ -20,9 +20,11 @@ internal abstract class PodTally
     /// <inheritdoc cref="PodGroup.SkipsNominated"/>
     public virtual bool SkipsNominated => false;
 
+    public bool Skips(PodRow pod) => (SkipsTerminating && pod.IsTerminating) || (SkipsNominated && pod.IsNominated);
+
     public void Add(PodRow pod, int sign)
     {
-        if ((SkipsTerminating && pod.IsTerminating) || (SkipsNominated && pod.IsNominated))
+        if (Skips(pod))
         {
             return;
         }

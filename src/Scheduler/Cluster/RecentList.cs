@@ -4,7 +4,7 @@ namespace Keelson.Scheduler.Cluster;
 internal sealed class RecentList<T>
     where T : class
 {
-    private const int CountMax = 16;
+    private const int CountMax = 32;
 
     private readonly List<T> _newestFirst = [];
 

@@ -8,6 +8,8 @@ internal sealed class SlotSet
 
     public IReadOnlyList<int> Slots => _slots;
 
+    public bool Contains(int slot) => _positions.ContainsKey(slot);
+
     public void Set(int slot, bool isMember)
     {
         if (isMember && _positions.TryAdd(slot, _slots.Count))

@@ -25,8 +25,8 @@ internal static class FitReport
     /// <param name="filters">No node passes them.</param>
     public static string Write(int nodes, NodeRefusals refusals, NodeFilter[] filters)
     {
-        ReasonCounts reasons = refusals.Reasons.Copy();
-        reasons.Add(refusals.WithRoom.Slots.SelectMany(node => NodeFilters.FindRefusing(filters, node)!.Explain(node)));
+        ReasonCounts reasons = refusals.CountReasons();
+        reasons.Add(refusals.WithRoom.Slots.SelectMany(filters.Explain));
         return nodes == 0 ? NoNodes : Write(nodes, reasons);
     }
 

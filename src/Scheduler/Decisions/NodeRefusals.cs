@@ -5,87 +5,106 @@ using Keelson.Scheduler.Pods;
 namespace Keelson.Scheduler.Decisions;
 
 /// <summary>
-/// Why the local filters refuse a pod that fits nowhere, and where preemption cannot change that. The next such pod
-/// reads only the nodes that changed since.
+/// Why filters refuse a pod that fits nowhere, and where preemption cannot change that. The next such pod reads only
+/// the nodes that changed since. Many sorts of pods share the local filters, so their refusals are kept apart.
 /// </summary>
-internal sealed class NodeRefusals(PodNeeds needs, NodeTable nodes)
+internal sealed class NodeRefusals
 {
     private readonly Dictionary<int, (string[] Now, string[] WithPreemption)> _byNode = [];
-    private long _version;
+    private readonly ReasonCounts _reasons = new();
+    private readonly ReasonCounts _preemptionReasons = new();
+    private readonly PodNeeds _needs;
+    private readonly NodeTable _nodes;
+    private readonly StaleNodes _stale;
 
-    public ReasonCounts Reasons { get; } = new();
+    /// <summary>The refusals of the local filters, which these add to; null if these are they.</summary>
+    private readonly NodeRefusals? _local;
 
-    /// <summary>The nodes that <see cref="Reasons"/> leaves to the other filters.</summary>
+    private NodeRefusals(PodNeeds needs, NodeFilter[] filters, ClusterState cluster, NodeRefusals? local) =>
+        (_needs, _nodes, _stale, _local) = (needs, cluster.Nodes, new(cluster, filters), local);
+
+    /// <summary>The nodes that <see cref="CountReasons"/> leaves to the other filters.</summary>
     public SlotSet WithRoom { get; } = new();
 
-    public ReasonCounts PreemptionReasons { get; } = new();
-
-    /// <summary>The nodes that <see cref="PreemptionReasons"/> leaves to be tried.</summary>
+    /// <summary>The nodes that <see cref="CountPreemptionReasons"/> leaves to be tried.</summary>
     public SlotSet PreemptionCandidates { get; } = new();
 
     /// <param name="known">Those of earlier pods.</param>
-    public static NodeRefusals Of(PodNeeds needs, NodeFilter[] filters, NodeTable nodes, RecentList<NodeRefusals> known)
+    public static NodeRefusals Of(
+        PodNeeds needs, NodeFilter[] filters, ClusterState cluster, RecentList<NodeRefusals> known)
     {
         NodeFilter[] local = NodeFilters.LocalOf(filters);
-        return needs.Nodes.Names is { } names
-            ? new NodeRefusals(needs, nodes).ReadNamed(names, local)
-            : (known.Find(other => other.Serves(needs)) ?? known.Add(new(needs, nodes))).ReadChanged(local);
-    }
-
-    private bool Serves(PodNeeds other) => needs.Priority == other.Priority && needs.NeedsSameRoom(other);
-
-    private NodeRefusals ReadNamed(IEnumerable<string> names, NodeFilter[] local)
-    {
-        foreach (int node in names.Select(nodes.FindSlot).OfType<int>())
+        if (needs.Nodes.Names is { } names)
         {
-            Read(node, local);
+            return new NodeRefusals(needs, local, cluster, null).ReadNamed(names, local);
         }
 
-        Count(([ExclusionFilter.NotNamed], [FitReport.PreemptionNotHelpful]), nodes.Count - _byNode.Count);
+        NodeRefusals Read(NodeFilter[] some, NodeRefusals? before) =>
+            (known.Find(other => other._local == before && other.Serves(needs, some))
+                ?? known.Add(new(needs, some, cluster, before))).ReadStale(some);
+
+        NodeRefusals refusals = Read(local, null);
+        NodeFilter[] repeatable = NodeFilters.RepeatableOf(filters, cluster);
+        return repeatable.Length > local.Length && refusals.PreemptionCandidates.Slots.Count > 0
+            ? Read(repeatable, refusals)
+            : refusals;
+    }
+
+    public ReasonCounts CountReasons() => _reasons.Plus(_local?._reasons);
+
+    public ReasonCounts CountPreemptionReasons() => _preemptionReasons.Plus(_local?._preemptionReasons);
+
+    private bool Serves(PodNeeds other, NodeFilter[] filters) =>
+        _needs.Priority == other.Priority && _needs.NeedsSameRoom(other) && _stale.AreKnown(filters);
+
+    private NodeRefusals ReadNamed(IEnumerable<string> names, NodeFilter[] filters)
+    {
+        foreach (int node in names.Select(_nodes.FindSlot).OfType<int>())
+        {
+            Read(node, filters);
+        }
+
+        Count(([ExclusionFilter.NotNamed], [FitReport.PreemptionNotHelpful]), _nodes.Count - _byNode.Count);
         return this;
     }
 
-    private NodeRefusals ReadChanged(NodeFilter[] local)
+    private NodeRefusals ReadStale(NodeFilter[] filters)
     {
-        foreach (int node in nodes.Changes.After(_version))
-        {
-            Read(node, local);
-        }
-
-        _version = nodes.Changes.Version;
+        // It has nodes before its first reading has ended only if a filter has thrown.
+        IEnumerable<int>? initial = _local?.PreemptionCandidates.Slots.Concat(_byNode.Keys).Distinct().Order();
+        _stale.Read(filters, node => Read(node, filters), initial);
         return this;
     }
 
-    private void Read(int node, NodeFilter[] local)
+    private void Read(int node, NodeFilter[] filters)
     {
-        if (_byNode.Remove(node, out var reasons))
+        bool isCandidate = _local?.PreemptionCandidates.Contains(node) ?? _nodes.Objects[node] is not null;
+        bool hasRoom = _local?.WithRoom.Contains(node) ?? isCandidate;
+        (string[] Now, string[] WithPreemption) reasons =
+            (hasRoom ? filters.Explain(node) : [], isCandidate ? ExplainWithPreemption(node, filters) : []);
+        if (_byNode.Remove(node, out var before))
         {
-            Count(reasons, -1);
+            Count(before, -1);
         }
 
-        bool exists = nodes.Objects[node] is not null;
-        if (exists)
+        if (isCandidate)
         {
-            _byNode[node] = reasons = (Explain(node, local), ExplainWithPreemption(node, local));
-            Count(reasons, 1);
+            Count(_byNode[node] = reasons, 1);
         }
 
-        WithRoom.Set(node, exists && reasons.Now.Length == 0);
-        PreemptionCandidates.Set(node, exists && reasons.WithPreemption.Length == 0);
+        WithRoom.Set(node, hasRoom && reasons.Now.Length == 0);
+        PreemptionCandidates.Set(node, isCandidate && reasons.WithPreemption.Length == 0);
     }
 
     private void Count((string[] Now, string[] WithPreemption) reasons, int change)
     {
-        Reasons.Add(reasons.Now, change);
-        PreemptionReasons.Add(reasons.WithPreemption, change);
+        _reasons.Add(reasons.Now, change);
+        _preemptionReasons.Add(reasons.WithPreemption, change);
     }
 
-    private static string[] Explain(int node, NodeFilter[] local) =>
-        [.. NodeFilters.FindRefusing(local, node)?.Explain(node) ?? []];
-
-    private string[] ExplainWithPreemption(int node, NodeFilter[] local) =>
-        NodeFilters.FindRefusing(local, node) is not { } refusing ? []
+    private string[] ExplainWithPreemption(int node, NodeFilter[] filters) =>
+        NodeFilters.FindRefusing(filters, node) is not { } refusing ? []
         : !refusing.IsResolvable(node) ? [FitReport.PreemptionNotHelpful]
-        : !nodes.Pods[node].Exists(other => other.Priority < needs.Priority) ? [FitReport.NoVictims]
-        : nodes.WithoutPodsBelow(needs.Priority, node, () => Explain(node, local));
+        : !_nodes.Pods[node].Exists(other => other.Priority < _needs.Priority) ? [FitReport.NoVictims]
+        : _nodes.WithoutPodsBelow(_needs.Priority, node, () => filters.Explain(node));
 }

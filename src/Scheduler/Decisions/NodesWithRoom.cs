@@ -4,23 +4,17 @@ using Keelson.Scheduler.Pods;
 
 namespace Keelson.Scheduler.Decisions;
 
-/// <summary>The nodes that pass a pod's local filters. Kept for pods that most nodes refuse.</summary>
-internal sealed class NodesWithRoom(PodNeeds needs, NodeTable nodes)
+/// <summary>The nodes that pass some of a pod's filters. Kept for pods that most nodes refuse.</summary>
+internal sealed class NodesWithRoom(PodNeeds needs, NodeFilter[] first, ClusterState cluster)
 {
     private readonly SlotSet _nodes = new();
-    private long _version;
+    private readonly StaleNodes _stale = new(cluster, first);
 
-    public PodNeeds Needs => needs;
+    public bool Serves(PodNeeds other, NodeFilter[] filters) => needs.NeedsSameRoom(other) && _stale.AreKnown(filters);
 
     public NodeSubset Read(NodeFilter[] filters)
     {
-        NodeFilter[] local = NodeFilters.LocalOf(filters);
-        foreach (int node in nodes.Changes.After(_version))
-        {
-            _nodes.Set(node, local.Admit(node));
-        }
-
-        _version = nodes.Changes.Version;
+        _stale.Read(filters, node => _nodes.Set(node, filters.Admit(node)));
         return new(_nodes.Slots);
     }
 }

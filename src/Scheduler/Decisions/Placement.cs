@@ -46,14 +46,24 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     {
         NodeSubset? possible = NodeSubset.Smallest(filters.Select(filter => filter.FindNodes(cluster)));
         bool areMany = possible is not { Count: <= CandidatesMax };
-        NodesWithRoom? withRoom = areMany ? _scarce.Find(known => known.Needs.NeedsSameRoom(needs)) : null;
+        NodeFilter[] local = NodeFilters.LocalOf(filters);
+        NodeFilter[] repeatable = areMany ? NodeFilters.RepeatableOf(filters, cluster) : local;
+        NodeSubset? withRoom = areMany ? Recall(needs, local) : null;
+        NodeSubset? fitting = repeatable.Length > local.Length ? Recall(needs, repeatable) : null;
         int percentage = needs.Rules.PercentageOfNodesToScore;
         _search.Begin(
             filters, percentage == 0 ? CandidatesMax : Math.Max(CandidatesMin, cluster.Nodes.Count * percentage / 100));
-        bool isComplete = _search.Add(NodeSubset.Smallest(possible, withRoom?.Read(filters)));
-        if (areMany && withRoom is null && 2 * _search.Found.Length < _search.Tried)
+        bool isComplete = _search.Add(NodeSubset.Smallest(possible, withRoom, fitting));
+        bool areScarce = areMany && 2 * _search.Found.Length < _search.Tried;
+        if (areScarce && withRoom is null)
         {
-            _scarce.Add(new NodesWithRoom(needs, cluster.Nodes));
+            _scarce.Add(new NodesWithRoom(needs, local, cluster));
+        }
+
+        // While many nodes fit, each pod changes what its rules say about whole zones, and none would find this again.
+        if (areScarce && isComplete && fitting is null && repeatable.Length > local.Length)
+        {
+            _scarce.Add(new NodesWithRoom(needs, repeatable, cluster));
         }
 
         // A sample would often miss the few nodes that a pod prefers.
@@ -62,6 +72,9 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
             _search.Add(preferred);
         }
     }
+
+    private NodeSubset? Recall(PodNeeds needs, NodeFilter[] filters) =>
+        _scarce.Find(known => known.Serves(needs, filters))?.Read(filters);
 
     private IEnumerable<NodeSubset> FindPreferred(PodNeeds needs) =>
         needs.Nodes.Preferred.Select(term => cluster.MayMatch(term.Preference)).OfType<NodeSubset>().Concat(

@@ -24,7 +24,7 @@ internal sealed class Preemption(
     /// <returns>Nodes, each with the pods to delete; none if that would not help.</returns>
     public List<PreemptionPlan> Find(PodProfile pod, NodeFilter[] filters, NodeRefusals refusals, ulong random)
     {
-        _reasons = refusals.PreemptionReasons.Copy();
+        _reasons = refusals.CountPreemptionReasons();
         IReadOnlyList<int> nodes = refusals.PreemptionCandidates.Slots;
         int first = (int)(random % (ulong)Math.Max(1, nodes.Count));
         List<PreemptionPlan> plans = [];

@@ -3,9 +3,19 @@ namespace Keelson.Scheduler.Decisions;
 /// <summary>For how many nodes each reason holds.</summary>
 internal sealed class ReasonCounts
 {
-    private Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
 
-    public ReasonCounts Copy() => new() { _counts = new(_counts, StringComparer.Ordinal) };
+    /// <summary>New counts with those of both.</summary>
+    public ReasonCounts Plus(ReasonCounts? other)
+    {
+        var sum = new ReasonCounts();
+        foreach ((string reason, int nodes) in _counts.Concat(other?._counts ?? []))
+        {
+            sum.Add([reason], nodes);
+        }
+
+        return sum;
+    }
 
     public void Add(IEnumerable<string> reasons, int nodes = 1)
     {

@@ -23,6 +23,12 @@ internal sealed class DeviceCatalog
     /// <summary>The class whose devices an extended resource stands for, on nodes that do not have it.</summary>
     public Dictionary<string, string> ExtendedResources { get; private set; } = [];
 
+    /// <summary>Is told of a node whose own devices have changed.</summary>
+    public Action<string>? NodeChanged { get; init; }
+
+    /// <summary>Rises with each change that may concern any node.</summary>
+    public long Version { get; private set; }
+
     /// <summary>The only nodes that have devices; null if any may.</summary>
     public IReadOnlyCollection<string>? Nodes
     {
@@ -41,6 +47,7 @@ internal sealed class DeviceCatalog
     {
         if (_slices.Remove(name, out ResourceSlice? before))
         {
+            Touch(PoolOf(before));
             _byPool.Remove(PoolOf(before), before);
             _changed.Add(PoolOf(before));
         }
@@ -50,12 +57,30 @@ internal sealed class DeviceCatalog
             _slices[name] = slice;
             _byPool.Add(PoolOf(slice), slice);
             _changed.Add(PoolOf(slice));
+            Touch(PoolOf(slice));
+        }
+    }
+
+    /// <summary>The devices of a pool have changed, or their use has.</summary>
+    public void Touch((string Driver, string Name) pool)
+    {
+        foreach (ResourceSlice slice in _byPool[pool])
+        {
+            if (slice.Spec.NodeName is { Length: > 0 } node)
+            {
+                NodeChanged?.Invoke(node);
+            }
+            else
+            {
+                Version++;
+            }
         }
     }
 
     /// <param name="value">Null if it is gone.</param>
     public void PutClass(string name, DeviceClass? value)
     {
+        Version++;
         _classes.Remove(name);
         if (value is not null)
         {

@@ -10,6 +10,9 @@ internal sealed class DeviceUsage
     /// <summary>Rises with every change.</summary>
     public long Version { get; private set; }
 
+    /// <summary>Is told the driver and the name of a pool whose devices were allocated or released.</summary>
+    public Action<(string, string)>? PoolChanged { get; set; }
+
     public bool IsInUse(DeviceId device) => _uses.ContainsKey(device);
 
     /// <summary>Whether a claim has the whole device.</summary>
@@ -24,6 +27,11 @@ internal sealed class DeviceUsage
     public void Replace(DeviceRequestAllocationResult[] before, DeviceRequestAllocationResult[] after)
     {
         Version++;
+        foreach (DeviceRequestAllocationResult use in before.Concat(after))
+        {
+            PoolChanged?.Invoke((use.Driver, use.Pool));
+        }
+
         foreach (DeviceRequestAllocationResult use in before.Where(static use => use.AdminAccess != true))
         {
             if (_uses[DeviceId.Of(use)] is var uses && uses.Remove(use) && uses.Count == 0)

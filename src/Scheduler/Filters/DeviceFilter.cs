@@ -21,6 +21,8 @@ internal sealed class DeviceFilter(
     private const int NamedMax = 500;
 
     private readonly Dictionary<int, NodeAllocation> _outcomes = [];
+    private readonly long _catalogVersion = state.Catalog.Version;
+    private bool _hasTimedOut;
 
     public override bool IsLate => true;
 
@@ -31,12 +33,23 @@ internal sealed class DeviceFilter(
 
     public bool HasAlternatives => Array.Exists(devices.Requests, static ways => ways.Length > 1);
 
+    private IReadOnlyList<ResourceClaim> Pending => devices.Pending;
+
+    /// <summary>A search that was given up may end the next time. Only a search finds unreachable claims.</summary>
+    private bool IsRepeatable => !_hasTimedOut && devices.Allocated.Count == 0;
+
     public override bool Admits(int node) => OutcomeOn(node).Refusal is null;
 
     public override NodeSubset? FindNodes(ClusterState cluster) => NodeSubset.Smallest(
         devices.Allocated.Select(claim => cluster.MayMatch(claim.Reach.Selector)).Append(
             devices.Requests.Length > 0
                 && state.Catalog.Nodes is { Count: <= NamedMax } some ? cluster.Named(some) : null));
+
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is DeviceFilter { IsRepeatable: true } other && IsRepeatable && _catalogVersion == other._catalogVersion
+        && Pending.AreAlike(other.Pending, static (claim, before) => claim.Spec.DeepEquals(before.Spec))
+            ? []
+            : null;
 
     /// <summary>A victim's devices are released only some time after it has gone.</summary>
     public override bool IsResolvable(int node) => false;
@@ -85,6 +98,7 @@ internal sealed class DeviceFilter(
         Budget.BeginNode();
         if (new DeviceSearch(requests, node, pools, state.Book.Usage, Budget).Find() is not { } chosen)
         {
+            _hasTimedOut |= Budget.IsExhausted;
             return new(Budget.IsExhausted ? "timed out trying to allocate devices"
                 : Array.Exists(pools, static pool => pool is { IsComplete: true, IsValid: false })
                     ? "invalid resource pools were encountered"

@@ -14,6 +14,11 @@ internal sealed class DiskFilter(Pod pod, NodeTable nodes) : NodeFilter
     public override bool Admits(int node) => !nodes.Pods[node].Exists(
         other => other.Pod.Spec.Volumes?.Exists(taken => _disks.Exists(disk => Conflict(disk, taken))) == true);
 
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is DiskFilter other && _disks.AreAlike(other._disks, static (disk, before) => disk.DeepEquals(before))
+            ? []
+            : null;
+
     public override IEnumerable<string> Explain(int node) => ["node(s) had no available disk"];
 
     private static bool IsDisk(Volume volume) =>

@@ -25,13 +25,20 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
         _otherUsers = [.. exclusive.SelectMany(cluster.UsersOf)];
     }
 
-    /// <summary>Not cached, because preemption tentatively removes pods to see what would help.</summary>
+    /// <summary>Looks for them each time, because preemption removes pods to see what would help.</summary>
     public override bool Admits(int node) =>
-        _otherUsers.Length == 0 || !Array.Exists(_otherUsers, uid => _cluster.FindPod(uid) is not null);
+        _otherUsers.Length == 0 || FindUsers().All(_cluster.Nodes.Withheld.Contains);
+
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is ExclusiveClaimFilter other && (_otherUsers.Length == 0) == (other._otherUsers.Length == 0)
+            ? FindUsers().Concat(other.FindUsers()).Select(static user => user.Node)
+            : null;
 
     public override IEnumerable<string> Explain(int node) =>
     [
         "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by "
             + "another pod",
     ];
+
+    private IEnumerable<PodRow> FindUsers() => _otherUsers.Select(_cluster.FindPod).OfType<PodRow>();
 }

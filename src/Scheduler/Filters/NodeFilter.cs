@@ -17,6 +17,13 @@ internal abstract class NodeFilter
     public virtual NodeSubset? FindNodes(ClusterState cluster) => null;
 
     /// <summary>
+    /// The nodes about which it may say something else than the filter of an earlier pod that needs the same room,
+    /// besides those in <see cref="NodeTable.Changes"/>. Null if that may be any.
+    /// </summary>
+    public virtual IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        IsLocal && earlier.GetType() == GetType() ? [] : null;
+
+    /// <summary>
     /// Why the node does not satisfy the rule, in Kubernetes' wording, which users and programs match on.
     /// </summary>
     public abstract IEnumerable<string> Explain(int node);

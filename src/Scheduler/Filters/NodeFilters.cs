@@ -63,6 +63,10 @@ internal static class NodeFilters
 
     public static bool Admit(this NodeFilter[] filters, int node) => FindRefusing(filters, node) is null;
 
+    /// <summary>Why the first filter that refuses a node does; empty if none does.</summary>
+    public static string[] Explain(this NodeFilter[] filters, int node) =>
+        [.. FindRefusing(filters, node)?.Explain(node) ?? []];
+
     /// <summary>The first filter that refuses a node, which is the one that messages name.</summary>
     public static NodeFilter? FindRefusing(NodeFilter[] filters, int node)
     {
@@ -79,4 +83,8 @@ internal static class NodeFilters
 
     /// <summary>Those that are <see cref="NodeFilter.IsLocal"/>.</summary>
     public static NodeFilter[] LocalOf(NodeFilter[] filters) => Array.FindAll(filters, static filter => filter.IsLocal);
+
+    /// <summary>The first filters, as far as what they say can be kept for the next pod.</summary>
+    public static NodeFilter[] RepeatableOf(NodeFilter[] filters, ClusterState cluster) =>
+        [.. filters.TakeWhile(filter => filter.FindDifferences(filter, cluster) is not null)];
 }

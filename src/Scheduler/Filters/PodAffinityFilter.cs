@@ -14,8 +14,11 @@ internal sealed class PodAffinityFilter : NodeFilter
     /// <summary>Pods whose anti-affinity matches the new one.</summary>
     private readonly DomainCounts[] _existingAnti;
 
-    /// <summary>The new pod is the first of its group, and must not wait for itself forever.</summary>
-    private readonly bool _isFirst;
+    /// <summary>
+    /// For each affinity term, the domains that have matching pods: none, one, or two for more. Empty unless the new
+    /// pod matches too. The first of its group must not wait for itself forever.
+    /// </summary>
+    private readonly int[] _occupied = [];
 
     public PodAffinityFilter(PodNeeds needs, ClusterState cluster)
     {
@@ -26,8 +29,7 @@ internal sealed class PodAffinityFilter : NodeFilter
             PodTally matching = counts.Of([.. affinity.Select(static term => term.Group)]);
             _affinity = [.. affinity.Select(term => Sum(matching, term))];
             // A pod on a node that is gone, or that lacks the labels, is in no domain that this one could join.
-            _isFirst = counts.Has(matching, needs)
-                && Array.TrueForAll(_affinity, static term => term.IsEmpty);
+            _occupied = counts.Has(matching, needs) ? [.. _affinity.Select(static term => term.CountOccupied(2))] : [];
         }
         else
         {
@@ -49,7 +51,16 @@ internal sealed class PodAffinityFilter : NodeFilter
         HasMatchingPods(node) && !HasAny(_antiAffinity, node) && !HasAny(_existingAnti, node);
 
     public override NodeSubset? FindNodes(ClusterState cluster) =>
-        _isFirst ? null : NodeSubset.Smallest(_affinity.Select(static term => term.FindNodes()));
+        _occupied.Length > 0 && _occupied.Max() == 0
+            ? null
+            : NodeSubset.Smallest(_affinity.Select(static term => term.FindNodes()));
+
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is PodAffinityFilter other && _occupied.SequenceEqual(other._occupied)
+        && Continue(_affinity, other._affinity) && Continue(_antiAffinity, other._antiAffinity)
+        && Continue(_existingAnti, other._existingAnti)
+            ? []
+            : null;
 
     /// <summary>Removing pods cannot satisfy an affinity term.</summary>
     public override bool IsResolvable(int node) => HasMatchingPods(node);
@@ -65,7 +76,7 @@ internal sealed class PodAffinityFilter : NodeFilter
     {
         foreach (DomainCounts counts in _affinity)
         {
-            if (!counts.HasLabel(node) || (counts.Around(node) == 0 && !_isFirst))
+            if (!counts.HasLabel(node) || (counts.Around(node) == 0 && !IsFirst(node)))
             {
                 return false;
             }
@@ -73,6 +84,22 @@ internal sealed class PodAffinityFilter : NodeFilter
 
         return true;
     }
+
+    private bool IsFirst(int node)
+    {
+        for (int term = 0; term < _occupied.Length; term++)
+        {
+            if (_occupied[term] != (_affinity[term].IsEmptied(node) ? 1 : 0))
+            {
+                return false;
+            }
+        }
+
+        return _occupied.Length > 0;
+    }
+
+    private static bool Continue(DomainCounts[] rules, DomainCounts[] earlier) =>
+        rules.AreAlike(earlier, static (rule, other) => rule.Continues(other));
 
     private static bool HasAny(DomainCounts[] rules, int node)
     {

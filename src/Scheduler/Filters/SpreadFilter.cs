@@ -45,6 +45,12 @@ internal sealed class SpreadFilter : NodeFilter
         return true;
     }
 
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is SpreadFilter other
+        && _rules.AreAlike(other._rules, static (rule, before) => rule.Continues(before))
+            ? []
+            : null;
+
     public override bool IsResolvable(int node) => Array.TrueForAll(_rules, rule => rule.HasLabel(node));
 
     public override IEnumerable<string> Explain(int node) =>
@@ -61,6 +67,9 @@ internal sealed class SpreadFilter : NodeFilter
         public required int SkewMax { get; init; }
 
         public bool HasLabel(int node) => Counts.HasLabel(node);
+
+        public bool Continues(Prepared earlier) =>
+            Counts.Continues(earlier.Counts) && this with { Counts = earlier.Counts } == earlier;
 
         public bool Admits(int node) =>
             HasLabel(node) && Counts.Around(node) + SelfMatch - CountMin <= SkewMax;

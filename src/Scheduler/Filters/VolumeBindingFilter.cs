@@ -21,6 +21,8 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
     /// <summary>The volume chosen for each claim on the node that was checked last.</summary>
     private readonly PersistentVolume?[] _chosen = new PersistentVolume?[claims.Unbound.Count];
 
+    private string? Host => _bound.Find(static volume => volume.Host is not null)?.Host;
+
     public override bool Admits(int node) =>
         nodes.Objects[node] is { } found && Reaches(found) && Choose(found) is null;
 
@@ -32,6 +34,21 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
             claim.SelectedNode is { } selected ? cluster.Named(selected)
             : claim.HasProvisioner ? null
             : NodeSubset.Union(claim.Volumes.Select(Reaching)))));
+    }
+
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster)
+    {
+        if (earlier is not VolumeBindingFilter other
+            || !_unbound.AreAlike(other._unbound, static (claim, before) => claim.HasSameChoice(before)))
+        {
+            return null;
+        }
+
+        // All nodes but their own two are out of reach of both local volumes.
+        return _bound.AreAlike(other._bound, static (volume, before) => volume.HasSameNodes(before)) ? []
+            : (Host, other.Host) is ({ } host, { } before)
+                ? cluster.TopologyOf(WellKnown.HostnameLabel).WithValues([host, before]).Slots
+            : null;
     }
 
     public override bool IsResolvable(int node) => false;

@@ -12,6 +12,9 @@ internal sealed class VolumeLimitFilter : NodeFilter
     private readonly StorageLookup _storage;
     private readonly (string Driver, string Handle)[] _wanted;
 
+    /// <summary>The nodes that were found so near a limit that it matters which volumes they have.</summary>
+    private readonly HashSet<int> _nearLimit = [];
+
     public VolumeLimitFilter(PodClaims claims, NodeTable nodes, StorageLookup storage)
     {
         (_nodes, _storage) = (nodes, storage);
@@ -21,6 +24,12 @@ internal sealed class VolumeLimitFilter : NodeFilter
     public override bool Admits(int node) =>
         _wanted.Length == 0 || _storage.DriversOn(_nodes.Names[node])?.Spec.Drivers is not { } drivers
         || drivers.TrueForAll(driver => driver.Allocatable?.Count is not { } limit || Fits(driver.Name, limit, node));
+
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is VolumeLimitFilter other
+        && _wanted.AreAlike(other._wanted, static (volume, before) => volume.Driver == before.Driver)
+            ? other._nearLimit
+            : null;
 
     public override IEnumerable<string> Explain(int node) => ["node(s) exceed max volume count"];
 
@@ -50,6 +59,12 @@ internal sealed class VolumeLimitFilter : NodeFilter
         used.UnionWith(_storage.Attachments(_nodes.Names[node])
             .SelectMany(attachment => VolumeOf(_storage.Volume(attachment.Spec.Source.PersistentVolumeName ?? ""))));
         int added = _wanted.Count(entry => entry.Driver == driver && !used.Contains(entry));
-        return added == 0 || added + used.Count(entry => entry.Driver == driver) <= limit;
+        int left = limit - used.Count(entry => entry.Driver == driver);
+        if (left < _wanted.Length)
+        {
+            _nearLimit.Add(node);
+        }
+
+        return added == 0 || added <= left;
     }
 }

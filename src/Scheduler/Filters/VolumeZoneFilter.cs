@@ -27,6 +27,13 @@ internal sealed class VolumeZoneFilter(PodClaims claims, NodeTable nodes) : Node
 
     public override bool Admits(int node) => _topologies.Length == 0 || Has(nodes.Objects[node]?.Metadata.Labels ?? []);
 
+    public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster) =>
+        earlier is VolumeZoneFilter other && _topologies.AreAlike(
+            other._topologies,
+            static (one, before) => one.Name == before.Name && one.Values.SequenceEqual(before.Values))
+            ? []
+            : null;
+
     public override bool IsResolvable(int node) => false;
 
     public override IEnumerable<string> Explain(int node) => ["node(s) had no available volume zone"];

@@ -21,6 +21,9 @@ internal sealed class UnboundClaim
     /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
     private readonly LabelSelector[]? _capacities;
 
+    /// <summary>The same by one of the labels that each requires, so that a node is compared with its own.</summary>
+    private readonly ILookup<KeyValuePair<string, string>, LabelSelector> _capacitiesByLabel;
+
     public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage)
     {
         (Claim, _class) = (claim, storageClass);
@@ -41,6 +44,8 @@ internal sealed class UnboundClaim
                 .Where(capacity => (capacity.MaximumVolumeSize ?? capacity.Capacity) >= VolumeMatching.RequestOf(claim))
                 .Select(static capacity => capacity.NodeTopology).OfType<LabelSelector>(),
         ];
+        _capacitiesByLabel =
+            (_capacities ?? []).ToLookup(static nodes => nodes.MatchLabels?.FirstOrDefault() ?? default);
     }
 
     public PersistentVolumeClaim Claim { get; }
@@ -65,8 +70,15 @@ internal sealed class UnboundClaim
     public bool CanProvisionOn(Node node) => HasProvisioner && VolumeMatching.Allows(_class, node);
 
     public bool HasCapacityAt(Node node) =>
-        _capacities is null
-            || Array.Exists(_capacities, capacity => LabelSelectors.Matches(capacity, node.Metadata.Labels));
+        _capacities is null || (node.Metadata.Labels ?? []).Append(default).Any(
+            label => _capacitiesByLabel[label].Any(nodes => LabelSelectors.Matches(nodes, node.Metadata.Labels)));
+
+    /// <summary>Whether both can get the same volumes on the same nodes.</summary>
+    public bool HasSameChoice(UnboundClaim other) =>
+        _class == other._class && SelectedNode == other.SelectedNode
+        && _volumes.Length == other._volumes.Length
+        && _volumes.Zip(other._volumes).All(static pair => pair.First.Volume == pair.Second.Volume)
+        && (_capacities is null ? other._capacities is null : other._capacities?.SequenceEqual(_capacities) == true);
 
     private int FindFirst(IEnumerable<int> positions, Node node, ReadOnlySpan<PersistentVolume?> taken)
     {

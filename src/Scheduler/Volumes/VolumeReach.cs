@@ -16,6 +16,10 @@ internal sealed class VolumeReach(PersistentVolume volume)
         ? host
         : null;
 
+    public bool HasSameNodes(VolumeReach other) => volume.Spec.NodeAffinity is { } affinity
+        ? affinity.DeepEquals(other.Volume.Spec.NodeAffinity)
+        : other.Volume.Spec.NodeAffinity is null;
+
     public bool Has(Node node)
     {
         foreach (NodeTerm term in _terms ?? [])
