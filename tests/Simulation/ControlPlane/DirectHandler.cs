@@ -15,8 +15,8 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
 {
     public const string Protobuf = "application/vnd.kubernetes.protobuf";
 
-    /// <summary>Whether the server takes the requests for those of another machine.</summary>
-    public bool IsRemote { get; init; }
+    /// <summary>Of the client's connection; 0 for a client in the server's process.</summary>
+    public int Port { get; init; }
 
     /// <summary>Follows a watch: a line is an event. Ends when the server ends it, or with the request.</summary>
     public async Task WatchAsync(string path, string form, WatchLines lines, CancellationToken cancellation)
@@ -54,7 +54,7 @@ internal sealed class DirectHandler(ApiApplication application, KnownUser user) 
         features.Set(user);
         HttpContext context = application.CreateContext(features);
         context.RequestAborted = cancellation;
-        context.Connection.RemotePort = IsRemote ? IPEndPoint.MaxPort : 0;
+        context.Connection.RemotePort = Port;
         await InProcessHandler.CopyAsync(message, context.Request, cancellation);
         await application.ProcessRequestAsync(context);
         await context.Response.BodyWriter.FlushAsync(CancellationToken.None);

@@ -8,7 +8,7 @@ using Keelson.Simulation.ControlPlane;
 namespace Keelson.Simulation.Watches;
 
 /// <summary>Watches and resumes as a reflector does, and compares each event with the model.</summary>
-internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
+internal sealed class WatchClient(WatchRun run, PodQuery query, TimeProvider time, bool isProtobuf)
 {
     private readonly List<string> _initial = [];
     private Action _disconnect = static () => { };
@@ -17,6 +17,12 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
 
     /// <summary>0 until the initial events have ended.</summary>
     private long _position;
+
+    /// <summary>Since the watch began, without the one that ends the initial events.</summary>
+    private int _bookmarks;
+
+    /// <summary>When the last of those came, or else the watch began.</summary>
+    private long _bookmarkedAt;
 
     /// <param name="from">Where it resumes: null for its position, 0 for initial events.</param>
     public void Disconnect(TimeSpan absence, long? from = null)
@@ -31,7 +37,10 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
         Require(missing is null, $"still lacks {missing}");
     }
 
-    public async Task RunAsync(TimeProvider time)
+    public void RequireBookmarkWithin(TimeSpan period) =>
+        Require(time.GetElapsedTime(_bookmarkedAt) <= period, $"has had no bookmark for {period}");
+
+    public async Task RunAsync()
     {
         while (true)
         {
@@ -60,6 +69,7 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
         using var ending = new CancellationTokenSource();
         _disconnect = ending.Cancel;
         _initial.Clear();
+        (_bookmarks, _bookmarkedAt) = (0, time.GetTimestamp());
         string start = _position > 0
             ? $"resourceVersion={_position}"
             : "sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
@@ -128,9 +138,23 @@ internal sealed class WatchClient(WatchRun run, PodQuery query, bool isProtobuf)
             string? skipped = run.Pods.FindEvent(query, _position, revision);
             Require(skipped is null, $"got a bookmark that skips {skipped}");
             Require(revision >= _position, $"got a bookmark back to {revision}");
+            CountBookmark();
         }
 
         _position = revision;
+    }
+
+    private void CountBookmark()
+    {
+        if (++_bookmarks == 1 || run.Fault != WatchFault.BookmarksStop)
+        {
+            _bookmarkedAt = time.GetTimestamp();
+        }
+
+        if (_bookmarks > 1)
+        {
+            run.RecordLaterBookmark();
+        }
     }
 
     private void Require(bool holds, string otherwise) =>

@@ -39,4 +39,10 @@ public enum WatchFault
 
     /// <summary>Watches of redacted pods also get the changes that they cannot see.</summary>
     ViewNotCompared,
+
+    /// <summary>A watch gets its first bookmark, and no other.</summary>
+    BookmarksStop,
+
+    /// <summary>The watches of a connection get their bookmarks at different times.</summary>
+    BookmarksApart,
 }

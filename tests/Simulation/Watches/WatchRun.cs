@@ -21,11 +21,13 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private const int NarrowWatches = 20;
     private const int Servers = 2;
     private const int AbsenceMillisecondsMax = 5000;
+    private const int ClientPort = 40_000;
 
     /// <summary>Well below the interval of bookmarks, which would hide a lost wake-up.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan UntilBookmarks = TimeSpan.FromSeconds(62);
+    private static readonly TimeSpan BookmarkPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan BookmarkDelayMax = TimeSpan.FromSeconds(2);
 
     private readonly SeededRandom _random = new(seed);
     private readonly MemoryStore _store = new();
@@ -36,6 +38,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private ApiApplication _server = null!;
     private string? _violation;
     private int _items;
+    private long? _jointBookmarkAt;
 
     public WatchFault Fault => fault;
 
@@ -49,7 +52,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     public DirectHandler ServerFor(PodQuery query) =>
         new(_server, KnownUser.Of(query.IsRedacted ? "system:keelson-network" : "watcher", ["system:masters"]))
         {
-            IsRemote = true,
+            Port = fault == WatchFault.BookmarksApart ? 1 + _random.Below(ClientPort) : ClientPort,
         };
 
     public SeedReport Run()
@@ -75,6 +78,14 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         _trace.Fold(received);
     }
 
+    /// <summary>A watch has got a bookmark after its first. All watches are on one connection.</summary>
+    public void RecordLaterBookmark()
+    {
+        double periods = _time.GetElapsedTime(_jointBookmarkAt ??= _time.GetTimestamp()) / BookmarkPeriod;
+        TimeSpan apart = Math.Abs(periods - Math.Round(periods)) * BookmarkPeriod;
+        Require(apart <= BookmarkDelayMax, $"a bookmark came {apart} apart from the others of its connection");
+    }
+
     /// <summary>Plants <see cref="WatchFault.FrameSharedAcrossTypes"/>.</summary>
     public string TypeOf(long revision, string sent) =>
         fault != WatchFault.FrameSharedAcrossTypes || _firstTypes.TryAdd(revision, sent) ? sent : _firstTypes[revision];
@@ -89,8 +100,8 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         {
             PodQuery query =
                 index < WideWatches + NarrowWatches ? PodQuery.Draw(_random, index >= WideWatches) : PodQuery.Redacted;
-            _clients.Add(new(this, query, isProtobuf: _random.Below(3) > 0));
-            _ = _clients[^1].RunAsync(time);
+            _clients.Add(new(this, query, time, isProtobuf: _random.Below(3) > 0));
+            _ = _clients[^1].RunAsync();
         }
 
         for (int round = 0; round < Rounds && _violation is null; round++)
@@ -109,7 +120,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         Link.ServerStart = Pods.Revision;
         ApiServerCore core =
             await ApiServerCore.StartAsync(ControlPlaneRun.OptionsOf(seed), _store, http, time, NullLogger.Instance);
-        _server = core.Application;
+        (_server, _jointBookmarkAt) = (core.Application, null);
         _clients.ForEach(static client => client.Disconnect(TimeSpan.Zero));
     }
 
@@ -146,8 +157,9 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
 
         // The random part lets the next bookmarks fall among changes.
         int passes = Link.Passes;
-        await Task.Delay(UntilBookmarks + TimeSpan.FromSeconds(_random.Below(60)), _time);
+        await Task.Delay(BookmarkPeriod + BookmarkDelayMax + TimeSpan.FromSeconds(_random.Below(60)), _time);
         Require(Link.Passes == passes, $"{Link.Passes - passes} passes over the history for watches that were current");
+        _clients.ForEach(static client => client.RequireBookmarkWithin(BookmarkPeriod + BookmarkDelayMax));
     }
 
     /// <summary>Plants <see cref="WatchFault.SweepStopsEarly"/>.</summary>

@@ -31,6 +31,8 @@ public sealed class WatchTests
     [TestCase(WatchFault.FrameSharedAcrossTypes, "instead of")]
     [TestCase(WatchFault.ViewNotCompared, "IsRedacted = True.*got MODIFIED")]
     [TestCase(WatchFault.SweepStopsEarly, "IsRedacted = True.*still lacks")]
+    [TestCase(WatchFault.BookmarksStop, "has had no bookmark")]
+    [TestCase(WatchFault.BookmarksApart, "apart from the others")]
     public void Run_WithAPlantedFault_IsFoundOut(WatchFault fault, string violation) =>
         AssertFound(fault, violation, Enumerable.Range(1, SeedsMax));
 
