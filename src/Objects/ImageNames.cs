@@ -6,7 +6,13 @@ namespace Keelson.Objects;
 internal static partial class ImageNames
 {
     /// <summary>Why the image name is invalid, in the kubelet's words; null if it is valid.</summary>
-    public static string? Validate(string image)
+    public static string? Validate(string image) => FindError(image) is { } error
+        ? $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}"
+        : null;
+
+    public static bool IsValid(string image) => FindError(image) is null;
+
+    private static string? FindError(string image)
     {
         string[] parts = image.Split('/', 2);
         bool hasRegistry = parts.Length == 2
@@ -14,12 +20,10 @@ internal static partial class ImageNames
                 || parts[0].Any(static character => character is '.' or ':' or (>= 'A' and <= 'Z')));
         string rest = hasRegistry ? parts[1] : parts.Length == 2 ? image : $"library/{image}";
         string repository = rest.Split(':')[0];
-        string? error = repository.Any(char.IsUpper)
+        return repository.Any(char.IsUpper)
                 ? $"invalid reference format: repository name ({repository}) must be lowercase"
             : !Repository().IsMatch(rest) || (hasRegistry && !Registry().IsMatch(parts[0])) ? "invalid reference format"
             : null;
-        return error is null ? null
-            : $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}";
     }
 
     [GeneratedRegex(@"\A(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\[[a-fA-F0-9:]+\])(?::[0-9]+)?\z")]

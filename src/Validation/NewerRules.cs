@@ -16,9 +16,11 @@ internal static class NewerRules
         ("", "metadata.deletionTimestamp", "cannot be set"),
         ("", "metadata.deletionGracePeriodSeconds", "cannot be set"),
         ("", "metadata.managedFields", "cannot be set"),
+        ("", "metadata.finalizers", "neither a standard finalizer"),
+
+        // Only empty lists were accepted, but the message is the same for others. Nothing reads them in a template.
         ("", "metadata.ownerReferences", "cannot be set"),
         ("", "metadata.finalizers", "cannot be set"),
-        ("", "metadata.finalizers", "neither a standard finalizer"),
 
         // Pods and their templates.
         ("", "metadata.annotations", "scheduler.alpha.kubernetes.io/tolerations"),

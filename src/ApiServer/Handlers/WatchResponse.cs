@@ -21,7 +21,6 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private readonly PooledBuffer _frames = new();
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
-    private BookmarkSchedule _bookmarks;
     private long _bookmarkAt;
     private Revision _bookmarked;
 
@@ -37,7 +36,6 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
         var watcher = new WatchSignal(source.Scope) { Port = http.Connection.RemotePort };
-        _bookmarks = new BookmarkSchedule(watcher.Port, EndsAt);
         source.Cache.Log.Register(watcher);
         try
         {
@@ -70,7 +68,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
         // Without a version and without initial events, the watch begins now.
         source.Position = source.Position.Value == 0 ? source.Cacher.Reached : source.Position;
-        _bookmarkAt = _bookmarks.FirstAfter(source.Cacher.Now);
+        _bookmarkAt = BookmarksOf(watcher).FirstAfter(source.Cacher.Now);
         Revision first = source.Position;
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
         for (long last = long.MaxValue; source.Cacher.Now < EndsAt && source.Position.Value < last;)
@@ -84,7 +82,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
                 return;
             }
 
-            if (!await SendEventsAsync(output, cancellation))
+            if (!await SendEventsAsync(watcher, output, cancellation))
             {
                 return;
             }
@@ -96,6 +94,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             }
         }
     }
+
+    private BookmarkSchedule BookmarksOf(WatchSignal watcher) => new(watcher.Port, EndsAt);
 
     private StatusError? FindExpiry(Revision first) =>
         source.Cacher.Overrides is var wanted && first < wanted.ExpiredBefore && call.User.Name != wanted.ExemptUser
@@ -154,7 +154,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// <summary>
     /// Sends events in pieces, because the backlog may be large. Returns false if the stream has ended.
     /// </summary>
-    private async ValueTask<bool> SendEventsAsync(PipeWriter output, CancellationToken cancellation)
+    private async ValueTask<bool> SendEventsAsync(
+        WatchSignal watcher, PipeWriter output, CancellationToken cancellation)
     {
         for (int next = 0; next < source.Events.Count;)
         {
@@ -170,12 +171,12 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
 
         Revision demanded = source.Cacher.Overrides.BookmarkAt;
-        bool isDemanded = _bookmarked < demanded && demanded <= source.Position && _bookmarks.Port == 0;
+        bool isDemanded = _bookmarked < demanded && demanded <= source.Position && !watcher.IsRemote;
         if (_wantsBookmarks && (isDemanded || source.Cacher.Now >= _bookmarkAt))
         {
             _bookmarked = source.Position;
             Serializer.WriteBookmark(_frames, source.Kind, source.Position, endsInitialEvents: false);
-            _bookmarkAt = _bookmarks.NextAfter(source.Cacher.Now);
+            _bookmarkAt = BookmarksOf(watcher).NextAfter(source.Cacher.Now);
         }
 
         return await FlushAsync(output, cancellation);

@@ -7,8 +7,6 @@ namespace Keelson.NodeAgent.Nodes;
 /// <summary>The Lease that serves as a node's heartbeat (client-go, component-helpers/apimachinery/lease).</summary>
 internal sealed class NodeLease(AgentContext agent)
 {
-    private const string Space = WellKnown.NodeLeaseNamespace;
-
     /// <summary>Others consider the node dead this long after the last renewal.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);
 
@@ -18,7 +16,7 @@ internal sealed class NodeLease(AgentContext agent)
     public async Task RenewAsync(Node? owner, CancellationToken cancellation)
     {
         Lease lease = _lease
-            ?? await agent.Client.FindAsync<Lease>(Space, agent.NodeName, cancellation)
+            ?? await agent.Client.FindAsync<Lease>(WellKnown.NodeLeaseNamespace, agent.NodeName, cancellation)
             ?? New(owner ?? await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation));
         lease.Spec.HolderIdentity = agent.NodeName;
         lease.Spec.LeaseDurationSeconds = (int)Duration.TotalSeconds;
@@ -34,7 +32,7 @@ internal sealed class NodeLease(AgentContext agent)
     {
         var lease = new Lease();
         lease.Metadata.Name = owner.Metadata.Name;
-        lease.Metadata.Namespace = Space;
+        lease.Metadata.Namespace = WellKnown.NodeLeaseNamespace;
         lease.Metadata.OwnerReferences =
         [
             new OwnerReference

@@ -15,6 +15,6 @@ internal static class PullPolicy
         int colon = last.IndexOf(':', StringComparison.Ordinal);
         bool isLatest = colon < 0 ? at < 0 : last[(colon + 1)..] == "latest";
         // An invalid name has no tag.
-        return isLatest && ImageNames.Validate(image) is null ? "Always" : "IfNotPresent";
+        return isLatest && ImageNames.IsValid(image) ? "Always" : "IfNotPresent";
     }
 }
