@@ -32,6 +32,8 @@ public sealed class DeviceSchedulingTests
     public void Pods_ThatWereRefusedAlike_GetWhatIsReleasedOrOffered(
         [Values("'nodeName':'a'", "'allNodes':true")] string where, [Values] bool isReleased)
     {
+        // With this pool any node may have devices, so the search goes by what it remembers.
+        _cluster.Offer("", "'allNodes':true", "'name':'empty','resourceSliceCount':1");
         _cluster.Offer(Gpus(1), where);
         string first = _cluster.Claim(Request("r"));
         _cluster.Place(first);

@@ -31,6 +31,22 @@ public sealed class RefusalPropertyTests
         }
     }
 
+    [Test]
+    public void Affinity_WhenTheLastOfTheGroupHasLeft_MayDifferOnAnyNode()
+    {
+        var cluster = new ClusterState();
+        Pod pod = Samples.Pod("", Requiring("podAffinity", Host, "web"));
+        PodProfile profile = cluster.ProfileOf(pod, null);
+        cluster.Nodes.Put(Samples.Node("n0"));
+        cluster.Put(pod, profile, "n0");
+        var earlier = new PodAffinityFilter(profile.Needs, cluster);
+        Assert.That(new PodAffinityFilter(profile.Needs, cluster).FindDifferences(earlier, cluster), Is.Empty);
+
+        cluster.RemovePod(pod.Metadata.Uid);
+
+        Assert.That(new PodAffinityFilter(profile.Needs, cluster).FindDifferences(earlier, cluster), Is.Null);
+    }
+
     private static Func<Pod> NewSort(Random random)
     {
         (string key, string app) = (random.Next(2) == 0 ? Host : Zone, random.Next(3) == 0 ? "db" : "web");
