@@ -14,8 +14,13 @@ public sealed class ObjectVersionTests
         Assert.That(ObjectVersion.First(Encoding.UTF8.GetBytes(List)), Is.EqualTo("7"));
 
     [Test]
-    public void Last_List_IsTheLists() =>
-        Assert.That(ObjectVersion.Last(Encoding.UTF8.GetBytes(List)), Is.EqualTo("12"));
+    public void OfList_List_IsTheLists() =>
+        Assert.That(ObjectVersion.OfList(Encoding.UTF8.GetBytes(List)), Is.EqualTo(12));
+
+    [Test]
+    public void OfList_WithItsMetadataFirst_IsNotThatOfAnItem() => Assert.That(
+        ObjectVersion.OfList("""{"metadata":{"resourceVersion":"12"},"items":[{"resourceVersion":"7"}]}"""u8),
+        Is.EqualTo(12));
 
     [Test]
     public void First_None_Throws() => Assert.That(() => ObjectVersion.First("{}"u8), Throws.TypeOf<IOException>());

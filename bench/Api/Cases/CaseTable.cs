@@ -12,7 +12,8 @@ internal static class CaseTable
     /// <summary>Kubernetes' documented maximum.</summary>
     public const int ManyPods = 150_000;
 
-    private const string Protobuf = "application/vnd.kubernetes.protobuf";
+    public const string Protobuf = "application/vnd.kubernetes.protobuf";
+
     private const string Table = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
     private static readonly ApiRequest Page = new("GET", $"{Pods.All}?limit=500");
@@ -44,6 +45,7 @@ internal static class CaseTable
         new LeaseCase(),
         new WatchCase("watch-connections", 1000, 100) { Goal = 15 },
         new WatchCase("watch-connections-calm", 1000, 10),
+        new WatchCase("watch-protobuf", 1000, 10) { IsProtobuf = true },
         new WatchCase("watch-streams", 20, 100) { Goal = 8 },
         new WatchCase("watch-streams-calm", 20, 10),
         new TenantCase(),

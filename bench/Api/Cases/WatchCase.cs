@@ -32,11 +32,13 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
     /// <summary>Microseconds of CPU for each event and watch; null where the figure only explains another.</summary>
     public double? Goal { get; init; }
 
+    public bool IsProtobuf { get; init; }
+
     public async Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage)
     {
         PodServer server = await stage.ServeAsync(CaseTable.UsualPods);
         int events = Math.Max(WarmUpEvents, (int)(stage.CpuSeconds * 1e6 / EventMicroseconds / Watches));
-        EventCounter counter = new(WarmUpEvents + events);
+        EventCounter counter = new(WarmUpEvents + events, IsProtobuf);
         ApiConnection[] watching = [.. Enumerable.Range(0, connections).Select(_ => server.Access.Connect())];
         using CancellationTokenSource ending = new();
         Task[] following = await WatchAsync(server, watching, counter, ending.Token);
@@ -53,16 +55,17 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
         Array.ForEach(watching, connection => connection.Dispose());
         double each = spent.CpuSeconds * 1e6 / events / Watches;
         string described = $"event to each of {Watches:N0} watches, {connections:N0} connections, {rate:N0} a second";
-        Figure figure = new(name, described, each, "us") { Goal = Goal };
+        Figure figure = new(name, IsProtobuf ? $"{described}, protobuf" : described, each, "us") { Goal = Goal };
         return [figure.With(spent.Latencies)];
     }
 
     /// <summary>Opens all watches at the current resource version.</summary>
-    private static async Task<Task[]> WatchAsync(
+    private async Task<Task[]> WatchAsync(
         PodServer server, ApiConnection[] connections, EventCounter counter, CancellationToken cancellation)
     {
         byte[] list = await server.Connections[0].ReadAsync(new ApiRequest("GET", $"{Pods.All}?limit=1"));
-        ApiRequest request = new("GET", $"{Pods.All}?watch=true&resourceVersion={ObjectVersion.Last(list)}");
+        ApiRequest request = new("GET", $"{Pods.All}?watch=true&resourceVersion={ObjectVersion.OfList(list)}");
+        request = IsProtobuf ? request with { Accept = CaseTable.Protobuf } : request;
         Task[] following = new Task[Watches];
         RequestLoad opening = new(connections) { InFlight = Math.Min(ConnectingAtATime, connections.Length) };
         await opening.RunAsync(0, Watches, async (_, index) =>

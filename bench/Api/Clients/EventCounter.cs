@@ -3,8 +3,8 @@ using Keelson.Bench.Load.Driving;
 
 namespace Keelson.Bench.Api.Clients;
 
-/// <summary>Counts the events that many watches receive. Each line is an event and is not parsed.</summary>
-internal sealed class EventCounter(int eventsMax)
+/// <summary>Counts the events that many watches receive. They are not parsed.</summary>
+internal sealed class EventCounter(int eventsMax, bool isProtobuf = false)
 {
     private const int BufferBytes = 16 << 10;
 
@@ -38,14 +38,15 @@ internal sealed class EventCounter(int eventsMax)
     {
         byte[] buffer = new byte[BufferBytes];
         long position = 0;
+        var frames = new FrameCounter();
         while (await events.ReadAsync(buffer, cancellation) is var read and > 0)
         {
-            int lines = buffer.AsSpan(0, read).Count((byte)'\n');
-            if (lines > 0)
+            int ended = isProtobuf ? frames.Count(buffer.AsSpan(0, read)) : buffer.AsSpan(0, read).Count((byte)'\n');
+            if (ended > 0)
             {
-                position += lines;
+                position += ended;
                 Record(_sentAt[position - 1]);
-                Interlocked.Add(ref _seen, lines);
+                Interlocked.Add(ref _seen, ended);
             }
         }
     }

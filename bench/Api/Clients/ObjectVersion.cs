@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Keelson.Bench.Api.Clients;
@@ -10,8 +11,10 @@ internal static class ObjectVersion
     /// <summary>Of an object: the first occurrence.</summary>
     public static string First(ReadOnlySpan<byte> response) => Read(response, response.IndexOf(Name));
 
-    /// <summary>Of a list, whose metadata follows its items.</summary>
-    public static string Last(ReadOnlySpan<byte> response) => Read(response, response.LastIndexOf(Name));
+    /// <summary>Keelson writes a list's metadata after its items, and kube-apiserver before them.</summary>
+    public static long OfList(ReadOnlySpan<byte> response) => Math.Max(
+        long.Parse(First(response), CultureInfo.InvariantCulture),
+        long.Parse(Read(response, response.LastIndexOf(Name)), CultureInfo.InvariantCulture));
 
     private static string Read(ReadOnlySpan<byte> response, int found)
     {
