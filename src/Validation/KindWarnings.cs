@@ -27,7 +27,7 @@ public static class KindWarnings
         DaemonSet set => PodWarnings.Of(set.Spec.Template, Template),
         Deployment deployment => PodWarnings.Of(deployment.Spec.Template, Template),
         ReplicaSet set => PodWarnings.Of(set.Spec.Template, Template),
-        StatefulSet set => Of(set.Spec),
+        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec)],
         Job job => Of(job.Spec, Spec),
         CronJob job => Of(job.Spec.JobTemplate.Spec, Spec.Child("jobTemplate").Child("spec")),
         Service service => ServiceWarnings.Of(service),
@@ -48,6 +48,7 @@ public static class KindWarnings
     /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
     internal static IEnumerable<string> OfUpdate(KubernetesObject value, KubernetesObject before) => value switch
     {
+        StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec),
         PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
             when value.Metadata.Generation == before.Metadata.Generation => [],
         DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
@@ -78,12 +79,11 @@ public static class KindWarnings
         .. AddressWarnings.OfRanges(spec.PodCIDRs, Spec.Child("podCIDRs")),
     ];
 
-    private static IEnumerable<string> Of(StatefulSetSpec spec)
+    private static IEnumerable<string> BesidesPods(StatefulSetSpec spec)
     {
         List<PersistentVolumeClaim> claims = spec.VolumeClaimTemplates ?? [];
         return
         [
-            .. PodWarnings.Of(spec.Template, Template),
             .. claims.SelectMany((claim, index) =>
                 VolumeWarnings.Of(claim.Spec, Spec.Child("volumeClaimTemplates").At(index))),
             .. spec.RevisionHistoryLimit < 0

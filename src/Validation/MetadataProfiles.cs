@@ -19,7 +19,7 @@ internal static class MetadataProfiles
     /// <summary>An update checks generateName by the kind's rule for names, not only as a part of a path.</summary>
     public static bool ChecksNamesAgain(KubernetesObject value) =>
         (value is Objects.AppsV1.ControllerRevision || value.Kind.Group is not ("apps" or "autoscaling"))
-        && value.Kind.Name is not ("CronJob" or "CSIDriver" or "CustomResourceDefinition" or "Event" or "Ingress"
+        && value.Kind.Name is not ("CronJob" or "CSIDriver" or "CustomResourceDefinition" or "Event"
             or "IngressClass" or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice"
             or "Service" or "ServiceCIDR");
 }

@@ -49,6 +49,7 @@ internal static class NewerRules
         ("Event", "lastTimestamp", "immutable"),
         ("FlowSchema", "status.conditions", ""),
         ("FlowSchema", "subjects.serviceAccount.name", ""),
+        ("Ingress", "metadata.generateName", ""),
         ("Namespace", "spec.finalizers[", ""),
         ("Node", "metadata.annotations", "scheduler.alpha.kubernetes.io/taints"),
         ("Node", "annotations.scheduler.alpha.kubernetes.io/taints", ""),

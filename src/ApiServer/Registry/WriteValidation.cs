@@ -52,7 +52,7 @@ internal static class WriteValidation
         return before is null
             ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value), .. strategy.Warn(value, request.Version)]
             : request.Subresource == "status" ? KindWarnings.OfStatus(value)
-            : request.Subresource.Length > 0 ? []
+            : request.Subresource is not ("" or "scale") ? []
             : value is CustomObject
                 ? DefinitionWarnings.OfFinalizers(
                     (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
