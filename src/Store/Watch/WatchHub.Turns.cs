@@ -35,9 +35,9 @@ internal sealed partial class WatchHub
     public void Publish(Revision revision, Revision compactRevision)
     {
         Invariant.Require(revision.Value + 1 >= _next);
-        if (_live > 0 && revision.Value >= _next)
+        while (_live > 0 && revision.Value >= _next)
         {
-            FeedLive(revision);
+            _next = FeedLive(revision.Value) + 1;
         }
 
         _next = revision.Value + 1;
@@ -108,7 +108,11 @@ internal sealed partial class WatchHub
         }
     }
 
-    private void FeedLive(Revision upTo)
+    /// <summary>
+    /// Ends with the revision that fills an item, and returns it. Many batches are due at once when this thread has
+    /// fallen behind, and even small deletions may each bring a large previous value.
+    /// </summary>
+    private long FeedLive(long upTo)
     {
         try
         {
@@ -121,16 +125,18 @@ internal sealed partial class WatchHub
                 _liveCursor.Seek(new Revision(_next));
             }
 
-            while (_liveCursor.TryNext(upTo, out HistoryFrame frame))
+            while (_liveCursor.TryNext(new Revision(upTo), out HistoryFrame frame))
             {
-                Collect(frame, isLive: true);
+                upTo = Collect(frame, isLive: true) ? frame.Revision.Main : upTo;
             }
 
-            _liveCursorNext = upTo.Value + 1;
+            _liveCursorNext = upTo + 1;
             foreach (WatchGroup group in _groupsWithEvents)
             {
-                FeedGroup(group, upTo.Value);
+                FeedGroup(group, upTo);
             }
+
+            return upTo;
         }
         finally
         {

@@ -102,6 +102,23 @@ public sealed class WatchHubTests
     }
 
     [Test]
+    public void Publish_ManyBatchesAtOnce_CollectsLittleMoreThanTheStreamTakes()
+    {
+        using var world = new WatchWorld(1);
+        world.Open(1).Create(new WatchRequest { Key = "/a", PreviousKeyValue = true });
+        string value = new('x', WatchWorld.Tiny.ItemBytesMax);
+        for (int batch = 0; batch < 100; batch++)
+        {
+            world.Append([("/a", value)], [("/a", null)]);
+        }
+
+        world.Publish();
+        Assert.That(world.PreviousReads * value.Length, Is.InRange(1, WatchWorld.Tiny.StreamBytesMax));
+        world.Drain();
+        WatchGuarantees.CheckAll(world);
+    }
+
+    [Test]
     public void Publish_CompactionInTheSameBatch_LiveWatchStillGetsItsEvents()
     {
         using var world = new WatchWorld(1);

@@ -147,9 +147,16 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
     /// <summary>Whether previous values cannot be read.</summary>
     public bool IsDamaged { get; set; }
 
-    public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change) => IsDamaged
-        ? throw new StoreDamageException("history", 0, "a checksum", "another")
-        : Previous(Encoding.ASCII.GetString(key), change.Main);
+    /// <summary>How many previous values the hub has read.</summary>
+    public int PreviousReads { get; private set; }
+
+    public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change)
+    {
+        PreviousReads++;
+        return IsDamaged
+            ? throw new StoreDamageException("history", 0, "a checksum", "another")
+            : Previous(Encoding.ASCII.GetString(key), change.Main);
+    }
 
     public void Dispose()
     {
