@@ -23,8 +23,11 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private const int AbsenceMillisecondsMax = 5000;
     private const int ClientPort = 40_000;
 
-    /// <summary>Well below the interval of bookmarks, which would hide a lost wake-up.</summary>
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(8);
+    /// <summary>
+    /// Above the longest pause between catch-up passes, and well below the interval of bookmarks, which would hide a
+    /// lost wake-up.
+    /// </summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan BookmarkPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan BookmarkDelayMax = TimeSpan.FromSeconds(2);
@@ -38,6 +41,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private ApiApplication _server = null!;
     private string? _violation;
     private int _items;
+    private bool _isSettled;
     private long? _jointBookmarkAt;
 
     public WatchFault Fault => fault;
@@ -81,6 +85,12 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     /// <summary>A watch has got a bookmark after its first. All watches are on one connection.</summary>
     public void RecordLaterBookmark()
     {
+        // One that reads the history gets its bookmark when that has come.
+        if (!_isSettled)
+        {
+            return;
+        }
+
         double periods = _time.GetElapsedTime(_jointBookmarkAt ??= _time.GetTimestamp()) / BookmarkPeriod;
         TimeSpan apart = Math.Abs(periods - Math.Round(periods)) * BookmarkPeriod;
         Require(apart <= BookmarkDelayMax, $"a bookmark came {apart} apart from the others of its connection");
@@ -126,7 +136,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
 
     private async Task DisturbAsync()
     {
-        Link.Breaks = true;
+        (Link.Breaks, _isSettled) = (true, false);
         for (int change = 0; change < ChangesPerRound; change++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Below(4) == 0 ? _random.Below(1000) : 0), _time);
@@ -150,6 +160,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     private async Task CheckAsync()
     {
         await Task.Delay(SettleTime, _time);
+        _isSettled = true;
         _clients.ForEach(static client => client.RequireCurrent());
         Require(
             Link.ConcurrentPassesMax <= WideWatches + Servers,
