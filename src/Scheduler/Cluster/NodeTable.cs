@@ -53,7 +53,7 @@ internal sealed class NodeTable
     /// <summary>Of anything about a node, its pods, its volumes or its devices.</summary>
     public ChangeOrder Changes { get; } = new();
 
-    /// <summary>The pods that <see cref="WithoutPodsBelow"/> has taken from their node. Tallies have them.</summary>
+    /// <summary>The pods that <see cref="WithoutPodsBelow"/> is hiding. Tallies still count them.</summary>
     public IReadOnlyList<PodRow> Withheld { get; private set; } = [];
 
     /// <summary>The cache of <see cref="NodeResults"/>.</summary>

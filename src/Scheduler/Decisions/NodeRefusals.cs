@@ -17,7 +17,7 @@ internal sealed class NodeRefusals
     private readonly NodeTable _nodes;
     private readonly StaleNodes _stale;
 
-    /// <summary>The refusals of the local filters, which these add to; null if these are they.</summary>
+    /// <summary>What the local filters refuse, which is not counted again here. Null in that instance itself.</summary>
     private readonly NodeRefusals? _local;
 
     private NodeRefusals(PodNeeds needs, NodeFilter[] filters, ClusterState cluster, NodeRefusals? local) =>
@@ -70,7 +70,8 @@ internal sealed class NodeRefusals
 
     private NodeRefusals ReadStale(NodeFilter[] filters)
     {
-        // It has nodes before its first reading has ended only if a filter has thrown.
+        // The first read also covers what an earlier one left when a filter threw. Order buffers the nodes, so that
+        // reading them may change _byNode.
         IEnumerable<int>? initial = _local?.PreemptionCandidates.Slots.Concat(_byNode.Keys).Distinct().Order();
         _stale.Read(filters, node => Read(node, filters), initial);
         return this;

@@ -60,7 +60,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
             _scarce.Add(new NodesWithRoom(needs, local, cluster));
         }
 
-        // While many nodes fit, each pod changes what its rules say about whole zones, and none would find this again.
+        // Only after a complete search: while many nodes fit, each pod changes its zone's count, and misses this cache.
         if (areScarce && isComplete && fitting is null && repeatable.Length > local.Length)
         {
             _scarce.Add(new NodesWithRoom(needs, repeatable, cluster));

@@ -85,7 +85,7 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
     /// <summary>A watch has got a bookmark after its first. All watches are on one connection.</summary>
     public void RecordLaterBookmark()
     {
-        // One that reads the history gets its bookmark when that has come.
+        // A watch that is catching up gets its bookmark late.
         if (!_isSettled)
         {
             return;
