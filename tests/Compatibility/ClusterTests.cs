@@ -145,7 +145,7 @@ public sealed partial class ClusterTests
         Assert.That(read.ExitCode, Is.Not.Zero, "nobody can say that it is not old");
         CommandResult put = cluster.Etcdctl([0], "put", "k", "w", "--command-timeout", "2s");
         Assert.That(put.ExitCode, Is.Not.Zero);
-        Assert.That(cluster.Etcdctl([0], "endpoint", "health").ExitCode, Is.Not.Zero);
+        Assert.That(cluster.Etcdctl([0], "endpoint", "health", "--command-timeout", "2s").ExitCode, Is.Not.Zero);
     }
 
     // Without the client URLs, which differ.

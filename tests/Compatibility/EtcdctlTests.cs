@@ -25,7 +25,7 @@ public sealed class EtcdctlTests
     [TestCaseSource(nameof(Scripts))]
     public void Script_OnOurServer_ShowsWhatEtcdShowed(string script)
     {
-        using StoreProcess store = StoreProcess.StartNew();
+        using StoreProcess store = StoreProcess.StartNew("--bcrypt-cost=4");
 
         Assert.That(ScriptRun.Play(script, store), Is.EqualTo(ScriptFile.Read(script)));
     }

@@ -57,6 +57,7 @@ internal sealed class RunningCommand : IDisposable
             start.Environment[name] = value;
         }
 
+        EtcdctlTimeouts.Raise(start.Environment, start.ArgumentList);
         var command = new RunningCommand(new Process { StartInfo = start });
         command._process.Start();
         command._process.BeginOutputReadLine();
