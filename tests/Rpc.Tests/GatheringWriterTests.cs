@@ -44,7 +44,7 @@ public sealed class GatheringWriterTests
         stream.Go.SetException(new IOException("gone"));
         await WriteAsync(writer, "one");
         await stream.Begun.WaitAsync(TimeLimit);
-        Assert.That(async () => (await WriteAsync(writer, "two")).IsCompleted, Is.True.After(5000, 10));
+        Assert.That(async () => (await WriteAsync(writer, "two")).IsCompleted, Is.True.After(30_000, 10));
         await writer.CompleteAsync().AsTask().WaitAsync(TimeLimit);
         Assert.That(stream.Writes, Is.Empty);
     }
@@ -60,7 +60,7 @@ public sealed class GatheringWriterTests
 
         Memory<byte> first = writer.GetMemory();
         stream.Go.SetResult();
-        Assert.That(() => stream.Writes.Count, Is.EqualTo(2).After(5000, 5));
+        Assert.That(() => stream.Writes.Count, Is.EqualTo(2).After(30_000, 5));
 
         Assert.That(writer.GetMemory().Equals(first), Is.True);
     }

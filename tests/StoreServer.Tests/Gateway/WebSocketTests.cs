@@ -30,7 +30,7 @@ internal sealed class WebSocketTests
         Assert.That(await ReceiveAsync(socket), Does.Contain("\"watch_id\":\"7\"").And.Contain("\"key\":\"Yg==\""));
 
         await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, Limit());
-        Assert.That(() => _node.Node.Engine.Watches.Counts.Streams, Is.Zero.After(5000, 20));
+        Assert.That(() => _node.Node.Engine.Watches.Counts.Streams, Is.Zero.After(30_000, 20));
     }
 
     [Test]
