@@ -5,12 +5,16 @@ namespace Keelson.Objects;
 /// <summary>Checks names of images by the grammar of references (github.com/distribution/reference).</summary>
 internal static partial class ImageNames
 {
+    private const int PathLengthMax = 255;
+
     /// <summary>Why the image name is invalid, in the kubelet's words; null if it is valid.</summary>
     public static string? Validate(string image) => FindError(image) is { } error
         ? $"Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}"
         : null;
 
     public static bool IsValid(string image) => FindError(image) is null;
+
+    public static bool IsID(string image) => image.Length == 64 && image.All(char.IsAsciiHexDigitLower);
 
     private static string? FindError(string image)
     {
@@ -23,6 +27,8 @@ internal static partial class ImageNames
         return repository.Any(char.IsUpper)
                 ? $"invalid reference format: repository name ({repository}) must be lowercase"
             : !Repository().IsMatch(rest) || (hasRegistry && !Registry().IsMatch(parts[0])) ? "invalid reference format"
+            : repository.Split('@')[0].Length > PathLengthMax
+                ? $"repository name must not be more than {PathLengthMax} characters"
             : null;
     }
 

@@ -24,16 +24,17 @@ internal static class IntOrPercentRules
 
     public static void CheckAtMost100Percent(IntOrString? share, FieldPath field, FieldFaults errors)
     {
-        if (share is { Text: not null } && ValueOf(share) > 100)
+        if (share?.Text is { } text && IsPercent(text) && ValueOf(share) > 100)
         {
             errors.Invalid(field, share.Value, "must not be greater than 100%");
         }
     }
 
-    /// <summary>The number, whether absolute or in percent; 0 if invalid.</summary>
+    /// <summary>The number, whether absolute or in percent, also if it is quoted; 0 if there is none.</summary>
     public static long ValueOf(IntOrString? share) =>
         share?.Text is not { } text ? share?.Number ?? 0
-        : !IsPercent(text) ? 0
+        : !IsPercent(text)
+            ? int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int plain) ? plain : 0
         : long.TryParse(text.AsSpan()[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value
         : long.MaxValue;
 

@@ -145,6 +145,11 @@ public static class KindRules
     {
         var errors = new FieldFaults();
         ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        if (MetadataProfiles.ChecksNamesOfStatus(value))
+        {
+            ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
+        }
+
         if (MetadataProfiles.ChecksFinalizersOfStatus(value))
         {
             CheckFinalizers(value, errors);
@@ -160,21 +165,40 @@ public static class KindRules
 
     /// <summary>Validates an update of the ephemeralcontainers subresource.</summary>
     /// <param name="value">The pod with its new ephemeral containers and otherwise unchanged.</param>
-    public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before)
+    public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before) =>
+        CheckEphemeralContainers(value, before, KubernetesVersion.Newest);
+
+    /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
+    /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
+    public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before) =>
+        CheckResources(value, before, KubernetesVersion.Newest);
+
+    internal static IReadOnlyList<FieldFault> CheckEphemeralContainers(
+        CoreV1.Pod value, CoreV1.Pod before, KubernetesVersion version)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = version };
         CheckMetadata(value, before, errors);
+        ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
         PodRules.CheckEphemeralContainers(value, before, errors);
         return errors.All;
     }
 
-    /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
-    /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
-    public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before)
+    internal static IReadOnlyList<FieldFault> CheckResources(
+        CoreV1.Pod value, CoreV1.Pod before, KubernetesVersion version)
+    {
+        var errors = new FieldFaults { Version = version };
+        CheckMetadata(value, before, errors);
+        ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
+        PodRules.CheckAgain(value, errors);
+        return errors.All;
+    }
+
+    /// <summary>An update of a pod's status can change these too.</summary>
+    internal static IReadOnlyList<FieldFault> CheckAnnotations(CoreV1.Pod value)
     {
         var errors = new FieldFaults();
-        CheckMetadata(value, before, errors);
-        PodRules.CheckAgain(value, errors);
+        PodAnnotationRules.Check(
+            value.Metadata.Annotations, value.Spec, FieldPath.Of("metadata", "annotations"), errors);
         return errors.All;
     }
 

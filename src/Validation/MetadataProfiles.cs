@@ -20,6 +20,9 @@ internal static class MetadataProfiles
     public static bool ChecksNamesAgain(KubernetesObject value) =>
         (value is Objects.AppsV1.ControllerRevision || value.Kind.Group is not ("apps" or "autoscaling"))
         && value.Kind.Name is not ("CronJob" or "CSIDriver" or "CustomResourceDefinition" or "Event"
-            or "IngressClass" or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice"
-            or "Service" or "ServiceCIDR");
+            or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice" or "Service"
+            or "ServiceCIDR");
+
+    /// <summary>The same for an update of the status.</summary>
+    public static bool ChecksNamesOfStatus(KubernetesObject value) => value is Objects.StorageV1.VolumeAttachment;
 }

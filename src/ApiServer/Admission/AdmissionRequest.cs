@@ -103,11 +103,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     public void Warn(string text) => write.Warnings?.Add(text);
 
     /// <summary>The refusal of a plugin.</summary>
-    public StatusError Forbid(string why) => StatusErrors.Forbidden(
-        write.PathKind.Group,
-        write.PathKind.Plural,
-        Value.Metadata.Name.Length > 0 ? Value.Metadata.Name : Value.Metadata.GenerateName,
-        why);
+    public StatusError Forbid(string why) => StatusErrors.NotAdmitted(write.PathKind, Value, why);
 
     /// <summary>Adds a write of another kind's object to the transaction: both succeed or none.</summary>
     public void Add(ObjectWrite extra) => _extraWrites.Add(extra);

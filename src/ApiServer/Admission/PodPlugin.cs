@@ -14,11 +14,7 @@ internal abstract class PodPlugin : IAdmissionPlugin
     protected static bool IsMirror(Pod pod) =>
         pod.Metadata.Annotations?.ContainsKey(WellKnown.MirrorAnnotation) == true;
 
-    protected static StatusError Refuse(Pod pod, string why) => StatusErrors.Forbidden(
-        "",
-        Pod.Definition.Plural,
-        pod.Metadata.Name.Length > 0 ? pod.Metadata.Name : pod.Metadata.GenerateName,
-        why);
+    protected static StatusError Refuse(Pod pod, string why) => StatusErrors.NotAdmitted(pod.Kind, pod, why);
 
     protected abstract ValueTask<StatusError?> CreateAsync(Pod pod, AdmissionRequest request);
 

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -38,7 +39,13 @@ internal static class ObjectBody
     private static ApiResult<KubernetesObject> Accept(ApiCall call, KubernetesObject value)
     {
         AuditNotes.Of(call.Http)?.RecordRequest(value);
-        return ValidateIdentity(value, call.Info) is { } error ? error : value;
+        if (ValidateIdentity(value, call.Info) is { } error)
+        {
+            return error;
+        }
+
+        Warnings.Add(call.Http, DuplicateOwnerReferences.Remove(value.Metadata, when: "") ?? "");
+        return value;
     }
 
     private static StatusError? ValidateIdentity(KubernetesObject value, RequestInfo info) => info.Verb == "update"
@@ -91,12 +98,12 @@ internal static class ObjectBody
         ApiCall call, KindDescription kind, ReadOnlySpan<byte> body, ReadOnlySpan<byte> yaml = default)
     {
         TypeMeta type = TypeMeta.Read(body);
-        if ((ValidateCustom(kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
+        string validation = call.Query("fieldValidation");
+        if ((ValidateCustom(kind, type, body, validation) ?? Mismatch(kind, type)) is { } mismatch)
         {
             return mismatch;
         }
 
-        string validation = call.Query("fieldValidation");
         List<FieldProblem>? problems = validation == "Ignore" ? null : [];
         var value = (KubernetesObject)ObjectJson.Read(kind, body, problems);
         if (problems is not { Count: > 0 })
@@ -118,7 +125,8 @@ internal static class ObjectBody
     }
 
     /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
-    private static StatusError? ValidateCustom(KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
+    private static StatusError? ValidateCustom(
+        KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body, string validation)
     {
         const int ShownMax = 1024;
         const int SummaryMax = 30;
@@ -130,9 +138,10 @@ internal static class ObjectBody
         if (type.Kind.Length == 0)
         {
             string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
-            return StatusErrors.BadRequest(
-                $"the object provided is unrecognized (must be of type {kind.Name}): Object 'Kind' is missing in "
-                + $"'{text}' ({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
+            string why = $"Object 'Kind' is missing in '{text}'";
+            return validation == "Ignore" ? Unreadable(kind, why) : StatusErrors.BadRequest(
+                $"the object provided is unrecognized (must be of type {kind.Name}): {why} "
+                + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
         }
 
         KindDescription named = PartialObjectMetadata.Describe(

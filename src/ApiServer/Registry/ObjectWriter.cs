@@ -105,11 +105,11 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
         if (attempt.IsNameGenerated)
         {
             bool isLast = count == NameTriesMax || !request.Kind.Strategy.AddsSuffix;
-            return isLast ? StatusErrors.NotUnique(request.PathKind, name) : null;
+            return isLast ? StatusErrors.NotUnique(request.Kind.Description, name) : null;
         }
 
         StatusError taken = attempt.Admitted.Value.Metadata.GenerateName.Length > 0
-            ? StatusErrors.NotUnique(request.PathKind, name)
+            ? StatusErrors.NotUnique(request.Kind.Description, name)
             : StatusErrors.AlreadyExists(request.PathKind, name);
         return await IsBeingDeletedAsync(attempt.Current!, request)
             ? taken with { Message = $"object is being deleted: {taken.Message}" }

@@ -1,4 +1,3 @@
-using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Registry.Strategies;
@@ -34,11 +33,6 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         else if (request.IsLenient)
         {
             Leniency.ResetMetadata(value, shown.Metadata, request);
-        }
-
-        if (request.Options is not PatchOptions)
-        {
-            DuplicateOwnerReferences.Remove(value.Metadata, request, when: "");
         }
 
         value = intent.Apply is null ? WithConversionDefaults(value, before) : value;

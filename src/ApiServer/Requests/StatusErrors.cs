@@ -92,6 +92,15 @@ internal static class StatusErrors
         return new(403, "Forbidden", $"{subject} is forbidden: {why}") { Group = group, Kind = resource, Name = name };
     }
 
+    /// <summary>A plugin's refusal of an object that may have no name yet (apiserver, pkg/admission).</summary>
+    public static StatusError NotAdmitted(KindDescription kind, KubernetesObject value, string why) => Forbidden(
+        kind.Group,
+        kind.Plural,
+        value.Metadata.Name.Length > 0 ? value.Metadata.Name
+        : value.Metadata.GenerateName.Length > 0 ? value.Metadata.GenerateName
+        : "Unknown",
+        why);
+
     /// <summary>The object breaks the rules of its kind.</summary>
     public static StatusError Invalid(KindDescription kind, string name, IReadOnlyList<StatusCause> causes)
     {

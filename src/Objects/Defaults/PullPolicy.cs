@@ -14,7 +14,7 @@ internal static class PullPolicy
         string last = name[(name.LastIndexOf('/') + 1)..];
         int colon = last.IndexOf(':', StringComparison.Ordinal);
         bool isLatest = colon < 0 ? at < 0 : last[(colon + 1)..] == "latest";
-        // An invalid name has no tag.
-        return isLatest && ImageNames.IsValid(image) ? "Always" : "IfNotPresent";
+        // Neither an invalid name nor an image's ID has a tag.
+        return isLatest && ImageNames.IsValid(image) && !ImageNames.IsID(image) ? "Always" : "IfNotPresent";
     }
 }

@@ -87,11 +87,18 @@ internal static partial class WebhookClientRules
     private static IEnumerable<string> ValidatePath(string path) =>
     [
         .. path[0] == '/' ? [] : (string[])["must start with a '/'"],
-        .. (path[1..] is [.. var trimmed, '/'] ? trimmed : path[1..]).Split('/').SelectMany(static (step, index) =>
+        .. StepsOf(path).SelectMany(static (step, index) =>
             step.Length == 0
                 ? [$"segment[{index}] may not be empty"]
                 : Names.FaultsOfSubdomain(step).Select(error => $"segment[{index}]: {error}")),
     ];
+
+    /// <summary>Upstream drops the first byte, whatever it is, which leaves a part of a longer character.</summary>
+    private static string[] StepsOf(string path)
+    {
+        string rest = char.IsAscii(path[0]) ? path[1..] : path;
+        return (rest is [.. var trimmed, '/'] ? trimmed : rest).Split('/');
+    }
 
     /// <summary>Matches every text, like the expression of RFC 3986, appendix B.</summary>
     [GeneratedRegex(

@@ -70,8 +70,9 @@ internal static class WebhookScopeRules
             errors.Invalid(field, resources, "if '*/*' is present, must not specify other resources");
         }
 
-        if (resources.Contains("*")
-            && resources.Exists(resource => resource != "*" && !resource.Contains('/', StringComparison.Ordinal)))
+        // Upstream looks only at the last resource without a subresource, so it accepts ["pods", "*"].
+        if (resources.Contains("*") && resources.FindLast(
+            static resource => resource.Length > 0 && !resource.Contains('/', StringComparison.Ordinal)) != "*")
         {
             errors.Invalid(
                 field, resources, "if '*' is present, must not specify other resources without subresources");

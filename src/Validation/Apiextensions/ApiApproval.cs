@@ -21,22 +21,14 @@ internal sealed record ApiApproval(string Reason, string Message)
         DefinitionConditions.Of("KubernetesAPIApprovalPolicyConformant", Reason == Approved, Reason, Message);
 
     /// <summary>Null for a group that anybody may use.</summary>
-    public static ApiApproval? Of(CustomResourceDefinition definition) => TextOf(definition) switch
-    {
-        _ when !IsProtected($".{definition.Spec.Group}") => null,
-        "" => new(Missing, $"{Requirement}, {Link}"),
-        var text when text.StartsWith("unapproved", StringComparison.Ordinal) =>
-            new("UnapprovedAnnotation", $"not approved: {GoStrings.Quote(text)}"),
-        var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Host.Length > 0 =>
-            new(Approved, $"approved in {text}"),
-        _ => new(Invalid, $"{Requirement} with either a URL or a reason starting with \"unapproved\", {Link}"),
-    };
+    public static ApiApproval? Of(CustomResourceDefinition definition) =>
+        IsProtected($".{definition.Spec.Group}") ? Read(definition) : null;
 
     /// <summary>An update may keep an invalid approval that is already stored.</summary>
     public static void Check(CustomResourceDefinition value, CustomResourceDefinition? before, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("metadata", "annotations").Key(Annotation);
-        if (Of(value) is not { } approval || (before is not null && Of(before)?.Reason == approval.Reason))
+        if (Of(value) is not { } approval || (before is not null && Read(before).Reason == approval.Reason))
         {
             return;
         }
@@ -48,6 +40,16 @@ internal sealed record ApiApproval(string Reason, string Message)
 
         errors.InvalidIf(field, TextOf(value), approval.Reason == Invalid ? approval.Message : null);
     }
+
+    private static ApiApproval Read(CustomResourceDefinition definition) => TextOf(definition) switch
+    {
+        "" => new(Missing, $"{Requirement}, {Link}"),
+        var text when text.StartsWith("unapproved", StringComparison.Ordinal) =>
+            new("UnapprovedAnnotation", $"not approved: {GoStrings.Quote(text)}"),
+        var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Host.Length > 0 =>
+            new(Approved, $"approved in {text}"),
+        _ => new(Invalid, $"{Requirement} with either a URL or a reason starting with \"unapproved\", {Link}"),
+    };
 
     private static string TextOf(CustomResourceDefinition definition) =>
         definition.Metadata.Annotations?.GetValueOrDefault(Annotation) ?? "";

@@ -18,10 +18,13 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
 
     protected override void CheckNew(CustomResourceDefinition value, FieldFaults errors)
     {
-        if (value.Metadata.Name.Length > 0 && value.Metadata.Name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
+        foreach ((string field, string name) in (ReadOnlySpan<(string, string)>)
+            [("generateName", value.Metadata.GenerateName), ("name", value.Metadata.Name)])
         {
-            errors.Invalid(
-                FieldPath.Of("metadata", "name"), value.Metadata.Name, "must be spec.names.plural+\".\"+spec.group");
+            if (name.Length > 0 && name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
+            {
+                errors.Invalid(FieldPath.Of("metadata", field), name, "must be spec.names.plural+\".\"+spec.group");
+            }
         }
 
         Check(value, errors);
@@ -54,10 +57,27 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         DefinitionNameRules.Check(value.Status.AcceptedNames, AcceptedNames, errors);
         CheckStoredVersions(value.Status.StoredVersions, spec.Versions ?? [], errors);
         ApiApproval.Check(value, before, errors);
-        if (spec.PreserveUnknownFields && before?.Spec.PreserveUnknownFields != true)
+        if (spec.PreserveUnknownFields)
+        {
+            CheckPreserved(spec, before?.Spec, errors);
+        }
+    }
+
+    /// <summary>Only a definition from before v1 keeps the unknown fields of whole objects.</summary>
+    private static void CheckPreserved(
+        CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults errors)
+    {
+        FieldPath field = Spec.Child("preserveUnknownFields");
+        if ((spec.Versions ?? []).Exists(static version => version.Schema?.OpenAPIV3Schema is { } root
+            && SchemaParts.All(root).Any(static part => part.Default is not null)))
+        {
+            errors.Invalid(field, true, "must be false in order to use defaults in the schema");
+        }
+
+        if (before?.PreserveUnknownFields != true)
         {
             errors.Invalid(
-                Spec.Child("preserveUnknownFields"),
+                field,
                 true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema "
                     + "instead");

@@ -35,6 +35,17 @@ internal static class SchemaParts
         .. Listed(schema.AnyOf, field, "anyOf"),
     ];
 
+    /// <summary>In keywords that Kubernetes refuses, but whose schemas it validates all the same.</summary>
+    public static IEnumerable<(JSONSchemaProps Schema, FieldPath Field)> Unsupported(
+        JSONSchemaProps schema, FieldPath field) =>
+    [
+        .. from each in schema.Definitions ?? [] select (each.Value, field.Child("definitions").Key(each.Key)),
+        .. Listed(schema.Items?.JSONSchemas, field, "items"),
+        .. from each in schema.Dependencies ?? []
+           where each.Value.Schema is not null
+           select (each.Value.Schema, field.Child("dependencies").Key(each.Key)),
+    ];
+
     /// <summary>A schema and all below it, at any depth.</summary>
     public static IEnumerable<JSONSchemaProps> All(JSONSchemaProps root)
     {
@@ -51,9 +62,11 @@ internal static class SchemaParts
     }
 
     /// <summary>Whether a list of alternatives is exactly "an integer or a string".</summary>
-    public static bool IsIntOrString(List<JSONSchemaProps>? anyOf) => anyOf is [var first, var second]
-        && first.DeepEquals(new JSONSchemaProps { Type = "integer" })
-        && second.DeepEquals(new JSONSchemaProps { Type = "string" });
+    public static bool IsIntOrString(List<JSONSchemaProps>? anyOf) =>
+        anyOf is [var first, var second] && IsOnly(first, "integer") && IsOnly(second, "string");
+
+    private static bool IsOnly(JSONSchemaProps schema, string type) => schema.DeepEquals(
+        new JSONSchemaProps { Type = type, Example = schema.Example, ExternalDocs = schema.ExternalDocs });
 
     private static IEnumerable<(JSONSchemaProps, FieldPath)> Listed(
         List<JSONSchemaProps>? all, FieldPath field, string name) =>

@@ -48,7 +48,7 @@ internal static class SchemaRules
             : null;
         if (compiled is not null)
         {
-            DefaultRules.Check(compiled, field, errors);
+            DefaultRules.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
         }
 
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
@@ -58,6 +58,14 @@ internal static class SchemaRules
         }
 
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, errors.Count == start, errors);
+    }
+
+    /// <summary>A default at the root is a whole object, which needs its apiVersion and kind.</summary>
+    private static Schema CompileAsResource(JSONSchemaProps root)
+    {
+        JSONSchemaProps resource = root.Clone();
+        resource.XKubernetesEmbeddedResource = true;
+        return new SchemaCompiler().Compile(resource);
     }
 
     private static bool RelatesFields(JSONSchemaProps root) =>
@@ -99,9 +107,15 @@ internal static class SchemaRules
             Check(property, below with { IsInMetadata = location.IsInMetadata || isMeta }, errors);
         }
 
-        foreach ((JSONSchemaProps alternative, FieldPath own) in SchemaParts.Alternatives(schema, field))
+        foreach ((JSONSchemaProps other, FieldPath own) in
+            SchemaParts.Alternatives(schema, field).Concat(SchemaParts.Unsupported(schema, field)))
         {
-            Check(alternative, location.At(own), errors);
+            Check(other, location.At(own) with { IsAside = true }, errors);
+        }
+
+        if (location.IsAside)
+        {
+            ExpressionRules.CheckUnused(schema.XKubernetesValidations ?? [], field, errors);
         }
 
         if (schema.Items?.Schema is { } items)
@@ -153,6 +167,9 @@ internal static class SchemaRules
 
         /// <summary>Below apiVersion, kind or metadata of an object.</summary>
         public bool IsInMetadata { get; init; }
+
+        /// <summary>Outside the structure of values, where rules are never compiled.</summary>
+        public bool IsAside { get; init; }
 
         /// <summary>Why there may be no defaults here; null if there may be.</summary>
         public string? NoDefaults { get; init; }

@@ -111,17 +111,20 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
 
         CheckStrategy(spec.UpdateStrategy, WorkloadRules.Spec.Child("updateStrategy"), errors);
         WorkloadRules.CheckSelector(spec.Selector, "statefulset", errors);
-        if (!WorkloadRules.CheckLabels(spec.Selector, spec.Template, errors))
+        if (WorkloadRules.CheckLabels(spec.Selector, spec.Template, errors))
+        {
+            Dictionary<string, string>? annotations = spec.Template.Metadata.Annotations;
+            FieldPath field = WorkloadRules.Template.Child("annotations");
+            LabelRules.Check(spec.Template.Metadata.Labels, WorkloadRules.Template.Child("labels"), errors);
+            ObjectMetaRules.CheckAnnotations(annotations, field, errors);
+            Pods.PodAnnotationRules.Check(annotations, spec.Template.Spec, field, errors);
+        }
+        else
         {
             errors.Invalid(
                 WorkloadRules.Spec.Child("selector"), FieldValue.Of(spec.Selector, LabelSelector.WriteJson), "");
         }
 
-        Dictionary<string, string>? annotations = spec.Template.Metadata.Annotations;
-        FieldPath field = WorkloadRules.Template.Child("annotations");
-        LabelRules.Check(spec.Template.Metadata.Labels, WorkloadRules.Template.Child("labels"), errors);
-        ObjectMetaRules.CheckAnnotations(annotations, field, errors);
-        Pods.PodAnnotationRules.Check(annotations, spec.Template.Spec, field, errors);
         WorkloadRules.CheckAlwaysRestarts(spec.Template, "StatefulSet", errors);
     }
 

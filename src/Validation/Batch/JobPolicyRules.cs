@@ -186,6 +186,11 @@ internal static class JobPolicyRules
             }
         }
 
+        if (rule.SucceededCount < 0)
+        {
+            errors.Invalid(field.Child("succeededCount"), rule.SucceededCount, "must be greater than or equal to 0");
+        }
+
         if (rule.SucceededCount > completions)
         {
             errors.Invalid(

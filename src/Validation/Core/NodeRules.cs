@@ -129,7 +129,7 @@ internal sealed class NodeRules : RulesOf<Node>
     {
         foreach ((string name, Quantity amount) in amounts ?? [])
         {
-            ResourceRules.CheckAmount(name, amount, field.Child(name), errors);
+            ResourceRules.CheckAmount(name, amount, name.Length > 0 ? field.Child(name) : field.Key(""), errors);
         }
     }
 

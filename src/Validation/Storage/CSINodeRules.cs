@@ -5,7 +5,7 @@ namespace Keelson.Validation.Storage;
 /// <summary>kubernetes, pkg/apis/storage/validation: ValidateCSINode, ValidateCSINodeUpdate.</summary>
 internal sealed class CSINodeRules : RulesOf<CSINode>
 {
-    private const int NodeIDLengthMax = 192;
+    private const int NodeIDLengthMax = 256;
 
     private static readonly FieldPath Drivers = FieldPath.Of("spec", "drivers");
 

@@ -14,10 +14,8 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
         }
         else
         {
-            errors.InvalidIf(
-                FieldPath.Of("provisioner"),
-                value.Provisioner,
-                Names.FaultsOfQualifiedName(value.Provisioner.ToLowerInvariant()));
+            string name = value.Provisioner.ToLowerInvariant();
+            errors.InvalidIf(FieldPath.Of("provisioner"), name, Names.FaultsOfQualifiedName(name));
         }
 
         ParameterRules.Check(value.Parameters, true, errors);

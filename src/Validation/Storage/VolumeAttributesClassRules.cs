@@ -13,10 +13,8 @@ internal sealed class VolumeAttributesClassRules : RulesOf<VolumeAttributesClass
         }
         else
         {
-            errors.InvalidIf(
-                FieldPath.Of("driverName"),
-                value.DriverName,
-                Names.FaultsOfQualifiedName(value.DriverName.ToLowerInvariant()));
+            string name = value.DriverName.ToLowerInvariant();
+            errors.InvalidIf(FieldPath.Of("driverName"), name, Names.FaultsOfQualifiedName(name));
         }
 
         ParameterRules.Check(value.Parameters, false, errors);

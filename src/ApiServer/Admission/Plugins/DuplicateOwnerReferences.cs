@@ -1,4 +1,3 @@
-using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
@@ -12,24 +11,27 @@ internal sealed class DuplicateOwnerReferences : IAdmissionPlugin
 {
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
-        if (!request.IsDelete)
+        if (!request.IsDelete && Remove(request.Value.Metadata, " after mutating admission happens") is { } warning)
         {
-            Remove(request.Value.Metadata, request.Write, " after mutating admission happens");
+            request.Write.Warnings?.Add(warning);
         }
 
         return default;
     }
 
-    public static void Remove(ObjectMeta metadata, WriteRequest request, string when)
+    /// <summary>Returns the warning; null if there were no copies.</summary>
+    public static string? Remove(ObjectMeta metadata, string when)
     {
-        if (metadata.OwnerReferences is { Count: > 1 } owners && ByRepetition(owners) is { Count: 2 } byRepetition)
+        if (metadata.OwnerReferences is not { Count: > 1 } owners
+            || ByRepetition(owners) is not { Count: 2 } byRepetition)
         {
-            metadata.OwnerReferences = [.. byRepetition[false]];
-            request.Warnings?.Add(
-                $".metadata.ownerReferences contains duplicate entries{when}; API server dedups owner references in "
-                + "1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) "
-                + $"observed: {string.Join(", ", byRepetition[true].Select(static reference => reference.Uid))}");
+            return null;
         }
+
+        metadata.OwnerReferences = [.. byRepetition[false]];
+        return $".metadata.ownerReferences contains duplicate entries{when}; API server dedups owner references in "
+            + "1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) "
+            + $"observed: {string.Join(", ", byRepetition[true].Select(static reference => reference.Uid))}";
     }
 
     private static ILookup<bool, OwnerReference> ByRepetition(List<OwnerReference> owners)

@@ -44,11 +44,8 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             ? Refuse(pod, $"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself")
             : null;
 
-    private static StatusError Refuse(KubernetesObject value, string why)
-    {
-        string name = value.Metadata.Name.Length > 0 ? value.Metadata.Name : value.Metadata.GenerateName;
-        return StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, name, why);
-    }
+    private static StatusError Refuse(KubernetesObject value, string why) =>
+        StatusErrors.NotAdmitted(value.Kind, value, why);
 
     /// <summary>Null if the node may write the object.</summary>
     private static string? Validate(string node, AdmissionRequest request) => request.Value switch

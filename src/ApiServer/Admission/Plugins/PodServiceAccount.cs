@@ -75,10 +75,16 @@ internal sealed class PodServiceAccount(ObjectStorage storage, RandomNames names
     private async ValueTask<ApiResult<ServiceAccount>> FindAsync(Pod pod, AdmissionRequest request)
     {
         (string ns, string name) = (request.Write.Namespace, AccountOf(pod));
+        StatusError Fail(string why) => Refuse(pod, $"error looking up service account {ns}/{name}: {why}");
+        if (Names.FaultsOfPathSegment(name) is { Count: > 0 } errors)
+        {
+            return Fail($"invalid resource name \"{name}\": [{string.Join(' ', errors)}]");
+        }
+
         ApiResult<Found<ServiceAccount>> found = await _accounts.FindAsync(request, ns, name);
         return !found.IsOK ? found.Error
             : (found.Value.Value ?? (name == DefaultAccount ? Missing : null)) is { } account ? account
-            : Refuse(pod, $"error looking up service account {ns}/{name}: serviceaccount \"{name}\" not found");
+            : Fail($"serviceaccount \"{name}\" not found");
     }
 
     private async ValueTask<StatusError?> CheckEphemeralAsync(Pod pod, AdmissionRequest request)

@@ -60,18 +60,14 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
             return next.Error;
         }
 
-        var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(next.Value));
-        if (value is CustomObject custom && !write.IsLenient)
-        {
-            RestoreNulls(custom.Content, next.Value, write.Kind.Schema);
-        }
-
+        // A conflict is reported before a value of the wrong type, so the object is decoded as late as possible.
+        KubernetesObject? value = null;
         FieldChanges changes = FieldChanges.Between(live, next.Value, write.Type).Through(write.Filter);
         List<(ManagerId Manager, FieldSet Fields)> conflicts =
             managers.RemoveChanged(write.ApiVersion, changes, write.Type, _name);
         foreach (KindDescription version in others)
         {
-            ApiResult<FieldChanges> there = await write.CompareAsync(before, value, version);
+            ApiResult<FieldChanges> there = await write.CompareAsync(before, value ??= Decode(next.Value), version);
             if (!there.IsOK)
             {
                 return there.Error;
@@ -86,9 +82,21 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
             return refusal;
         }
 
+        value ??= Decode(next.Value);
         own.Time = JsonValues.AreEqual(live, next.Value) ? own.Time : write.Now;
         value.Metadata.ManagedFields = managers.ToEntries();
         LastApplied.Renew(value, applied, write);
+        return value;
+    }
+
+    private KubernetesObject Decode(JsonElement merged)
+    {
+        var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(merged));
+        if (value is CustomObject custom && !write.IsLenient)
+        {
+            RestoreNulls(custom.Content, merged, write.Kind.Schema);
+        }
+
         return value;
     }
 

@@ -69,7 +69,7 @@ internal static class PodResize
             CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
         }
 
-        return [.. KindRules.CheckResources(pod, before), .. errors.All];
+        return [.. KindRules.CheckResources(pod, before, errors.Version), .. errors.All];
     }
 
     private static string? Validate(Pod pod, KubernetesVersion version) =>

@@ -77,7 +77,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
 
         var pod = (Pod)value;
         var after = (Pod)before.Clone();
-        (after.Metadata.ManagedFields, after.Metadata.Uid) = (pod.Metadata.ManagedFields, pod.Metadata.Uid);
+        KeepMetadata(after.Metadata, pod.Metadata);
         if (request.Subresource == EphemeralPart)
         {
             after.Spec.EphemeralContainers = pod.Spec.EphemeralContainers;
@@ -106,8 +106,10 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     public override IReadOnlyList<FieldFault> CheckSubresource(
         WriteRequest request, KubernetesObject value, KubernetesObject before) => request.Subresource switch
         {
-            EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before),
+            EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before, request.Version),
             PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before, request.Version),
+            "status" when value.Metadata.Annotations is not null && !request.IsLenient =>
+                KindRules.CheckAnnotations((Pod)value),
             _ => [],
         };
 

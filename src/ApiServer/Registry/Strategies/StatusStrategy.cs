@@ -26,13 +26,13 @@ internal class StatusStrategy<T>(Action<T, T> copyStatus) : ObjectStrategy
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         var after = (T)(SharesSpec ? before.ShallowClone() : before.Clone());
-        after.Metadata = StatusUpdatesMetadata ? value.Metadata : Keep(after.Metadata, value.Metadata);
+        after.Metadata = StatusUpdatesMetadata ? value.Metadata : KeepMetadata(after.Metadata, value.Metadata);
         copyStatus(after, (T)value);
         return after;
     }
 
-    /// <summary>Keeps the stored metadata except managedFields, which also record status updates.</summary>
-    private static ObjectMeta Keep(ObjectMeta metadata, ObjectMeta sent)
+    /// <summary>Keeps the stored metadata except managedFields, which also record updates of subresources.</summary>
+    protected static ObjectMeta KeepMetadata(ObjectMeta metadata, ObjectMeta sent)
     {
         metadata.ManagedFields = sent.ManagedFields;
         if (typeof(T) != typeof(FlowSchema) && typeof(T) != typeof(PriorityLevelConfiguration))

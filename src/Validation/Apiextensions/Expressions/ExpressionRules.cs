@@ -23,6 +23,8 @@ internal sealed class ExpressionRules
     private static readonly string[] Reasons =
         ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
+    private static readonly Schema Fieldless = new SchemaCompiler().Compile(new JSONSchemaProps());
+
     private readonly FieldFaults _errors;
     private readonly SchemaSizes _sizes = new();
     private readonly List<(FieldPath Field, ulong Cost)> _costs = [];
@@ -49,6 +51,16 @@ internal sealed class ExpressionRules
             var rules = new ExpressionRules(errors);
             wellFormed.ForEach(rules.Compile);
             rules.CheckTotal(field);
+        }
+    }
+
+    /// <summary>Checks rules that stand where none are allowed.</summary>
+    public static void CheckUnused(List<ValidationRule> rules, FieldPath field, FieldFaults errors)
+    {
+        foreach ((int index, ValidationRule rule) in rules.Index())
+        {
+            CheckTexts(rule, field.Child(Name).At(index), errors);
+            CheckReport(rule, Fieldless, field.Child(Name).At(index), errors);
         }
     }
 
