@@ -59,8 +59,10 @@ fuzz: ## Fuzz the parsers, continuing from the last run
 
 compare: ## Compare with kube-apiserver under random requests
 ## SECONDS=60 SEED=n ONLY=pods,custom CASES=file KUBE_APISERVER=path
+## SWEEP=1 (each field in turn instead; takes ten minutes)
 ## RELEASE=path (an earlier program instead: what is refused after an upgrade)
-	@eng/compare.sh --seconds "$(or $(SECONDS),60)" --only "$(ONLY)" --cases "$(CASES)" $(if $(SEED),--seed "$(SEED)")
+	@eng/compare.sh --seconds "$(or $(SECONDS),60)" --only "$(ONLY)" --cases "$(CASES)" \
+		$(if $(SEED),--seed "$(SEED)") $(if $(SWEEP),--sweep)
 
 simulate: ## Simulate clusters in virtual time, continuing from the last run
 ## SECONDS=60 KIND=name SEED=n WORKERS=n

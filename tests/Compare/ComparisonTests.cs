@@ -79,6 +79,24 @@ internal sealed class ComparisonTests
         Assert.That(steps.Sum(static step => step.Body.Tree().Count), Is.LessThan(25), cases.ToString());
     }
 
+    [Test]
+    public async Task Sweep_OneRuleIsMissing_FindsThatAndNothingElse()
+    {
+        using var faulty = new HttpMessageInvoker(new MissingMinimum(_otherHttp));
+        using var cases = new StringWriter();
+        var findings = new Findings(TextWriter.Null, cases);
+        var comparison = new Comparison(Server, new ComparedServer(faulty, new Uri(_other.Address)), findings);
+        foreach (SweptSteps steps in new FieldSweep("leases").Make())
+        {
+            await comparison.RunAsync(steps, steps.Resource);
+        }
+
+        Assert.That(
+            RecordedCase.Parse(cases.ToString()).Select(static found => found.Steps[^1].Body.Text()),
+            Is.Not.Empty.And.All.Contains("\"leaseTransitions\":-1"),
+            cases.ToString());
+    }
+
     [TestCase("services")]
     [TestCase(SeededCases.Custom)]
     public async Task Run_TwoEqualServers_FindsNothing(string resource)
@@ -93,6 +111,22 @@ internal sealed class ComparisonTests
         }
 
         Assert.That(findings.Count, Is.Zero, log.ToString());
+    }
+
+    /// <summary>Lets a negative leaseTransitions pass in a new lease.</summary>
+    private sealed class MissingMinimum(HttpMessageInvoker server) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request is { Method.Method: "POST", Content: { } content })
+            {
+                string body = await content.ReadAsStringAsync(cancellationToken);
+                request.Content = Encodings.Encode(body.Replace("Transitions\":-1", "Transitions\":1"), Step.Json);
+            }
+
+            return await server.SendAsync(request, cancellationToken);
+        }
     }
 
     /// <summary>Empties every merge patch that names data.</summary>

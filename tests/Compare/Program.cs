@@ -23,6 +23,7 @@ internal static class Program
     private static readonly Option<int> Tries = Optional("--shrink", 300, "runs to spend on shrinking a difference");
     private static readonly Option<string> Only = Optional("--only", "", "resources, such as pods,jobs,custom");
     private static readonly Option<string> Replay = Optional("--cases", "", "a file of cases to run, not random ones");
+    private static readonly Option<bool> Sweep = Optional("--sweep", false, "each field in turn, not at random");
     private static readonly Option<string> Folder = Optional("--folder", ".state/compare", "for data and findings");
 
     public static async Task<int> Main(string[] arguments)
@@ -32,7 +33,7 @@ internal static class Program
         using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, static _ => Environment.Exit(2));
         RootCommand root = new("sends the same random requests to Keelson and kube-apiserver")
         {
-            Server, Upstream, Etcd, Release, Duration, Seed, Tries, Only, Replay, Folder,
+            Server, Upstream, Etcd, Release, Duration, Seed, Tries, Only, Replay, Sweep, Folder,
         };
         root.SetAction(static (line, _) => RunAsync(line));
         try
@@ -55,13 +56,17 @@ internal static class Program
 
     private static async Task<int> RunAsync(ParseResult line)
     {
-        var work = line.GetValue(Replay) is { Length: > 0 } file
-            ? Recorded(await File.ReadAllTextAsync(file))
-            : Seeded(new SeededCases(line.GetValue(Only)!.Split(',', StringSplitOptions.RemoveEmptyEntries)), line);
+        string[] only = line.GetValue(Only)!.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var work = line.GetValue(Replay) is { Length: > 0 } file ? Recorded(await File.ReadAllTextAsync(file))
+            : line.GetValue(Sweep) ? Swept(new FieldSweep(only))
+            : Seeded(new SeededCases(only), line);
         string folder = Directory.CreateDirectory(line.GetValue(Folder)!).FullName;
         string path = Path.Combine(folder, $"found-{line.GetValue(Seed)}.txt");
         await using StreamWriter cases = File.CreateText(path);
-        var findings = new Findings(Console.Out, cases);
+        var findings = new Findings(Console.Out, cases)
+        {
+            SeparatesOrigins = line.GetValue(Sweep) || line.GetValue(Replay)!.Length > 0,
+        };
         using var servers = new ServerPair(folder);
         Comparison comparison = await StartAsync(servers, line, findings);
         var clock = Stopwatch.StartNew();
@@ -117,6 +122,14 @@ internal static class Program
         foreach ((int index, RecordedCase recorded) in RecordedCase.Parse(text).Index())
         {
             yield return ($"case {index + 1}", (comparison, origin) => comparison.ReplayAsync(recorded.Steps, origin));
+        }
+    }
+
+    private static IEnumerable<(string Origin, Func<Comparison, string, Task> Run)> Swept(FieldSweep sweep)
+    {
+        foreach (SweptSteps steps in sweep.Make())
+        {
+            yield return (steps.Resource, (comparison, origin) => comparison.RunAsync(steps, origin));
         }
     }
 

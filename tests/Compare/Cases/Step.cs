@@ -21,6 +21,7 @@ internal sealed record Step(string Method, string Path, JsonNode? Body = null)
     public const string Protobuf = "application/vnd.kubernetes.protobuf";
     public const string Apply = "application/apply-patch+yaml";
     public const string MergePatch = "application/merge-patch+json";
+    public const string JsonPatch = "application/json-patch+json";
 
     public string ContentType { get; init; } = Json;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Keelson.Compare.Cases;
 
 namespace Keelson.Compare.Generators;
@@ -7,7 +8,7 @@ namespace Keelson.Compare.Generators;
 /// Inputs that Keelson treats differently on purpose (docs/operations/compatibility.md). They would leave the servers
 /// with different field managers, so that nothing after them could be compared.
 /// </summary>
-internal static class AvoidedInputs
+internal static partial class AvoidedInputs
 {
     /// <summary>
     /// Removes fields of features that are off, and empty lists where Go tells them from missing ones.
@@ -17,7 +18,7 @@ internal static class AvoidedInputs
         foreach ((JsonNode node, ValueShape own) in shape.Walk(value).ToList())
         {
             if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node)
-                || IsEmptyPodResources(node))
+                || IsEmptyPodResources(node) || IsRefusedAlthoughEmpty(node) || IsIgnoredSchema(node))
             {
                 node.Detach();
             }
@@ -40,6 +41,20 @@ internal static class AvoidedInputs
     private static bool IsEmptyPodResources(JsonNode node) =>
         node is JsonObject { Parent: JsonObject spec } && spec.ContainsKey("containers")
         && node.GetPropertyName() == "resources" && !node.Tree().OfType<JsonValue>().Any();
+
+    private static bool IsRefusedAlthoughEmpty(JsonNode node) =>
+        node is JsonArray { Count: 0 } or JsonObject { Count: 0 } && RefusedWhenEmpty().IsMatch(node.Pointer());
+
+    /// <summary>Where a schema is expected, Kubernetes drops these without a word.</summary>
+    private static bool IsIgnoredSchema(JsonNode node) =>
+        node is JsonValue or JsonArray { Count: 0 } && NestedSchema().IsMatch(node.Pointer());
+
+    [GeneratedRegex(
+        @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy)$|Schema.*/dependencies$")]
+    private static partial Regex RefusedWhenEmpty();
+
+    [GeneratedRegex("openAPIV3Schema.*/(items|dependencies/[^/]*)$")]
+    private static partial Regex NestedSchema();
 
     private static bool IsDropped(JsonNode node) =>
         node.Parent is JsonObject { Parent: JsonArray { Parent: JsonObject } list }

@@ -10,6 +10,8 @@ internal sealed record ComparedKind(string Plural, bool IsNamespaced, ValueShape
     /// <summary>Objects to start from; most are valid.</summary>
     public List<JsonObject> Examples { get; } = [Sample];
 
+    public List<JsonObject> ValidExamples { get; } = [Sample];
+
     public IReadOnlyList<string> Subresources { get; init; } = [];
 
     public IReadOnlyList<string> SelectableFields { get; init; } = [];
@@ -26,6 +28,8 @@ internal sealed record ComparedKind(string Plural, bool IsNamespaced, ValueShape
     public bool IsOnlyCreated { get; init; }
 
     public string ObjectName => Sample.TextAt("metadata.name");
+
+    public string ObjectPath => $"{Collection}/{ObjectName}";
 
     public string Collection =>
         (Sample.TextAt("apiVersion") is var version and not "v1" ? $"/apis/{version}" : "/api/v1")

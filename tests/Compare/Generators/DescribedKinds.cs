@@ -95,6 +95,7 @@ internal sealed class DescribedKinds
             value.At("metadata.uid").Detach();
             value.At("metadata.namespace").Detach();
             compared.Examples.Add(AvoidedInputs.Remove(value, compared.Shape));
+            compared.ValidExamples.AddRange(example.Errors.Count == 0 ? [value] : []);
         }
 
         foreach ((JsonNode node, ValueShape shape) in compared.Examples.SelectMany(compared.Shape.Walk))

@@ -5,7 +5,7 @@ using Keelson.Objects;
 namespace Keelson.Compare.Generators;
 
 /// <summary>The requests of one case. Like a client, it bases each on the object that it has last received.</summary>
-internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKinds described)
+internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKinds described) : IStepSource
 {
     private const string Table = "application/json;as=Table;g=meta.k8s.io;v=v1";
     private const string Metadata = "application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadata";
@@ -17,9 +17,8 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
     private string _token = "";
     private int _code;
 
-    private string ObjectPath => $"{kind.Collection}/{kind.ObjectName}";
+    private string ObjectPath => kind.ObjectPath;
 
-    /// <summary>Call <see cref="Observe"/> after each.</summary>
     public IEnumerable<Step> Make()
     {
         if (kind.Definition is not null || kind is { IsConfiguration: true, IsOnlyCreated: false })

@@ -10,10 +10,6 @@ namespace Keelson.Compare.Generators;
 internal sealed class RandomValues(Random random)
 {
     private const int DepthMax = 4;
-    private const string Anything = """1, 1.5, "a", true, {}, {"a":1}, {"b":{"a":"x"}}, [], ["a"]""";
-
-    private static readonly string[] OddTexts =
-        ["", "", "A b", "a.b", "example.com/a", "/a", "../a", "*", "1", "é", new('a', 64), new('a', 254)];
 
     public JsonNode? Make(ValueShape shape, int depth = 0)
     {
@@ -78,12 +74,14 @@ internal sealed class RandomValues(Random random)
         }
         else if (node is JsonObject && (shape.Fields.Count == 0 || random.Percent(2)))
         {
-            node["unknown"] = random.PickJson(Anything);
+            node["unknown"] = random.PickJson(ScalarValues.Anything);
         }
         else if (node is JsonObject)
         {
             (string name, ValueShape field) = shape.Fields.ElementAt(random.Next(shape.Fields.Count));
-            node[name] = random.Percent(3) ? null : random.Percent(1) ? random.PickJson(Anything) : Make(field);
+            node[name] = random.Percent(3) ? null
+                : random.Percent(1) ? random.PickJson(ScalarValues.Anything)
+                : Make(field);
         }
     }
 
@@ -116,19 +114,9 @@ internal sealed class RandomValues(Random random)
         return value;
     }
 
-    private string MakeText() => random.Percent(75) ? random.Pick("a", "b", "web") : random.Pick(OddTexts);
+    private string MakeText() =>
+        random.Percent(75) ? random.Pick("a", "b", "web") : random.Pick(ScalarValues.OddTexts);
 
-    private JsonNode? MakeScalar(FieldType type) => type == FieldType.Text ? MakeText() : random.PickJson(type switch
-    {
-        FieldType.Bool => "true, false",
-        FieldType.Int32 or FieldType.Int64 => "0, 0, 1, 1, 2, 3, 10, 80, -1, 101, 3600, 65536, 2147483647",
-        FieldType.Double => "0, 1, 2, 0.5, -1.5, 100",
-        FieldType.Bytes => """ "", "YQ==", "e30=", "/w==" """,
-        FieldType.Time => """ "2001-02-03T04:05:06Z", "2002-02-03T04:05:06+01:00" """,
-        FieldType.MicroTime => """ "2001-02-03T04:05:06.000007Z", "2002-02-03T04:05:06.000000Z" """,
-        FieldType.Quantity => """ "0", "1", 2, "100m", "0.5", "2Mi", "1Gi", "1024Mi", "1e3", "-1", "0.0001" """,
-        FieldType.IntOrString => """0, 1, 80, -1, 65536, "web", "0%", "50%", "101%", "1", "" """,
-        FieldType.Strings => """[], ["a"], ["a", "b"]""",
-        _ => Anything,
-    });
+    private JsonNode MakeScalar(FieldType type) =>
+        type == FieldType.Text ? MakeText() : random.Pick<JsonNode>([.. ScalarValues.Of(type)]);
 }

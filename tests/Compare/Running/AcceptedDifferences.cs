@@ -20,13 +20,18 @@ internal static partial class AcceptedDifferences
         200 or 422 when ResizesOtherResources(expected, actual) => true,
         // It confuses the name and the namespace of a webhook's service.
         422 when NamesWebhookService(expected) && NamesWebhookService(actual) => true,
+        // It lets a "None" pass as a second cluster IP if it was the first, and then reports an internal error.
+        422 when (int)actual["code"]! == 422 && step.Body.Text().Contains(",\"None\"]") => true,
+        400 when (int)actual["code"]! == 400 && expected.TextAt("body.message").StartsWith(
+            "no kind is registered for the type v1.Scale", StringComparison.Ordinal) => true,
+        200 when expected.At("body.rows").Text().Contains("\"&LabelSelector{") => true,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
                 && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
         // It forgets all managers of an object when a list's element lacks its key.
         < 300 when actual.At("body.metadata.managedFields").Text().Contains("\"k:{}\"") => true,
-        < 300 when (step.Body.Text().Contains("[{}")
+        < 300 when (LacksKey().IsMatch(step.Body.Text())
                 || (step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)))
             && expected.At("body.metadata.managedFields") is null
             && actual.At("body.metadata.managedFields") is not null => true,
@@ -79,7 +84,9 @@ internal static partial class AcceptedDifferences
 
     /// <summary>Where Kubernetes shows its Go types and storage keys, Keelson speaks of what the client sent.</summary>
     public static string WithoutInternals(string error) =>
-        MapKeys().Replace(Internals().Replace(error, ""), ".$1");
+        UnknownFields().Replace(
+            MapKeys().Replace(Internals().Replace(error, ""), ".$1"),
+            static fields => string.Join(", ", fields.Value.Split(", ").Order(StringComparer.Ordinal)));
 
     /// <summary>Kubernetes adds the annotations of a conversion to whole objects only.</summary>
     private static void RemoveConverted(JsonObject annotations)
@@ -107,12 +114,12 @@ internal static partial class AcceptedDifferences
     }
 
     /// <summary>
-    /// It stores an update that changes nothing if it has not stored the defaults yet, and counts it as a generation if
-    /// an empty list or a null is dropped.
+    /// It stores an update that changes nothing if it has not stored the defaults yet, and counts it as a generation or
+    /// as a change of the field's manager if an empty list, an empty map or a null is dropped.
     /// </summary>
     private static bool StoresUnchanged(Step step, JsonNode expected, JsonNode actual)
     {
-        bool hasEmpty = step.Body.Text().Contains("[]") || step.Body.Text().Contains(":null");
+        bool hasEmpty = ((string[])["[]", ":{}", ":null"]).Any(step.Body.Text().Contains);
         string[] counters = hasEmpty ? ["resourceVersion", "generation"] : ["resourceVersion"];
         (expected, actual) = (expected.DeepClone(), actual.DeepClone());
         Remove(step, expected);
@@ -129,11 +136,17 @@ internal static partial class AcceptedDifferences
             }
         }
 
+        if (hasEmpty)
+        {
+            expected.At("body.metadata.managedFields").Detach();
+            actual.At("body.metadata.managedFields").Detach();
+        }
+
         return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
     }
 
     private static bool NamesWebhookService(JsonNode response) =>
-        response.TextAt("body.message").Contains("clientConfig.service.name");
+        response.TextAt("body.message").Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>It does not notice other resources than CPU and memory in a container that had none.</summary>
     private static bool ResizesOtherResources(JsonNode expected, JsonNode actual) =>
@@ -174,6 +187,14 @@ internal static partial class AcceptedDifferences
     /// <summary>Only in the metadata of an embedded object does Kubernetes put a map's key in brackets.</summary>
     [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]]*)\](?=[^"]*metadata\.)""")]
     private static partial Regex MapKeys();
+
+    /// <summary>An empty element, a condition without a type, or the managers of a template.</summary>
+    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type")|"fieldsV1":\[""")]
+    private static partial Regex LacksKey();
+
+    /// <summary>After a JSON patch, their order is that of a Go map.</summary>
+    [GeneratedRegex("""unknown field "[^"]*"(, unknown field "[^"]*")+""")]
+    private static partial Regex UnknownFields();
 
     [GeneratedRegex("was undeterminable|unknown field \"metadata\"")]
     private static partial Regex NothingDecoded();

@@ -10,6 +10,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
     private readonly SortedSet<string> _objects = new(StringComparer.Ordinal);
     private string? _definition;
     private long? _firstVersion;
+    private bool _hasBegun;
 
     /// <summary>The response to the last step.</summary>
     public static async Task<JsonNode> ReplayAsync(ComparedServer server, IReadOnlyList<Step> steps)
@@ -25,6 +26,13 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
 
     public async Task<JsonNode> SendAsync(Step step)
     {
+        if (!_hasBegun && step.Resource.Contains("/events", StringComparison.Ordinal))
+        {
+            // kube-apiserver records events of its own about the Services of earlier cases.
+            await server.SendAsync(new Step("DELETE", $"/api/v1/namespaces/{Step.Namespace}/events"));
+        }
+
+        _hasBegun = true;
         step = Step.Parse(_aliases.Resolve(step.ToString()));
         JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
         if (step.Method is "PUT" or "PATCH" && (int)response["code"]! == 422 && await HasStoredErrorsAsync(step))

@@ -19,11 +19,11 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
     /// </summary>
     public bool FindsOnlyRefusals { get; init; }
 
-    public async Task RunAsync(RandomSteps generator, string origin)
+    public async Task RunAsync(IStepSource generator, string origin)
     {
         foreach ((Mismatch mismatch, RecordedCase found) in await ExploreAsync(generator))
         {
-            if (!findings.IsKnown(mismatch))
+            if (!findings.IsKnown(origin, mismatch))
             {
                 await ShrinkAsync(found.Steps, mismatch.Signature, origin);
             }
@@ -34,7 +34,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
     {
         findings.Requests += steps.Count;
         JsonNode[] responses = await SendAsync(steps);
-        foreach (Mismatch mismatch in Find(steps[^1], responses).Where(each => !findings.IsKnown(each)))
+        foreach (Mismatch mismatch in Find(steps[^1], responses))
         {
             await ShrinkAsync(steps, mismatch.Signature, origin);
         }
@@ -47,7 +47,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
             ? Mismatch.Find(step, responses[0], responses[1])
             : [];
 
-    private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(RandomSteps generator)
+    private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(IStepSource generator)
     {
         await using CaseRun left = new(upstream), right = new(keelson);
         List<(Mismatch, RecordedCase)> found = [];

@@ -9,9 +9,12 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
 {
     private const int ShownMax = 600;
 
-    private readonly HashSet<string> _signatures = [];
+    private readonly HashSet<(string Origin, string Signature)> _signatures = [];
     private int _repeated;
     private int _unstable;
+
+    /// <summary>A signature counts once for each origin: kinds have their own rules for the same field.</summary>
+    public bool SeparatesOrigins { get; init; }
 
     public long Requests { get; set; }
 
@@ -19,16 +22,16 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
 
     public int Count => _signatures.Count;
 
-    public bool IsKnown(Mismatch mismatch)
+    public bool IsKnown(string origin, Mismatch mismatch)
     {
-        bool isKnown = _signatures.Contains(mismatch.Signature);
+        bool isKnown = _signatures.Contains(KeyOf(origin, mismatch));
         _repeated += isKnown ? 1 : 0;
         return isKnown;
     }
 
     public void Add(string origin, Mismatch mismatch, RecordedCase found)
     {
-        _signatures.Add(mismatch.Signature);
+        _signatures.Add(KeyOf(origin, mismatch));
         string summary = $"# {origin}: {mismatch.Signature}\n"
             + $"#   expected: {Cut(mismatch.Expected)}\n#   found:    {Cut(mismatch.Actual)}";
         log.WriteLine(summary);
@@ -45,6 +48,9 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
 
     public override string ToString() => $"{Requests:N0} requests ({Successes:N0} successful), "
         + $"{Count} differences (seen again {_repeated} times), {_unstable} not repeatable";
+
+    private (string, string) KeyOf(string origin, Mismatch mismatch) =>
+        (SeparatesOrigins ? origin : "", mismatch.Signature);
 
     private static string Cut(string text) =>
         (text.Length > ShownMax ? $"{text[..(ShownMax / 2)]} … {text[^(ShownMax / 2)..]}" : text)
