@@ -15,7 +15,8 @@ internal static partial class AvoidedInputs
     /// </summary>
     public static JsonObject Remove(JsonObject value, ValueShape shape)
     {
-        foreach ((JsonNode node, ValueShape own) in shape.Walk(value).ToList())
+        // Children come first, because a removal can leave their parent empty.
+        foreach ((JsonNode node, ValueShape own) in shape.Walk(value).Reverse())
         {
             if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node)
                 || IsEmptyPodResources(node) || IsRefusedAlthoughEmpty(node) || IsIgnoredSchema(node))
