@@ -6,6 +6,9 @@ namespace Keelson.Dashboard.Tests;
 /// <summary>A tab of the system's Chromium. It records script errors and requests that leave the dashboard.</summary>
 internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposable
 {
+    private const int NarrowWidth = 360;
+    private const int WideWidth = 1280;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     public IPage Page => page;
@@ -21,7 +24,7 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
         {
             ExecutablePath = program,
             Timeout = (int)Patience.TotalMilliseconds,
-            DefaultViewport = new ViewPortOptions { Width = 1280, Height = 800 },
+            DefaultViewport = new ViewPortOptions { Width = WideWidth, Height = 800 },
             Args =
             [
                 "--disable-gpu", "--disable-quic", "--disable-component-update",
@@ -69,9 +72,9 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
         }
 
         List<string> findings = [];
-        foreach ((string scheme, int width) in new[] { ("dark", 360), ("light", 1280) })
+        foreach ((string scheme, int width) in new[] { ("dark", NarrowWidth), ("light", WideWidth) })
         {
-            await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 800 });
+            await ResizeAsync(width);
             await page.EmulateMediaFeaturesAsync(
                 [new() { MediaFeature = MediaFeature.PrefersColorScheme, Value = scheme }]);
             findings.AddRange(await page.EvaluateExpressionAsync<string[]>($$"""
@@ -87,7 +90,30 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
         return findings;
     }
 
+    /// <summary>The pixels that its card would cut off in a narrow window if an element had another text.</summary>
+    public async Task<int> MeasureOverflowAsync(string selector, string text)
+    {
+        await ResizeAsync(NarrowWidth);
+        int overflow = await page.EvaluateFunctionAsync<int>(
+            """
+            (selector, text) => {
+              const element = document.querySelector(selector);
+              const [card, before] = [element.closest('.card'), element.firstChild.data];
+              element.firstChild.data = text;
+              const overflow = card.scrollWidth - card.clientWidth;
+              element.firstChild.data = before;
+              return overflow;
+            }
+            """,
+            selector,
+            text);
+        await ResizeAsync(WideWidth);
+        return overflow;
+    }
+
     public async ValueTask DisposeAsync() => await browser.DisposeAsync();
+
+    private Task ResizeAsync(int width) => page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 800 });
 
     private void NoteIf(bool isError, string text)
     {

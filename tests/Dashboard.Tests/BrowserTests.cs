@@ -145,6 +145,17 @@ internal sealed class BrowserTests
 
     [Test]
     [DependsOnTest(nameof(Views_LightAndDark_WideAndNarrow_MeetWcagAA))]
+    public async Task LongStatus_InANarrowWindow_LeavesRoomForTheLastColumn()
+    {
+        await _tab.GoAsync("#/workloads");
+        await _tab.SeeAsync("h1", "Workloads");
+        await _tab.SeeAsync("tr", "web");
+
+        Assert.That(await _tab.MeasureOverflowAsync("td .badge", "CreateContainerConfigError"), Is.Zero);
+    }
+
+    [Test]
+    [DependsOnTest(nameof(LongStatus_InANarrowWindow_LeavesRoomForTheLastColumn))]
     public async Task Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods()
     {
         await _tab.GoAsync("#/");
