@@ -86,8 +86,8 @@ internal sealed class KeelsonProcess : IDisposable
             _awaited.Add((part, seen));
         }
 
-        Task first = await Task.WhenAny(seen.Task, _process.WaitForExitAsync(), Task.Delay(TestTimeout));
-        Assert.That(first, Is.SameAs(seen.Task), $"no line with '{part}' in:\n{Text}");
+        await Task.WhenAny(seen.Task, _process.WaitForExitAsync(), Task.Delay(TestTimeout));
+        Assert.That(seen.Task.IsCompleted, Is.True, $"no line with '{part}' in:\n{Text}");
         return await seen.Task;
     }
 

@@ -15,6 +15,7 @@ internal sealed class RunningCommand : IDisposable
     private readonly StringBuilder _errors = new();
     private readonly Lock _lock = new();
     private int _outputLines;
+    private int _openStreams = 2;
 
     private RunningCommand(Process process)
     {
@@ -134,7 +135,9 @@ internal sealed class RunningCommand : IDisposable
 
     private bool WaitForText(Func<string> read, string text)
     {
-        WaitFor(() => HasEnded || read().Contains(text, StringComparison.Ordinal), $"'{text}'");
+        // A program's exit can be seen before its last lines are read.
+        WaitFor(
+            () => Volatile.Read(ref _openStreams) == 0 || read().Contains(text, StringComparison.Ordinal), $"'{text}'");
         return read().Contains(text, StringComparison.Ordinal);
     }
 
@@ -185,15 +188,18 @@ internal sealed class RunningCommand : IDisposable
 
     private void Collect(string? line, StringBuilder target, int outputLines)
     {
-        if (line is not null)
+        if (line is null)
         {
-            lock (_lock)
-            {
-                target.Append(line).Append('\n');
-            }
-
-            Interlocked.Add(ref _outputLines, outputLines);
+            Interlocked.Decrement(ref _openStreams);
+            return;
         }
+
+        lock (_lock)
+        {
+            target.Append(line).Append('\n');
+        }
+
+        Interlocked.Add(ref _outputLines, outputLines);
     }
 
     private string Read(StringBuilder source)
