@@ -186,11 +186,7 @@ internal static class JobPolicyRules
             }
         }
 
-        if (rule.SucceededCount < 0)
-        {
-            errors.Invalid(field.Child("succeededCount"), rule.SucceededCount, "must be greater than or equal to 0");
-        }
-
+        JobSpecRules.CheckNotNegative(rule.SucceededCount, field.Child("succeededCount"), errors);
         if (rule.SucceededCount > completions)
         {
             errors.Invalid(

@@ -51,7 +51,7 @@ internal static class JobSpecRules
         CheckRestart(spec, field.Child("template").Child("spec").Child("restartPolicy"), errors);
     }
 
-    private static void CheckNotNegative(int? value, FieldPath field, FieldFaults errors)
+    public static void CheckNotNegative(int? value, FieldPath field, FieldFaults errors)
     {
         if (value < 0)
         {
