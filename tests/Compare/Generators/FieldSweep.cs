@@ -6,8 +6,8 @@ using FieldShapes = System.Collections.Generic.Dictionary<string, Keelson.Compar
 namespace Keelson.Compare.Generators;
 
 /// <summary>
-/// Gives every field of the built-in kinds each value of its type, one change at a time. Random cases take hours to
-/// reach a field deep in an object that is otherwise valid.
+/// Gives every field of the built-in kinds a fixed list of values, one change at a time. Random cases rarely reach a
+/// field deep in an object that is otherwise valid.
 /// </summary>
 internal sealed class FieldSweep
 {

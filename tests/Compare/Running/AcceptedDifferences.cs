@@ -22,8 +22,10 @@ internal static partial class AcceptedDifferences
         422 when NamesWebhookService(expected) && NamesWebhookService(actual) => true,
         // It lets a "None" pass as a second cluster IP if it was the first, and then reports an internal error.
         422 when (int)actual["code"]! == 422 && step.Body.Text().Contains(",\"None\"]") => true,
+        // It blames its own scheme for a custom resource's Scale that it cannot decode.
         400 when (int)actual["code"]! == 400 && expected.TextAt("body.message").StartsWith(
             "no kind is registered for the type v1.Scale", StringComparison.Ordinal) => true,
+        // It prints the selector of a binding's paramRef as a Go structure.
         200 when expected.At("body.rows").Text().Contains("\"&LabelSelector{") => true,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
