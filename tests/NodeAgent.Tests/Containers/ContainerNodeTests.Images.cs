@@ -8,7 +8,7 @@ public sealed partial class ContainerNodeTests
     [Test]
     public async Task PrivateImage_IsPulled_WithThePodsSecret()
     {
-        using var registry = new TestRegistry(_containerd.Folder);
+        await using TestRegistry registry = await TestRegistry.StartAsync(_containerd.Folder);
         string spec = $"'containers':[{{'name':'main','image':'{registry.Image}','command':['sh','-c','exit 0']}}],"
             + "'restartPolicy':'Never'";
         await _cluster.RunAsync(Node, "stranger", spec);

@@ -126,7 +126,7 @@ internal sealed class ShortageTests : SettingsFixture
     [Test]
     public async Task PrivateImage_IsPulled_WithAProvidersLogin()
     {
-        using var registry = new TestRegistry(Containerd.Folder);
+        await using TestRegistry registry = await TestRegistry.StartAsync(Containerd.Folder);
         string response = $$$"""
             {"kind":"CredentialProviderResponse","apiVersion":"v","cacheKeyType":"Global",
             "auth":{"127.0.0.*:{{{registry.Port}}}":

@@ -2,22 +2,26 @@ using System.Formats.Tar;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Keelson.Rpc.Server;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.NodeAgent.Tests.Containers;
 
 /// <summary>A registry of container images on a loopback port, with one image, for one user.</summary>
-internal sealed class TestRegistry : IDisposable
+internal sealed class TestRegistry : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     public const string User = "purser";
     public const string Password = "ink:well";
 
-    private readonly HttpListener _listener = new();
+    private readonly HttpServer _server =
+        new(new HttpServerOptions { Listen = [ListenAddress.Tcp(new(IPAddress.Loopback, 0))] });
+
     private readonly Dictionary<string, byte[]> _blobs = new(StringComparer.Ordinal);
     private readonly string _manifest;
-    private readonly Task _running;
 
-    /// <param name="folder">For a file that is deleted again.</param>
-    public TestRegistry(string folder)
+    private TestRegistry(string folder)
     {
         string archive = Path.Combine(folder, "pulled.tar");
         TestImage.Write(archive, "pulled", "/bin/sh");
@@ -35,54 +39,41 @@ internal sealed class TestRegistry : IDisposable
         File.Delete(archive);
         using var index = JsonDocument.Parse(_blobs["index.json"]);
         _manifest = index.RootElement.GetProperty("manifests")[0].GetProperty("digest").GetString()!;
-        Port = Random.Shared.Next(20_000, 30_000);
-        _listener.Prefixes.Add($"http://127.0.0.1:{Port}/");
-        _listener.Start();
-        _running = ServeAsync();
     }
 
-    public int Port { get; }
+    public int Port => ((IPEndPoint)_server.EndPoints[0]).Port;
 
     public string Image => $"127.0.0.1:{Port}/fleet/pulled:1";
 
-    public void Dispose()
+    /// <param name="folder">For a file that is deleted again.</param>
+    public static async Task<TestRegistry> StartAsync(string folder)
     {
-        _listener.Close();
-        _running.Wait();
+        var registry = new TestRegistry(folder);
+        await registry._server.StartAsync(registry, CancellationToken.None);
+        return registry;
     }
 
-    private async Task ServeAsync()
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection contextFeatures) =>
+        new DefaultHttpContext(contextFeatures);
+
+    void IHttpApplication<HttpContext>.DisposeContext(HttpContext context, Exception? exception)
     {
-        while (true)
-        {
-            try
-            {
-                HttpListenerContext context = await _listener.GetContextAsync();
-                Respond(context);
-                context.Response.Close();
-            }
-            catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException)
-            {
-                if (!_listener.IsListening)
-                {
-                    return;
-                }
-            }
-        }
     }
 
-    private void Respond(HttpListenerContext context)
+    async Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context)
     {
-        HttpListenerResponse response = context.Response;
+        HttpResponse response = context.Response;
         string expected = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}:{Password}"))}";
-        if (context.Request.Headers["Authorization"] != expected)
+        if (context.Request.Headers.Authorization != expected)
         {
             response.StatusCode = 401;
-            response.AddHeader("WWW-Authenticate", "Basic realm=\"fleet\"");
+            response.Headers.WWWAuthenticate = "Basic realm=\"fleet\"";
             return;
         }
 
-        string[] path = context.Request.Url!.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        string[] path = context.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries);
         string name = path is [.., "manifests", "1"] ? _manifest : path[^1];
         if (path is not ["v2"] && !_blobs.ContainsKey(name))
         {
@@ -93,11 +84,11 @@ internal sealed class TestRegistry : IDisposable
         byte[] content = path is ["v2"] ? [] : _blobs[name];
         bool isManifest = path is [.., "manifests", _];
         response.ContentType = isManifest ? "application/vnd.oci.image.manifest.v1+json" : "application/octet-stream";
-        response.AddHeader("Docker-Content-Digest", name);
-        response.ContentLength64 = content.Length;
-        if (context.Request.HttpMethod != "HEAD")
+        response.Headers["Docker-Content-Digest"] = name;
+        response.ContentLength = content.Length;
+        if (context.Request.Method != "HEAD")
         {
-            response.OutputStream.Write(content);
+            await response.Body.WriteAsync(content);
         }
     }
 }
