@@ -11,6 +11,8 @@ quick=false
 [ "${1:-}" = --quick ] && quick=true
 # A suite that takes longer hangs; the limit is far above the slowest one, and CI still has time to tell of it.
 suite_seconds_max=1800
+# The same for one test: see tests/HangDetector.cs.
+export KEELSON_HANG_SECONDS=${KEELSON_HANG_SECONDS:-600}
 declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
 logs=.state/test
 # What failed without being a test: the format, a host that crashed, an unexpected skip.
@@ -169,6 +171,14 @@ report_broken() {
     broken+=("$1")
 }
 
+# $1: the log of a suite that did not end. Readers of CI excerpts have only this line.
+cause_of_abort() {
+    local last
+    grep -om 1 -E '\bhangs in .{1,400}' "$1" && return
+    last=$(grep -E '^  (Passed|Failed) ' "$1" | tail -n 1 | cut -c 10-200) || true
+    echo "its host crashed, or hung for $suite_seconds_max s, after ${last:-its start}"
+}
+
 # $1: its name, $2: its exit status. Adds to what is counted.
 report_suite() {
     local log=$logs/$1.log numbers suite_failed suite_passed suite_skipped
@@ -179,7 +189,7 @@ report_suite() {
     numbers=$(awk '/^Test Run (Successful|Failed)/ { ended = 1 } ended { count[$1] = $2 }
         END { if (ended) print count["Failed:"] + 0, count["Passed:"] + 0 }' "$log")
     if [ -z "$numbers" ]; then
-        report_broken "$1 printed no summary (exit $2): its host crashed, or hung for $suite_seconds_max s; see $log"
+        report_broken "$1 printed no summary (exit $2): $(cause_of_abort "$log"); see $log"
         tail -n 40 "$log" >&2
         return
     fi
