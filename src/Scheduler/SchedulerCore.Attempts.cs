@@ -42,7 +42,7 @@ internal sealed partial class SchedulerCore
         }
 
         PodClaims? claims = PodClaims.HasAny(pod) && needs.Rules.Filters(SchedulerPlugins.VolumeBinding)
-            ? new PodClaims(pod, _reservations.Assumed)
+            ? new PodClaims(pod, Reservations.Assumed, _freeVolumes)
             : null;
         if ((needs.Nodes.Names is { Count: 0 } ? "pod affinity terms conflict" : claims?.Problem ?? devices?.Problem)
             is { } obstacle)
@@ -52,7 +52,7 @@ internal sealed partial class SchedulerCore
             return new Decision.Wait(pod, FitReport.Write(_cluster.Nodes.Count, obstacle));
         }
 
-        NodeFilter[] own = NodeFilters.ForVolumes(pod, claims, _cluster, _reservations.Assumed, needs.Rules);
+        NodeFilter[] own = NodeFilters.ForVolumes(pod, claims, _cluster, Reservations.Assumed, needs.Rules);
         own = devices is null
             ? own
             : [.. own, new DeviceFilter(devices, needs, _cluster.Nodes, (Catalog, Book), random)];
@@ -110,7 +110,7 @@ internal sealed partial class SchedulerCore
             return ClaimOrBind(queued.Pod, chosen);
         }
 
-        _reservations.Add(volumes, now + queued.Profile.Needs.Rules.VolumeTimeout);
+        Reservations.Add(volumes, now + queued.Profile.Needs.Rules.VolumeTimeout);
         return new Decision.Reserve(volumes);
     }
 

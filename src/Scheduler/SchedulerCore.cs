@@ -37,7 +37,7 @@ internal sealed partial class SchedulerCore(
     /// <summary>Nodes that may now fit pods that they did not fit before.</summary>
     private readonly HashSet<int> _freedNodes = [];
 
-    private readonly Reservations _reservations = new(storage ?? new StorageLookup());
+    private readonly FreeVolumes _freeVolumes = new();
 
     /// <summary>Claims that may be usable now.</summary>
     private readonly HashSet<ObjectKey> _claims = [];
@@ -59,6 +59,8 @@ internal sealed partial class SchedulerCore(
     public Func<Pod, LabelSelector?> SiblingsOf { get; init; } = static _ => null;
 
     public int Waiting => _queue.Count;
+
+    private Reservations Reservations => field ??= new(storage ?? new StorageLookup(), PutVolume);
 
     public void PutNode(Node node)
     {
@@ -82,7 +84,7 @@ internal sealed partial class SchedulerCore(
             NodeChanged(slot);
         }
 
-        _reservations.TouchNode(node);
+        Reservations.TouchNode(node);
     }
 
     public void PutNamespace(string ns, IReadOnlyDictionary<string, string>? labels)
@@ -96,7 +98,7 @@ internal sealed partial class SchedulerCore(
     public void ClaimChanged(ObjectKey claim)
     {
         _claims.Add(claim);
-        _reservations.Touch(claim);
+        Reservations.Touch(claim);
         foreach (string user in _cluster.UsersOf(claim))
         {
             _cluster.Nodes.Changes.Mark(_cluster.FindPod(user)!.Node);
@@ -105,7 +107,7 @@ internal sealed partial class SchedulerCore(
 
     public void VolumeChanged(PersistentVolume volume)
     {
-        _reservations.Touch(ObjectKey.Of(volume));
+        Reservations.Touch(ObjectKey.Of(volume));
         _hasStorageGrown |= volume.Spec.ClaimRef is null;
         if (volume.Spec.ClaimRef is { } claim)
         {
@@ -197,7 +199,7 @@ internal sealed partial class SchedulerCore(
     public void ReserveFailed(Reservation reservation, TimeSpan now)
     {
         string uid = reservation.Pod.Metadata.Uid;
-        if (_reservations.Find(uid) == reservation && _reservations.Remove(uid))
+        if (Reservations.Find(uid) == reservation && Reservations.Remove(uid))
         {
             _hasStorageGrown = true;
             BindFailed(reservation.Pod, now);
@@ -207,7 +209,7 @@ internal sealed partial class SchedulerCore(
     /// <summary>Decides about the next pod; null if none is ready. After a failure the pod is tried again.</summary>
     public Decision? Next(TimeSpan now)
     {
-        if (((_reservations.Deadline is null ? null : EndReservation(now)) ?? EndDeviceReservation(now)) is { } ended)
+        if (((Reservations.Deadline is null ? null : EndReservation(now)) ?? EndDeviceReservation(now)) is { } ended)
         {
             return ended;
         }
@@ -235,7 +237,7 @@ internal sealed partial class SchedulerCore(
     public TimeSpan? NextIn(TimeSpan now)
     {
         TimeSpan? ready = _queue.NextIn(now);
-        if (new[] { _reservations.Deadline, Devices.Deadline }.Min() - now is { } left && !(ready < left))
+        if (new[] { Reservations.Deadline, Devices.Deadline }.Min() - now is { } left && !(ready < left))
         {
             ready = left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
@@ -278,9 +280,20 @@ internal sealed partial class SchedulerCore(
         _haveNeighboursChanged = true;
     }
 
+    private void PutVolume(string name, PersistentVolume? volume)
+    {
+        if (_freeVolumes.Put(name, volume) is [_, ..] hosts)
+        {
+            foreach (int node in _cluster.TopologyOf(WellKnown.HostnameLabel).WithValues(hosts).Slots)
+            {
+                _cluster.Nodes.Changes.Mark(node);
+            }
+        }
+    }
+
     private Decision? EndReservation(TimeSpan now)
     {
-        if (_reservations.TakeEnded(_cluster.Nodes.Find, now, out string? error) is not { } ended)
+        if (Reservations.TakeEnded(_cluster.Nodes.Find, now, out string? error) is not { } ended)
         {
             return null;
         }
@@ -400,7 +413,7 @@ internal sealed partial class SchedulerCore(
         _queue.Remove(uid);
         _assumed.Remove(uid);
         Devices.Remove(uid);
-        _hasStorageGrown |= _reservations.Remove(uid);
+        _hasStorageGrown |= Reservations.Remove(uid);
         if (_nominated.Remove(uid))
         {
             RemoveNomination(uid);

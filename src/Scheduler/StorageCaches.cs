@@ -1,6 +1,5 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Objects.Selection;
 using Keelson.Objects.StorageV1;
 using Keelson.Scheduler.Volumes;
 
@@ -28,7 +27,7 @@ internal static class StorageCaches
             where T : KubernetesObject, IDescribedKind => Follow<T>(
                 value => $"storage/{nodeOf(value)}", (scheduler, value) => scheduler.StorageChanged(nodeOf(value)));
 
-        informers.For<PersistentVolume>().AddIndex(Index, ClaimOrClassOf);
+        informers.For<PersistentVolume>().AddIndex(Index, ClaimOf);
         informers.For<CSIStorageCapacity>().AddIndex(Index, ClassOf);
         informers.For<VolumeAttachment>().AddIndex(Index, NodeOf);
         ILister<PersistentVolumeClaim> claims = Follow<PersistentVolumeClaim>(
@@ -46,9 +45,7 @@ internal static class StorageCaches
         {
             Claim = key => claims.Find(key.Namespace, key.Name),
             Volume = name => volumes.Find("", name),
-            // In this order, a volume that is reserved between the two lookups is not missed.
-            Candidates = claim => volumes.ByIndex(Index, VolumeMatching.ClassOf(claim) ?? "")
-                .Concat(volumes.ByIndex(Index, ObjectKey.Of(claim).ToString())),
+            VolumesOf = claim => volumes.ByIndex(Index, claim.ToString()),
             Class = name => classes.Find("", name),
             Driver = name => drivers.Find("", name),
             Capacities = name => capacities.ByIndex(Index, name),
@@ -57,9 +54,8 @@ internal static class StorageCaches
         };
     }
 
-    /// <summary>The claim that a volume names; the class of a free one.</summary>
-    private static IEnumerable<string> ClaimOrClassOf(PersistentVolume volume) =>
-        [volume.Spec.ClaimRef is { } claim ? $"{claim.Namespace}/{claim.Name}" : VolumeMatching.ClassOf(volume)];
+    private static IEnumerable<string> ClaimOf(PersistentVolume volume) =>
+        volume.Spec.ClaimRef is { } claim ? [$"{claim.Namespace}/{claim.Name}"] : [];
 
     private static IEnumerable<string> ClassOf(CSIStorageCapacity capacity) => [capacity.StorageClassName];
 

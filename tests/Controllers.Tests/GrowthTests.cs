@@ -3,6 +3,7 @@ using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.PolicyV1;
+using Keelson.Objects.StorageV1;
 
 namespace Keelson.Controllers.Tests;
 
@@ -60,6 +61,21 @@ public sealed class GrowthTests
             await meter.RunAsync(
                 ("missing owner", Events, index => Add(Samples.Pod($"lost{index}", gone))),
                 ("orphan", 400, index => Add(Tracked(Samples.Pod($"orphan{index}", null)))));
+        }, growthMax: 1.2);
+
+    [Test]
+    public void ClaimsThatAwaitTheirPods_AmongTenTimesTheLocalVolumes_CostNoMore() =>
+        AssertNoGrowth(500, async (server, size, meter) =>
+        {
+            server.Put(Read<StorageClass>("local", "'volumeBindingMode':'WaitForFirstConsumer'"));
+            const string Spec = "'spec':{'storageClassName':'local'}";
+            for (int index = 0; index < size; index++)
+            {
+                server.Put(Read<PersistentVolume>($"disk{index}", $"{Spec},'status':{{'phase':'Available'}}"));
+            }
+
+            await meter.RunAsync(
+                ("new claim", Events, index => server.Put(Read<PersistentVolumeClaim>($"claim{index}", Spec))));
         }, growthMax: 1.2);
 
     private static Pod Tracked(Pod pod)

@@ -114,8 +114,10 @@ public sealed class GrowthTests
         Pod database = Samples.Pod(labels: "app=db"), pod = Samples.Pod("", spec);
         cluster.Put(database, cluster.ProfileOf(database, null), "n7");
         StorageLookup storage = StorageOn("n7");
+        var free = new FreeVolumes();
+        free.Put("disk", storage.Volume("disk"));
         NodeFilter[] volumes =
-            NodeFilters.ForVolumes(pod, PodClaims.HasAny(pod) ? new(pod, storage) : null, cluster, storage);
+            NodeFilters.ForVolumes(pod, PodClaims.HasAny(pod) ? new(pod, storage, free) : null, cluster, storage);
 
         int chosen = new Placement(cluster, new TestRandom(1)).Find(cluster.ProfileOf(pod, null), volumes, out _);
 
@@ -196,9 +198,9 @@ public sealed class GrowthTests
                 Spec = { StorageClassName = "local", VolumeName = key.Name == "bound" ? "disk" : "" },
             },
             Volume = _ => volume,
-            Candidates = _ => [volume],
-            Class = static _ => new()
+            Class = static name => new()
             {
+                Metadata = { Name = name },
                 Provisioner = "kubernetes.io/no-provisioner",
                 VolumeBindingMode = "WaitForFirstConsumer",
             },

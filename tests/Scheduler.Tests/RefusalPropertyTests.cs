@@ -97,7 +97,7 @@ public sealed class RefusalPropertyTests
         public string Describe(Pod pod)
         {
             PodProfile profile = Cluster.ProfileOf(pod, null);
-            PodClaims? claims = PodClaims.HasAny(pod) ? new(pod, Storage) : null;
+            PodClaims? claims = PodClaims.HasAny(pod) ? new(pod, Storage, new()) : null;
             NodeFilter[] own = [.. first, .. NodeFilters.ForVolumes(pod, claims, Cluster, Storage)];
             if (Placement.FindAll(profile, own) is [_, ..] nodes)
             {

@@ -25,7 +25,7 @@ public sealed class VolumeSchedulingTests
         {
             Claim = key => Find<PersistentVolumeClaim>(key.Name),
             Volume = Find<PersistentVolume>,
-            Candidates = _ => _stored.OfType<PersistentVolume>(),
+            VolumesOf = _ => _stored.OfType<PersistentVolume>(),
             Class = Find<StorageClass>,
             Driver = Find<CSIDriver>,
             Capacities = _ => _stored.OfType<CSIStorageCapacity>(),

@@ -49,8 +49,9 @@ internal sealed class BinderController : IController
                 volume, volume.Spec.ClaimRef is { } named ? _claims.Find(named.Namespace, named.Name) : null);
         }
 
+        IReadOnlyList<StorageClass> classes = _classes.List();
         return _claims.Find(key.Namespace, key.Name) is { } claim
-            ? ClaimPlan.Of(claim, new ClaimContext(RelatedVolumes(claim), _classes.List(), _podsOf(claim)), now)
+            ? ClaimPlan.Of(claim, new ClaimContext(RelatedVolumes(claim, classes), classes, _podsOf(claim)), now)
             : Plan.Nothing;
     }
 
@@ -70,22 +71,30 @@ internal sealed class BinderController : IController
     private IReadOnlyList<PersistentVolumeClaim> UnboundClaimsOf(string storageClass) =>
         _claims.ByIndex(Index, OfClass(storageClass));
 
-    private IReadOnlyList<PersistentVolume> RelatedVolumes(PersistentVolumeClaim claim) =>
-        claim.Spec.VolumeName.Length > 0
-            ? _volumes.Find("", claim.Spec.VolumeName) is { } named ? [named] : []
-            :
-            [
-                // In this order, a volume that is reserved between the two lookups is not missed.
-                .. _volumes.ByIndex(Index, OfClass(VolumeMatching.ClassOf(claim))),
-                .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
-            ];
+    private IReadOnlyList<PersistentVolume> RelatedVolumes(
+        PersistentVolumeClaim claim, IEnumerable<StorageClass> classes)
+    {
+        if (claim.Spec.VolumeName.Length > 0)
+        {
+            return _volumes.Find("", claim.Spec.VolumeName) is { } named ? [named] : [];
+        }
+
+        string storageClass = VolumeMatching.ClassOf(claim) ?? "";
+        bool awaitsPod = ClaimPlan.AwaitsPod(classes.FirstOrDefault(each => each.Metadata.Name == storageClass));
+        return
+        [
+            // In this order, a volume that is reserved between the two lookups is not missed.
+            .. awaitsPod ? [] : _volumes.ByIndex(Index, OfClass(storageClass)),
+            .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
+        ];
+    }
 
     private IEnumerable<ObjectKey> RelatedClaims(PersistentVolume volume)
     {
         IEnumerable<ObjectKey> naming = _claims.ByIndex(Index, volume.Metadata.Name).Select(ObjectKey.Of);
         string storageClass = VolumeMatching.ClassOf(volume);
         return volume.Spec.ClaimRef is { } named ? naming.Append(new ObjectKey(named.Namespace, named.Name))
-            : _classes.Find("", storageClass)?.VolumeBindingMode == "WaitForFirstConsumer" ? naming
+            : ClaimPlan.AwaitsPod(_classes.Find("", storageClass)) ? naming
             : naming.Concat(
                 UnboundClaimsOf(storageClass).Where(claim => VolumeMatching.Suits(volume, claim)).Select(ObjectKey.Of));
     }

@@ -5,7 +5,8 @@ namespace Keelson.Controllers.VolumeBinding;
 
 /// <summary>What decides about a claim.</summary>
 /// <param name="Volumes">
-/// At least the one that it names; if it names none, those that name it and the free ones of its class.
+/// At least the one that it names; if it names none, those that name it, and the free ones of its class unless that
+/// waits for a pod.
 /// </param>
 /// <param name="Pods">Those that name it.</param>
 internal sealed record ClaimContext(

@@ -32,6 +32,10 @@ internal static class ClaimPlan
             : Search(claim, context, now);
     }
 
+    /// <summary>For the claims of such a class it is the scheduler that chooses among free volumes.</summary>
+    public static bool AwaitsPod(StorageClass? storageClass) =>
+        storageClass?.VolumeBindingMode == "WaitForFirstConsumer";
+
     private static Plan Keep(PersistentVolumeClaim claim, PersistentVolume? volume)
     {
         const string Data = "Data on the volume is lost!";
@@ -84,8 +88,7 @@ internal static class ClaimPlan
     {
         string? name = VolumeMatching.ClassOf(claim);
         StorageClass? found = context.Classes.FirstOrDefault(storageClass => storageClass.Metadata.Name == name);
-        bool awaitsPod = found?.VolumeBindingMode == "WaitForFirstConsumer";
-        // For such a claim it is the scheduler that chooses among free volumes.
+        bool awaitsPod = AwaitsPod(found);
         if (Choose(claim, context.Volumes.Where(volume => !awaitsPod || volume.Spec.ClaimRef is not null))
             is { } volume)
         {

@@ -12,6 +12,9 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
 {
     private const string NoVolume = "node(s) didn't find available persistent volumes to bind";
 
+    /// <summary>To list more hosts with free volumes would cost more than a search among all nodes.</summary>
+    private const int HostsMax = 500;
+
     private readonly List<VolumeReach> _bound = claims.Volumes.ConvertAll(static volume => new VolumeReach(volume));
 
     /// <summary>The smallest claim chooses first.</summary>
@@ -29,11 +32,13 @@ internal sealed class VolumeBindingFilter(PodClaims claims, NodeTable nodes) : N
     public override NodeSubset? FindNodes(ClusterState cluster)
     {
         NodeSubset? Reaching(VolumeReach reach) => cluster.MayMatch(reach.Volume.Spec.NodeAffinity?.Required);
+        NodeSubset? WithVolumes(UnboundClaim claim) => claim.Hosts.Count() > HostsMax ? null : NodeSubset.Union(
+            [.. claim.Volumes.Select(Reaching), cluster.TopologyOf(WellKnown.HostnameLabel).WithValues(claim.Hosts)]);
 
         return NodeSubset.Smallest(_bound.Select(Reaching).Concat(_unbound.Select(claim =>
             claim.SelectedNode is { } selected ? cluster.Named(selected)
             : claim.HasProvisioner ? null
-            : NodeSubset.Union(claim.Volumes.Select(Reaching)))));
+            : WithVolumes(claim))));
     }
 
     public override IEnumerable<int>? FindDifferences(NodeFilter earlier, ClusterState cluster)

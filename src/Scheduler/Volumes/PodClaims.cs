@@ -9,7 +9,7 @@ namespace Keelson.Scheduler.Volumes;
 /// </summary>
 internal sealed class PodClaims
 {
-    public PodClaims(Pod pod, StorageLookup storage)
+    public PodClaims(Pod pod, StorageLookup storage, FreeVolumes free)
     {
         (Volume Source, PersistentVolumeClaim? Claim)[] all =
         [
@@ -22,7 +22,7 @@ internal sealed class PodClaims
         All = [.. all.Select(static entry => entry.Claim).OfType<PersistentVolumeClaim>().DistinctBy(ObjectKey.Of)];
         foreach (PersistentVolumeClaim claim in All.OrderBy(VolumeMatching.IsBound))
         {
-            Add(claim, storage);
+            Add(claim, storage, free);
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class PodClaims
         };
     }
 
-    private void Add(PersistentVolumeClaim claim, StorageLookup storage)
+    private void Add(PersistentVolumeClaim claim, StorageLookup storage, FreeVolumes free)
     {
         string name = claim.Spec.VolumeName;
         bool isBound = VolumeMatching.IsBound(claim);
@@ -73,7 +73,7 @@ internal sealed class PodClaims
         else if (name.Length == 0
             && storage.Class(VolumeMatching.ClassOf(claim) ?? "") is { VolumeBindingMode: "WaitForFirstConsumer" } its)
         {
-            Unbound.Add(new UnboundClaim(claim, its, storage));
+            Unbound.Add(new UnboundClaim(claim, its, storage, free));
         }
         else
         {

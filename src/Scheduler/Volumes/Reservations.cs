@@ -20,15 +20,17 @@ internal sealed class Reservations
 
     private readonly Dictionary<ObjectKey, KubernetesObject> _written = [];
     private readonly HashSet<Reservation> _changed = [];
+    private readonly Action<string, PersistentVolume?> _volumeChanged;
 
-    public Reservations(StorageLookup stored)
+    /// <param name="volumeChanged">Gets a volume's name and its assumed state whenever that may have changed.</param>
+    public Reservations(StorageLookup stored, Action<string, PersistentVolume?> volumeChanged)
     {
-        _stored = stored;
+        (_stored, _volumeChanged) = (stored, volumeChanged);
         Assumed = stored with
         {
             Claim = key => Assume(stored.Claim(key)),
             Volume = name => Assume(stored.Volume(name)),
-            Candidates = claim => stored.Candidates(claim).Select(volume => Assume(volume)!),
+            VolumesOf = claim => ChosenFor(claim).Concat(stored.VolumesOf(claim)).Select(volume => Assume(volume)!),
         };
     }
 
@@ -55,6 +57,7 @@ internal sealed class Reservations
         foreach (KubernetesObject value in reservation.Writes)
         {
             _written[ObjectKey.Of(value)] = value;
+            Report(ObjectKey.Of(value));
         }
     }
 
@@ -89,7 +92,11 @@ internal sealed class Reservations
     }
 
     /// <summary>A claim or a volume has changed.</summary>
-    public void Touch(ObjectKey key) => _changed.UnionWith(_byObject.GetValueOrDefault(key) ?? []);
+    public void Touch(ObjectKey key)
+    {
+        _changed.UnionWith(_byObject.GetValueOrDefault(key) ?? []);
+        Report(key);
+    }
 
     public void TouchNode(string node) =>
         _changed.UnionWith(_all.Select(static entry => entry.Value).Where(reservation => reservation.Node == node));
@@ -121,6 +128,19 @@ internal sealed class Reservations
 
     /// <summary>When the oldest has waited too long; null if none waits.</summary>
     public TimeSpan? Deadline => _all.First?.Value.Until;
+
+    private void Report(ObjectKey key)
+    {
+        if (key.Namespace.Length == 0)
+        {
+            _volumeChanged(key.Name, Assumed.Volume(key.Name));
+        }
+    }
+
+    /// <summary>The stored volumes that the claim's pods wait for, whether their writes have arrived or not.</summary>
+    private IEnumerable<PersistentVolume> ChosenFor(ObjectKey claim) => (_byObject.GetValueOrDefault(claim) ?? [])
+        .SelectMany(static reservation => reservation.Writes).OfType<PersistentVolume>()
+        .Select(written => _stored.Volume(written.Metadata.Name)).OfType<PersistentVolume>();
 
     /// <summary>
     /// A pending write applies only to the version it was based on: any later version either includes it or has made it

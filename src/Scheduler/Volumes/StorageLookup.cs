@@ -10,8 +10,8 @@ internal sealed record StorageLookup
 
     public Func<string, PersistentVolume?> Volume { get; init; } = static _ => null;
 
-    /// <summary>At least the volumes that name the claim, and the free ones of its class.</summary>
-    public Func<PersistentVolumeClaim, IEnumerable<PersistentVolume>> Candidates { get; init; } = static _ => [];
+    /// <summary>At least the volumes that name a claim.</summary>
+    public Func<ObjectKey, IEnumerable<PersistentVolume>> VolumesOf { get; init; } = static _ => [];
 
     public Func<string, StorageClass?> Class { get; init; } = static _ => null;
 

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using Keelson.Client;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Selection;
 using Keelson.Objects.StorageV1;
@@ -12,11 +14,11 @@ internal sealed class UnboundClaim
 {
     private readonly StorageClass _class;
 
-    /// <summary>The smallest first.</summary>
+    /// <summary>The one that is reserved for it, or else the free ones that would do and are not local.</summary>
     private readonly VolumeReach[] _volumes;
 
-    /// <summary>Their positions by <see cref="VolumeReach.Host"/>, so that a node is compared with its own.</summary>
-    private readonly ILookup<string?, int> _byHost;
+    /// <summary>The free volumes of its class by host; null if it takes none of them.</summary>
+    private readonly IReadOnlyDictionary<string, List<VolumeReach>>? _free;
 
     /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
     private readonly LabelSelector[]? _capacities;
@@ -24,20 +26,13 @@ internal sealed class UnboundClaim
     /// <summary>The same by one of the labels that each requires, so that a node is compared with its own.</summary>
     private readonly ILookup<KeyValuePair<string, string>, LabelSelector> _capacitiesByLabel;
 
-    public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage)
+    public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage, FreeVolumes free)
     {
         (Claim, _class) = (claim, storageClass);
         SelectedNode = claim.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation);
-        PersistentVolume[] suitable = SelectedNode is not null ? [] :
-        [
-            .. storage.Candidates(claim).Where(volume => VolumeMatching.Suits(volume, claim))
-                .OrderBy(VolumeMatching.CapacityOf)
-                .ThenBy(static volume => volume.Metadata.Name, StringComparer.Ordinal),
-        ];
-        _volumes = Array.Find(suitable, static volume => volume.Spec.ClaimRef is not null) is { } reserved
-            ? [new VolumeReach(reserved)]
-            : Array.ConvertAll(suitable, static volume => new VolumeReach(volume));
-        _byHost = Enumerable.Range(0, _volumes.Length).ToLookup(position => _volumes[position].Host);
+        VolumeReach? reserved = SelectedNode is null ? FindReserved(storage) : null;
+        _free = SelectedNode is null && reserved is null ? free.Of(storageClass.Metadata.Name) : null;
+        _volumes = reserved is null ? [.. FreeAt(FreeVolumes.NoHost)?.Where(Suits) ?? []] : [reserved];
         _capacities = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
         [
             .. storage.Capacities(storageClass.Metadata.Name)
@@ -53,8 +48,11 @@ internal sealed class UnboundClaim
     /// <summary>Where its volume is being made; null if that has not begun.</summary>
     public string? SelectedNode { get; }
 
-    /// <summary>Those that exist and would do.</summary>
+    /// <summary>Those that would do, except for free local ones. The smallest first.</summary>
     public IReadOnlyList<VolumeReach> Volumes => _volumes;
+
+    /// <summary>At least the hosts whose free local volumes would do.</summary>
+    public IEnumerable<string> Hosts => _free?.Keys ?? [];
 
     public bool HasProvisioner => _class.Provisioner != "kubernetes.io/no-provisioner";
 
@@ -63,8 +61,10 @@ internal sealed class UnboundClaim
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
         string? host = node.Metadata.Labels?.GetValueOrDefault(WellKnown.HostnameLabel);
-        int first = Math.Min(FindFirst(_byHost[host], node, taken), FindFirst(_byHost[null], node, taken));
-        return first < _volumes.Length ? _volumes[first].Volume : null;
+        VolumeReach? local = host is null ? null : FindFirst(CollectionsMarshal.AsSpan(FreeAt(host)), node, taken);
+        VolumeReach? other = FindFirst(_volumes, node, taken);
+        bool isLocal = other is null || (local is not null && VolumeReach.BySize.Compare(local, other) < 0);
+        return (isLocal ? local : other)?.Volume;
     }
 
     public bool CanProvisionOn(Node node) => HasProvisioner && VolumeMatching.Allows(_class, node);
@@ -73,24 +73,32 @@ internal sealed class UnboundClaim
         _capacities is null || (node.Metadata.Labels ?? []).Append(default).Any(
             label => _capacitiesByLabel[label].Any(nodes => LabelSelectors.Matches(nodes, node.Metadata.Labels)));
 
-    /// <summary>Whether both can get the same volumes on the same nodes.</summary>
+    /// <summary>Whether both can get the same volumes on the nodes whose local volumes have not changed.</summary>
     public bool HasSameChoice(UnboundClaim other) =>
         _class == other._class && SelectedNode == other.SelectedNode
-        && _volumes.Length == other._volumes.Length
-        && _volumes.Zip(other._volumes).All(static pair => pair.First.Volume == pair.Second.Volume)
+        && _free == other._free && (_free is null || Claim.Spec.DeepEquals(other.Claim.Spec))
+        && _volumes.Select(static each => each.Volume).SequenceEqual(other._volumes.Select(static each => each.Volume))
         && (_capacities is null ? other._capacities is null : other._capacities?.SequenceEqual(_capacities) == true);
 
-    private int FindFirst(IEnumerable<int> positions, Node node, ReadOnlySpan<PersistentVolume?> taken)
+    private VolumeReach? FindReserved(StorageLookup storage) => storage.VolumesOf(ObjectKey.Of(Claim))
+        .Where(static volume => volume.Spec.ClaimRef is not null).Select(static volume => new VolumeReach(volume))
+        .Where(Suits).Min(VolumeReach.BySize);
+
+    private List<VolumeReach>? FreeAt(string host) => _free?.GetValueOrDefault(host);
+
+    private bool Suits(VolumeReach volume) => VolumeMatching.Suits(volume.Volume, Claim);
+
+    private VolumeReach? FindFirst(ReadOnlySpan<VolumeReach> volumes, Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
-        foreach (int position in positions)
+        foreach (VolumeReach volume in volumes)
         {
-            if (_volumes[position].Has(node) && !IsAmong(_volumes[position].Volume, taken))
+            if (volume.Has(node) && !IsAmong(volume.Volume, taken) && Suits(volume))
             {
-                return position;
+                return volume;
             }
         }
 
-        return _volumes.Length;
+        return null;
     }
 
     private static bool IsAmong(PersistentVolume volume, ReadOnlySpan<PersistentVolume?> others)

@@ -8,6 +8,12 @@ internal sealed class VolumeReach(PersistentVolume volume)
     private readonly NodeTerm[]? _terms =
         volume.Spec.NodeAffinity?.Required?.NodeSelectorTerms?.Select(static term => new NodeTerm(term)).ToArray();
 
+    /// <summary>The smallest first, and equals by name.</summary>
+    public static Comparer<VolumeReach> BySize { get; } = Comparer<VolumeReach>.Create(static (left, right) =>
+        VolumeMatching.CapacityOf(left.Volume).CompareTo(VolumeMatching.CapacityOf(right.Volume)) is not 0 and var order
+            ? order
+            : string.CompareOrdinal(left.Volume.Metadata.Name, right.Volume.Metadata.Name));
+
     public PersistentVolume Volume => volume;
 
     /// <summary>The hostname label of the one node that can use a local volume; null for other volumes.</summary>
