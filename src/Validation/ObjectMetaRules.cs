@@ -33,10 +33,7 @@ public static class ObjectMetaRules
             faults.InvalidIf(Metadata.Child("name"), metadata.Name, faultsOfName(metadata.Name));
         }
 
-        if (metadata.Generation < 0)
-        {
-            faults.Invalid(Metadata.Child("generation"), metadata.Generation, "must be greater than or equal to 0");
-        }
+        faults.InvalidIfNegative(Metadata.Child("generation"), metadata.Generation);
 
         CheckContent(metadata, faults);
     }

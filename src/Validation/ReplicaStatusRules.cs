@@ -9,10 +9,7 @@ internal static class ReplicaStatusRules
     {
         foreach ((string name, long? count) in counts)
         {
-            if (count < 0)
-            {
-                errors.Invalid(Status.Child(name), count, "must be greater than or equal to 0");
-            }
+            errors.InvalidIfNegative(Status.Child(name), count);
         }
     }
 

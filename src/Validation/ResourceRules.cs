@@ -67,18 +67,10 @@ internal static class ResourceRules
 
     public static void CheckAmount(string name, Quantity amount, FieldPath field, FieldFaults errors)
     {
-        CheckNotNegative(amount, field, errors);
+        errors.InvalidIfNegative(field, amount);
         if (!amount.IsWhole && (ObjectCountNames.Contains(name) || IsExtended(name)))
         {
             errors.Invalid(field, amount, "must be an integer");
-        }
-    }
-
-    public static void CheckNotNegative(Quantity amount, FieldPath field, FieldFaults errors)
-    {
-        if (amount < default(Quantity))
-        {
-            errors.Invalid(field, amount, "must be greater than or equal to 0");
         }
     }
 

@@ -8,6 +8,8 @@ public sealed class FieldFaults
     /// <summary>Limit of all messages together. A large object can have tens of thousands of errors.</summary>
     private const int LengthMax = 256 * 1024;
 
+    private const string NotNegative = "must be greater than or equal to 0";
+
     private readonly List<FieldFault> _errors = [];
     private HashSet<(string Reason, string Field)>? _reported;
     private HashSet<string>? _skipped;
@@ -129,6 +131,24 @@ public sealed class FieldFaults
         if (fault is not null)
         {
             Invalid(field, value, fault);
+        }
+    }
+
+    /// <summary>Checks that a number is not negative. Null is not.</summary>
+    internal void InvalidIfNegative(FieldPath field, long? value)
+    {
+        if (value < 0)
+        {
+            Invalid(field, value.Value, NotNegative);
+        }
+    }
+
+    /// <inheritdoc cref="InvalidIfNegative(FieldPath, long?)"/>
+    internal void InvalidIfNegative(FieldPath field, Quantity amount)
+    {
+        if (amount < default(Quantity))
+        {
+            Invalid(field, amount, NotNegative);
         }
     }
 

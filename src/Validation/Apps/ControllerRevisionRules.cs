@@ -38,11 +38,6 @@ internal sealed class ControllerRevisionRules : RulesOf<ControllerRevision>
         CheckNumber(value, errors);
     }
 
-    private static void CheckNumber(ControllerRevision value, FieldFaults errors)
-    {
-        if (value.Revision < 0)
-        {
-            errors.Invalid(FieldPath.Of("revision"), value.Revision, "must be greater than or equal to 0");
-        }
-    }
+    private static void CheckNumber(ControllerRevision value, FieldFaults errors) =>
+        errors.InvalidIfNegative(FieldPath.Of("revision"), value.Revision);
 }

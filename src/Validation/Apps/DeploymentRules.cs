@@ -13,14 +13,7 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
         WorkloadRules.CheckSelector(spec.Selector, "deployment", errors);
         ReplicaSetRules.CheckTemplate(spec.Selector, spec.Template, errors);
         CheckStrategy(spec.Strategy, WorkloadRules.Spec.Child("strategy"), errors);
-        if (spec.ProgressDeadlineSeconds < 0)
-        {
-            errors.Invalid(
-                WorkloadRules.Spec.Child("progressDeadlineSeconds"),
-                spec.ProgressDeadlineSeconds,
-                "must be greater than or equal to 0");
-        }
-
+        errors.InvalidIfNegative(WorkloadRules.Spec.Child("progressDeadlineSeconds"), spec.ProgressDeadlineSeconds);
         if (spec.ProgressDeadlineSeconds is { } seconds && seconds <= spec.MinReadySeconds)
         {
             errors.Invalid(

@@ -186,7 +186,7 @@ internal static class JobPolicyRules
             }
         }
 
-        JobSpecRules.CheckNotNegative(rule.SucceededCount, field.Child("succeededCount"), errors);
+        errors.InvalidIfNegative(field.Child("succeededCount"), rule.SucceededCount);
         if (rule.SucceededCount > completions)
         {
             errors.Invalid(

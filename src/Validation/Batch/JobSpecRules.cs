@@ -15,9 +15,9 @@ internal static class JobSpecRules
     public static void Check(JobSpec spec, FieldPath field, FieldFaults errors)
     {
         // An error below would hide the one that the field's description gives.
-        CheckNotNegative(spec.Completions, field.Child("completions"), errors);
-        CheckNotNegative(spec.BackoffLimitPerIndex, field.Child("backoffLimitPerIndex"), errors);
-        CheckNotNegative(spec.MaxFailedIndexes, field.Child("maxFailedIndexes"), errors);
+        errors.InvalidIfNegative(field.Child("completions"), spec.Completions);
+        errors.InvalidIfNegative(field.Child("backoffLimitPerIndex"), spec.BackoffLimitPerIndex);
+        errors.InvalidIfNegative(field.Child("maxFailedIndexes"), spec.MaxFailedIndexes);
 
         if (spec is { MaxFailedIndexes: not null, BackoffLimitPerIndex: null })
         {
@@ -49,14 +49,6 @@ internal static class JobSpecRules
         JobPolicyRules.Check(spec, field, errors);
         Pods.PodSpecRules.CheckTemplate(spec.Template, field.Child("template"), errors);
         CheckRestart(spec, field.Child("template").Child("spec").Child("restartPolicy"), errors);
-    }
-
-    public static void CheckNotNegative(int? value, FieldPath field, FieldFaults errors)
-    {
-        if (value < 0)
-        {
-            errors.Invalid(field, value, "must be greater than or equal to 0");
-        }
     }
 
     private static void CheckIndexed(JobSpec spec, FieldPath field, FieldFaults errors)

@@ -16,10 +16,6 @@ internal sealed class LeaseRules : RulesOf<Lease>
                 Spec.Child("leaseDurationSeconds"), spec.LeaseDurationSeconds, "must be greater than 0");
         }
 
-        if (spec.LeaseTransitions < 0)
-        {
-            errors.Invalid(
-                Spec.Child("leaseTransitions"), spec.LeaseTransitions, "must be greater than or equal to 0");
-        }
+        errors.InvalidIfNegative(Spec.Child("leaseTransitions"), spec.LeaseTransitions);
     }
 }

@@ -31,18 +31,10 @@ internal sealed class PodDisruptionBudgetRules : RulesOf<PodDisruptionBudget>
         PodDisruptionBudgetStatus status = value.Status;
         FieldPath field = FieldPath.Of("status");
         ConditionRules.Check(status.Conditions ?? [], field.Child("conditions"), errors);
-        CheckCount(status.DisruptionsAllowed, field.Child("disruptionsAllowed"), errors);
-        CheckCount(status.CurrentHealthy, field.Child("currentHealthy"), errors);
-        CheckCount(status.DesiredHealthy, field.Child("desiredHealthy"), errors);
-        CheckCount(status.ExpectedPods, field.Child("expectedPods"), errors);
-    }
-
-    private static void CheckCount(int count, FieldPath field, FieldFaults errors)
-    {
-        if (count < 0)
-        {
-            errors.Invalid(field, count, "must be greater than or equal to 0");
-        }
+        errors.InvalidIfNegative(field.Child("disruptionsAllowed"), status.DisruptionsAllowed);
+        errors.InvalidIfNegative(field.Child("currentHealthy"), status.CurrentHealthy);
+        errors.InvalidIfNegative(field.Child("desiredHealthy"), status.DesiredHealthy);
+        errors.InvalidIfNegative(field.Child("expectedPods"), status.ExpectedPods);
     }
 
     private static void CheckIntOrPercent(IntOrString? share, FieldPath field, FieldFaults errors)

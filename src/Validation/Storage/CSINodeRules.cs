@@ -64,13 +64,7 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
             errors.Invalid(field.Child("nodeID"), driver.NodeID, $"must be {NodeIDLengthMax} characters or less");
         }
 
-        if (driver.Allocatable?.Count < 0)
-        {
-            errors.Invalid(
-                field.Child("allocatable").Child("count"),
-                driver.Allocatable.Count,
-                "must be greater than or equal to 0");
-        }
+        errors.InvalidIfNegative(field.Child("allocatable").Child("count"), driver.Allocatable?.Count);
 
         HashSet<string> keys = new(StringComparer.Ordinal);
         foreach (string key in driver.TopologyKeys ?? [])

@@ -12,7 +12,7 @@ internal sealed class CSIStorageCapacityRules : RulesOf<CSIStorageCapacity>
         errors.InvalidIf(
             FieldPath.Of("storageClassName"), value.StorageClassName, Names.FaultsOfSubdomain(value.StorageClassName));
 
-        ResourceRules.CheckNotNegative(value.Capacity ?? default, FieldPath.Of("capacity"), errors);
+        errors.InvalidIfNegative(FieldPath.Of("capacity"), value.Capacity ?? default);
     }
 
     protected override void CheckChange(CSIStorageCapacity value, CSIStorageCapacity before, FieldFaults errors)
