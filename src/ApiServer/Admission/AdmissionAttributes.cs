@@ -44,12 +44,6 @@ internal sealed class AdmissionAttributes(WriteRequest write, RequestedPath path
             Value = attempt.IsDelete ? null : attempt.Value,
         };
 
-    /// <summary>apiserver, pkg/admission/errors.go: NewForbidden.</summary>
-    public StatusError Forbid(string why) => StatusErrors.Forbidden(
-        path.Kind.Description.Group,
-        path.Kind.Description.Plural,
-        Name.Length > 0 ? Name
-        : Value is KubernetesObject { Metadata.GenerateName: { Length: > 0 } prefix } ? prefix
-        : "Unknown",
-        why);
+    public StatusError Forbid(string why) => StatusErrors.NotAdmitted(
+        path.Kind.Description, Name, (Value as KubernetesObject)?.Metadata.GenerateName ?? "", why);
 }

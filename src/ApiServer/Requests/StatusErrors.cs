@@ -93,13 +93,12 @@ internal static class StatusErrors
     }
 
     /// <summary>A plugin's refusal of an object that may have no name yet (apiserver, pkg/admission).</summary>
-    public static StatusError NotAdmitted(KindDescription kind, KubernetesObject value, string why) => Forbidden(
-        kind.Group,
-        kind.Plural,
-        value.Metadata.Name.Length > 0 ? value.Metadata.Name
-        : value.Metadata.GenerateName.Length > 0 ? value.Metadata.GenerateName
-        : "Unknown",
-        why);
+    public static StatusError NotAdmitted(KindDescription kind, KubernetesObject value, string why) =>
+        NotAdmitted(kind, value.Metadata.Name, value.Metadata.GenerateName, why);
+
+    /// <inheritdoc cref="NotAdmitted(KindDescription, KubernetesObject, string)"/>
+    public static StatusError NotAdmitted(KindDescription kind, string name, string prefix, string why) => Forbidden(
+        kind.Group, kind.Plural, name.Length > 0 ? name : prefix.Length > 0 ? prefix : "Unknown", why);
 
     /// <summary>The object breaks the rules of its kind.</summary>
     public static StatusError Invalid(KindDescription kind, string name, IReadOnlyList<StatusCause> causes)
