@@ -35,5 +35,5 @@ public static class QosClass
         && resources.Limits![name] == resources.Requests![name]);
 
     private static bool IsNamed(Dictionary<string, Quantity>? amounts, string name) =>
-        amounts?.TryGetValue(name, out Quantity amount) == true && !amount.IsZero;
+        amounts?.TryGetValue(name, out Quantity amount) == true && amount > default(Quantity);
 }

@@ -13,5 +13,11 @@ internal static class DaemonSetDefaults
             strategy.RollingUpdate.MaxUnavailable ??= 1;
             strategy.RollingUpdate.MaxSurge ??= 0;
         }
+        else if (strategy.RollingUpdate is { } unused)
+        {
+            // Upstream's internal type cannot leave them out.
+            unused.MaxUnavailable ??= 0;
+            unused.MaxSurge ??= 0;
+        }
     }
 }

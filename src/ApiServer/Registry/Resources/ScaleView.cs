@@ -70,8 +70,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)served).Spec.Replicas;
-        // Another name gets its own error later.
-        if (served.Metadata.Name == before.Metadata.Name && Refuse((Scale)served, before) is { } error)
+        // Another name or namespace gets its own error later.
+        bool isSame = served.Metadata.Name == before.Metadata.Name
+            && (served.Metadata.Namespace.Length == 0 || served.Metadata.Namespace == before.Metadata.Namespace);
+        if (isSame && Refuse((Scale)served, before) is { } error)
         {
             return error;
         }

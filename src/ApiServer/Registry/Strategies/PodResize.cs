@@ -15,7 +15,7 @@ internal static class PodResize
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    /// <summary>Such a spec is validated as it was sent, and always refused.</summary>
+    /// <summary>Such a pod is validated as it was sent, and always refused.</summary>
     public static bool ChangesCounts(PodSpec spec, PodSpec before) =>
         (spec.Containers?.Count ?? 0) != (before.Containers?.Count ?? 0)
         || (spec.InitContainers?.Count ?? 0) != (before.InitContainers?.Count ?? 0);
@@ -45,7 +45,7 @@ internal static class PodResize
     public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before, KubernetesVersion version)
     {
         var errors = new FieldFaults { Version = version };
-        if (Validate(before, version) is { } error)
+        if (Validate(pod, before, version) is { } error)
         {
             errors.Forbidden(FieldPath.Of("[]"), error);
             return errors.All;
@@ -72,12 +72,15 @@ internal static class PodResize
         return [.. KindRules.CheckResources(pod, before, errors.Version), .. errors.All];
     }
 
-    private static string? Validate(Pod pod, KubernetesVersion version) =>
-        PodStrategy.IsStatic(pod) ? "static pods cannot be resized"
-        : pod.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
-        : version < KubernetesVersion.V136 && pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
+    private static string? Validate(Pod pod, Pod before, KubernetesVersion version) =>
+        PodStrategy.IsStatic(before) ? "static pods cannot be resized"
+        : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
+        : version < KubernetesVersion.V136 && (HasOwnResources(before) || HasOwnResources(pod))
             ? "pods with pod-level resources cannot be resized"
         : null;
+
+    private static bool HasOwnResources(Pod pod) =>
+        pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 };
 
     /// <summary>Kubelets that support resizing report the resources of running containers.</summary>
     private static bool IsSupported(Pod pod) =>
