@@ -13,6 +13,8 @@ internal static partial class AcceptedDifferences
     /// <summary>Marks a refusal of an object that was invalid before the request, too.</summary>
     public const string StoredErrors = "storedErrors";
 
+    private const string Managers = "body.metadata.managedFields";
+
     /// <summary>Whether kube-apiserver shows a defect that Keelson does not copy. The case ends there.</summary>
     public static bool IsDefect(Step step, JsonNode expected, JsonNode actual) => (int)expected["code"]! switch
     {
@@ -20,24 +22,19 @@ internal static partial class AcceptedDifferences
         200 or 422 when ResizesOtherResources(expected, actual) => true,
         // It confuses the name and the namespace of a webhook's service.
         422 when NamesWebhookService(expected) && NamesWebhookService(actual) => true,
-        // It lets a "None" pass as a second cluster IP if it was the first, and then reports an internal error.
-        422 when (int)actual["code"]! == 422 && step.Body.Text().Contains(",\"None\"]") => true,
+        422 when (int)actual["code"]! == 422 && PassesSecondNone(expected, actual) => true,
         // It blames its own scheme for a custom resource's Scale that it cannot decode.
         400 when (int)actual["code"]! == 400 && expected.TextAt("body.message").StartsWith(
             "no kind is registered for the type v1.Scale", StringComparison.Ordinal) => true,
-        // It prints the selector of a binding's paramRef as a Go structure.
-        200 when expected.At("body.rows").Text().Contains("\"&LabelSelector{") => true,
+        // It panics on a merge key that is a list.
+        0 => actual.TextAt("body.message").StartsWith("expected a string, but", StringComparison.Ordinal),
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
                 && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
-        // It forgets all managers of an object when a list's element lacks its key.
-        < 300 when actual.At("body.metadata.managedFields").Text().Contains("\"k:{}\"") => true,
-        < 300 when (LacksKey().IsMatch(step.Body.Text())
-                || (step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)))
-            && expected.At("body.metadata.managedFields") is null
-            && actual.At("body.metadata.managedFields") is not null => true,
-        200 when StoresUnchanged(step, expected, actual) || SplitsManager(expected) => true,
+        < 300 when ForgetsManagers(step, expected, actual) && DiffersOnlyInManagers(step, expected, actual) => true,
+        200 when SplitsManager(expected) && DiffersOnlyInManagers(step, expected, actual) => true,
+        200 when StoresUnchanged(step, expected, actual) => true,
         200 when EndsPageOtherwise(step, expected, actual) => true,
         // Without an apiVersion, it decodes a patch's result as an internal type, which knows none of the fields.
         400 or 422 when step.Method == "PATCH" && !step.IsCustom && step.Body.Text().Contains("apiVersion")
@@ -62,6 +59,13 @@ internal static partial class AcceptedDifferences
                 RemoveConverted(all);
             }
 
+            // Kubernetes prints a paramRef's selector as a Go structure.
+            if (step.Resource.Contains("policybindings") && node["cells"] is JsonArray { Count: > 2 } binding
+                && !NamedParameter().IsMatch($"{binding[2]}"))
+            {
+                binding[2] = "selector";
+            }
+
             // Kubernetes gives these rows a cell without a column.
             if (step.Resource.Contains("/ipaddresses") && node["cells"] is JsonArray { Count: 3 } cells)
             {
@@ -70,6 +74,13 @@ internal static partial class AcceptedDifferences
         }
 
         RemoveEchoes(step, response);
+
+        // Only the status subresource shows this field of an ExternalName.
+        if (step.Resource.EndsWith("/status", StringComparison.Ordinal)
+            && response.TextAt("body.spec.type") == "ExternalName")
+        {
+            response.At("body.spec.internalTrafficPolicy").Detach();
+        }
 
         // Here, admin access is checked only in a claim that is otherwise valid.
         if (response.At("body.details.causes") is JsonArray { Count: > 1 } causes)
@@ -140,12 +151,44 @@ internal static partial class AcceptedDifferences
 
         if (hasEmpty)
         {
-            expected.At("body.metadata.managedFields").Detach();
-            actual.At("body.metadata.managedFields").Detach();
+            expected.At(Managers).Detach();
+            actual.At(Managers).Detach();
         }
 
         return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
     }
+
+    /// <summary>It forgets all managers of an object when a list's element lacks its key.</summary>
+    private static bool ForgetsManagers(Step step, JsonNode expected, JsonNode actual) =>
+        actual.At(Managers) is { } managers
+        && (managers.Text().Contains("\"k:{}\"") || (expected.At(Managers) is null
+            && (LacksKey().IsMatch(step.Body.Text())
+                || (step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)))));
+
+    /// <summary>A change of managers is stored, so it is one of the resource version too.</summary>
+    private static bool DiffersOnlyInManagers(Step step, JsonNode expected, JsonNode actual)
+    {
+        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
+        foreach (JsonNode response in (JsonNode[])[expected, actual])
+        {
+            response.At(Managers).Detach();
+            response.At("body.metadata.resourceVersion").Detach();
+        }
+
+        return Mismatch.Find(step, expected, actual).Count == 0;
+    }
+
+    /// <summary>It lets "None" pass as a second cluster IP if it was the first, and then stumbles over it.</summary>
+    private static bool PassesSecondNone(JsonNode expected, JsonNode actual) =>
+        actual.TextAt("body.message").Contains("spec.clusterIPs[1]: Invalid value: \"None\"")
+        && OtherCauses(expected).SetEquals(OtherCauses(actual));
+
+    private static HashSet<string> OtherCauses(JsonNode response) =>
+    [
+        .. response.At("body.details.causes").Children()
+            .Where(static cause => !cause.TextAt("field").StartsWith("spec.clusterIPs", StringComparison.Ordinal))
+            .Select(JsonTrees.Text),
+    ];
 
     private static bool NamesWebhookService(JsonNode response) =>
         response.TextAt("body.message").Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
@@ -165,7 +208,7 @@ internal static partial class AcceptedDifferences
         .Select(static node => node.TextAt("metadata.name")).Where(static name => name.Length > 0);
 
     /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
-    private static bool SplitsManager(JsonNode expected) => expected.At("body.metadata.managedFields").Children()
+    private static bool SplitsManager(JsonNode expected) => expected.At(Managers).Children()
         .GroupBy(static each => $"{each["manager"]} {each["operation"]} {each["apiVersion"]} {each["subresource"]}")
         .Any(static entries => entries.Count() > 1);
 
@@ -185,6 +228,9 @@ internal static partial class AcceptedDifferences
 
     [GeneratedRegex(@"^(deprecated\.daemonset\.template\.generation|autoscaling\.alpha\.kubernetes\.io/.*)$")]
     private static partial Regex ConvertedNames();
+
+    [GeneratedRegex("^(<unset>|[^=&]*/[^=&]*)$")]
+    private static partial Regex NamedParameter();
 
     /// <summary>Only in the metadata of an embedded object does Kubernetes put a map's key in brackets.</summary>
     [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]]*)\](?=[^"]*metadata\.)""")]
