@@ -29,7 +29,8 @@ internal static class SchemaRules
         }
         else if (hasStatus && RelatesFields(root))
         {
-            errors.Invalid(field, FieldValue.Omitted, $"only {RootFields} fields are allowed {Why}");
+            errors.Invalid(
+                field, FieldValue.Of(root, JSONSchemaProps.WriteJson), $"only {RootFields} fields are allowed {Why}");
         }
 
         if (root.Nullable)

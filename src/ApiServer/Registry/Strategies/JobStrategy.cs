@@ -34,7 +34,12 @@ internal sealed class JobStrategy : StatusStrategy<Job>
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         KubernetesObject after = base.PrepareStatus(value, before);
-        Complete(after);
+        // Upstream adds the labels when it reads a job back, so not to one that this write removes.
+        if (!Deletion.IsComplete(after, before, this))
+        {
+            Complete(after);
+        }
+
         return after;
     }
 
