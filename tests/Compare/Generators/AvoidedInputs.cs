@@ -51,7 +51,8 @@ internal static partial class AvoidedInputs
         node is JsonValue or JsonArray { Count: 0 } && NestedSchema().IsMatch(node.Pointer());
 
     [GeneratedRegex(
-        @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy)$|Schema.*/dependencies$")]
+        @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy)$|Schema.*/dependencies$"
+        + "|Schema/x-kubernetes-list-map-keys$")]
     private static partial Regex RefusedWhenEmpty();
 
     [GeneratedRegex("openAPIV3Schema.*/(items|dependencies/[^/]*)$")]

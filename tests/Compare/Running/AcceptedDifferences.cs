@@ -26,8 +26,11 @@ internal static partial class AcceptedDifferences
         // It blames its own scheme for a custom resource's Scale that it cannot decode.
         400 when (int)actual["code"]! == 400 && expected.TextAt("body.message").StartsWith(
             "no kind is registered for the type v1.Scale", StringComparison.Ordinal) => true,
-        // It panics on a merge key that is a list.
-        0 => actual.TextAt("body.message").StartsWith("expected a string, but", StringComparison.Ordinal),
+        // It takes an empty map for a change of an immutable object that has none.
+        422 when (int)actual["code"]! == 200 && EmptyData().IsMatch(step.Body.Text())
+            && expected.TextAt("body.message").EndsWith("when `immutable` is set", StringComparison.Ordinal) => true,
+        // It panics on a bad request, and resets the stream.
+        0 => expected.TextAt("body.message").Contains("INTERNAL_ERROR") && (int)actual["code"]! >= 400,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
@@ -228,6 +231,9 @@ internal static partial class AcceptedDifferences
 
     [GeneratedRegex(@"^(deprecated\.daemonset\.template\.generation|autoscaling\.alpha\.kubernetes\.io/.*)$")]
     private static partial Regex ConvertedNames();
+
+    [GeneratedRegex("""[dD]ata":\{\}""")]
+    private static partial Regex EmptyData();
 
     [GeneratedRegex("^(<unset>|[^=&]*/[^=&]*)$")]
     private static partial Regex NamedParameter();

@@ -55,6 +55,10 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
 
     private static bool IsMissing(JsonNode response) => (int)response["code"]! == 404;
 
+    /// <summary>A write of a Service's status can create it.</summary>
+    private static string WithoutStatus(string path) =>
+        path.EndsWith("/status", StringComparison.Ordinal) ? path[..path.LastIndexOf('/')] : path;
+
     /// <summary>Whether even an update that changes nothing is refused.</summary>
     private async Task<bool> HasStoredErrorsAsync(Step step)
     {
@@ -73,7 +77,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
         }
 
         string name = Uri.EscapeDataString(response.TextAt("body.metadata.name"));
-        string path = step.Method == "POST" ? $"{step.Resource}/{name}" : step.Resource;
+        string path = step.Method == "POST" ? $"{step.Resource}/{name}" : WithoutStatus(step.Resource);
         if (step.Resource == Step.Definitions)
         {
             _definition = path;
