@@ -114,10 +114,8 @@ internal static class Deletion
         metadata.DeletionGracePeriodSeconds = period;
     }
 
-    /// <summary>Checks one precondition, in the words of upstream's storage.</summary>
+    /// <summary>Checks one precondition.</summary>
     public static StatusError? Compare(KubernetesObject value, string what, string? expected, string stored) =>
         expected is null || expected == stored ? null : StatusErrors.Conflict(
-            value.Kind,
-            value.Metadata.Name,
-            $"Precondition failed: {what} in precondition: {expected}, {what} in object meta: {stored}");
+            value.Kind, value.Metadata.Name, StatusErrors.FailedPrecondition(what, expected, stored));
 }

@@ -22,10 +22,8 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         value.Metadata.Uid.Length > 0 && value.Metadata.Uid != before.Metadata.Uid;
 
     /// <summary>The error for an update that was meant for an earlier object of the same name.</summary>
-    public static StatusError RefuseUid(WriteRequest request, string sent, string stored) => StatusErrors.Conflict(
-        request.PathKind,
-        request.Name,
-        $"Precondition failed: UID in precondition: {sent}, UID in object meta: {stored}");
+    public static StatusError RefuseUid(WriteRequest request, string sent, string stored) =>
+        StatusErrors.Conflict(request.PathKind, request.Name, StatusErrors.FailedPrecondition("UID", sent, stored));
 
     /// <summary>Checks the metadata that was sent, and resets the server's part of it.</summary>
     /// <param name="value">From the client. Its uid is a precondition, except in a patch.</param>

@@ -74,6 +74,10 @@ internal static class StatusErrors
     public static StatusError ConflictOfKind(KindDescription kind, string name, string why) =>
         ConflictOf(kind.Name, kind, name, why);
 
+    /// <summary>The reason for a conflict, in the words of upstream's storage.</summary>
+    public static string FailedPrecondition(string what, string expected, string stored) =>
+        $"Precondition failed: {what} in precondition: {expected}, {what} in object meta: {stored}";
+
     /// <summary>Objects of this kind can only be replaced by a client that names the version it replaces.</summary>
     public static StatusError NoVersion(KindDescription kind, string name)
     {

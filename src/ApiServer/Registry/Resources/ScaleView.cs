@@ -101,7 +101,7 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
             ?? (sent.Length == 0 || sent == stored ? null : StatusErrors.Conflict(
                 before.Kind,
                 before.Metadata.Name,
-                $"Precondition failed: UID in precondition: {sent}, UID in object meta: {stored}",
+                StatusErrors.FailedPrecondition("UID", sent, stored),
                 subresource: "scale"));
     }
 
