@@ -235,6 +235,7 @@ internal static partial class AcceptedDifferences
     [GeneratedRegex("""[dD]ata":\{\}""")]
     private static partial Regex EmptyData();
 
+    /// <summary>The table cell of a paramRef that has no selector.</summary>
     [GeneratedRegex("^(<unset>|[^=&]*/[^=&]*)$")]
     private static partial Regex NamedParameter();
 
