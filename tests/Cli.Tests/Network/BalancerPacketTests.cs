@@ -33,9 +33,8 @@ internal sealed class BalancerPacketTests
     public async Task AnAddress_LeadsToAllPods_AndToNoPortOfTheNode([Values(0, 1)] int family)
     {
         await _cluster.SetEndpointsAsync("spread", _pods);
+        PacketNode owner = await UntilSettledAsync(family);
 
-        await UntilAllAnswerAsync(Spread[family]);
-        PacketNode owner = _nodes.Single(node => MacOf(node) == FindNeighbour(Spread[family]));
         Assert.That(await _cluster.Outside.GetAsync(owner.Addresses[0], 10256, "/livez"), Does.Contain("HTTP"));
         Assert.That(await _cluster.Outside.GetAsync(Spread[family], 10256, "/livez"), Does.Not.Contain("HTTP"));
     }
@@ -57,22 +56,18 @@ internal sealed class BalancerPacketTests
     {
         string address = Spread[family];
         await _cluster.SetEndpointsAsync("spread", _pods);
-        await UntilAllAnswerAsync(address);
-
-        // By the hash of their names. While the nodes become ready, the other one may hold the address.
-        (PacketNode owner, PacketNode heir) = (_nodes[family], _nodes[1 - family]);
-        await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(owner)));
+        (PacketNode owner, PacketNode heir) = (await UntilSettledAsync(family), _nodes[1 - family]);
 
         await owner.Proxy.KillAsync();
 
         // The client has not asked again, and the API still calls the node ready.
-        await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(heir)));
+        await UntilHeldAsync(address, heir);
         _cluster.Outside.Ip("neigh flush dev br0");
         await UntilAllAnswerAsync(address);
         Assert.That(FindNeighbour(address), Is.EqualTo(MacOf(heir)));
 
         await owner.RestartAsync();
-        await _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(owner)));
+        await UntilHeldAsync(address, owner);
     }
 
     private static string MacIn(string text) =>
@@ -82,6 +77,18 @@ internal sealed class BalancerPacketTests
     private static string MacOf(PacketNode node) => MacIn(node.Machine.Ip("link show eth0"));
 
     private string FindNeighbour(string address) => MacIn(_cluster.Outside.Ip($"neigh show {address}"));
+
+    /// <summary>While the nodes become ready, the other one may hold the address.</summary>
+    /// <returns>The address's owner, by the hash of the nodes' names.</returns>
+    private async Task<PacketNode> UntilSettledAsync(int family)
+    {
+        await UntilAllAnswerAsync(Spread[family]);
+        await UntilHeldAsync(Spread[family], _nodes[family]);
+        return _nodes[family];
+    }
+
+    private Task UntilHeldAsync(string address, PacketNode node) =>
+        _cluster.UntilAsync(() => Task.FromResult(FindNeighbour(address)), () => Is.EqualTo(MacOf(node)));
 
     private Task UntilAllAnswerAsync(string address) => _cluster.UntilAsync(
         async () => (await _cluster.Outside.CallOftenAsync(address, 80)).Select(static item => item[..2]).Distinct(),
