@@ -13,7 +13,6 @@ public sealed class TestContainerd : IAsyncDisposable
     public const string Image = "localhost/busybox:1";
 
     private const string Pause = "localhost/pause:1";
-    private const string Bridge = "keelson-test0";
     private const string Forwarding = "/proc/sys/net/ipv4/ip_forward";
 
     private static readonly string[] Needed =
@@ -22,6 +21,10 @@ public sealed class TestContainerd : IAsyncDisposable
     private readonly string _programs;
     private readonly string? _network;
     private readonly string _forwarding = File.ReadAllText(Forwarding);
+
+    /// <summary>Other suites run daemons at the same time, and each deletes its bridge when it ends.</summary>
+    private readonly int _subnet = Random.Shared.Next(256);
+
     private Process? _process;
 
     private TestContainerd(string folder, string programs, string? network)
@@ -34,6 +37,9 @@ public sealed class TestContainerd : IAsyncDisposable
     public string Folder { get; }
 
     public string Socket => Path.Combine(Folder, "c.sock");
+
+    /// <summary>How the addresses of its pods begin.</summary>
+    public string PodAddressPrefix => $"10.245.{_subnet}.";
 
     /// <summary>Why this machine cannot run containers; null if it can.</summary>
     public static string? Error =>
@@ -59,6 +65,8 @@ public sealed class TestContainerd : IAsyncDisposable
             return Directory.Exists(programs) ? programs : null;
         }
     }
+
+    private string Bridge => $"keelson-test{_subnet}";
 
     /// <param name="programs">The folder with the containerd to start.</param>
     /// <param name="network">The path of a network namespace in which it runs, without any network plugin.</param>
@@ -234,7 +242,7 @@ public sealed class TestContainerd : IAsyncDisposable
         File.WriteAllText(Path.Combine(Folder, "cni", "10-pods.conflist"), $$"""
             {"cniVersion":"0.4.0","name":"keelson-test","plugins":[{"type":"bridge","bridge":"{{Bridge}}",
             "isGateway":true,"ipMasq":false,"ipam":{"type":"host-local","dataDir":"{{Folder}}/ipam",
-            "ranges":[[{"subnet":"10.245.77.0/24"}]]} }]}
+            "ranges":[[{"subnet":"{{PodAddressPrefix}}0/24"}]]} }]}
             """);
     }
 }

@@ -66,7 +66,7 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
             ",'readinessProbe':{'httpGet':{'port':8080,'path':'/missing'},'periodSeconds':1,'failureThreshold':1},"
             + "'livenessProbe':{'tcpSocket':{'port':8080}},'ports':[{'containerPort':8080}]"));
         Pod pod = await _cluster.UntilAsync("web", static pod => pod?.Status.Phase == "Running");
-        Assert.That(pod.Status.PodIP, Does.StartWith("10.245.77."));
+        Assert.That(pod.Status.PodIP, Does.StartWith(_containerd.PodAddressPrefix));
         Assert.That(pod.Status.ContainerStatuses![0].ContainerID, Does.StartWith("containerd://"));
         await _cluster.EventAsync("web", "Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 404");
         await _cluster.Client.DeleteAsync(pod);
