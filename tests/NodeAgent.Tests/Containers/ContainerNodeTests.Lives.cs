@@ -39,7 +39,8 @@ public sealed partial class ContainerNodeTests
             "end() { echo ended >> /out/log; exit 0; }; trap end TERM; while true; do sleep 0.1; done", Hooks)
             + $",'volumes':[{{'name':'out','hostPath':{{'path':'{folder}','type':'DirectoryOrCreate'}}}}]");
         Pod pod = await _cluster.UntilAsync("crew", static pod => pod?.Status.Phase == "Running");
-        await _cluster.Client.DeleteAsync(pod);
+        // The hook is cut off when the grace period ends, and a busy machine needs seconds to start it.
+        await _cluster.Client.DeleteAsync(pod, new Objects.MetaV1.DeleteOptions { GracePeriodSeconds = 30 });
         await _cluster.UntilAsync("crew", static pod => pod is null);
         Assert.That(await File.ReadAllLinesAsync(Path.Combine(folder, "log")), Is.EqualTo(new[]
         {
