@@ -235,7 +235,8 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     public async Task FollowedLog_EndsWithItsContainer()
     {
         await _cluster.RunAsync(Node, "watch", Container("for i in 1 2 3; do echo $i; sleep 0.3; done", "", "Never"));
-        await _cluster.UntilAsync("watch", static pod => pod?.Status.Phase == "Running");
+        // A busy node may first look at the container when it has ended.
+        await _cluster.UntilAsync("watch", static pod => pod?.Status.Phase is "Running" or "Succeeded");
         Assert.That(await _cluster.ReadLogAsync("watch", "follow=true"), Is.EqualTo("1\n2\n3\n"));
     }
 
