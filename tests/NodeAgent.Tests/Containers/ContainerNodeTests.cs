@@ -194,10 +194,12 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
         await _cluster.RunAsync(Node, "brig", Container(
             "echo rope > /hold/rope; test $(cat /deck/below/hold/rope) = rope && test $(cat /log/course) = north "
                 + "&& grep -q brig /etc/hosts && test -s /var/run/secrets/kubernetes.io/serviceaccount/token "
-                + "&& echo ready > /dev/termination-log; while grep -q north /log/course; do sleep 0.1; done",
+                + "&& echo ready > /dev/termination-log; echo checked; "
+                + "while grep -q north /log/course; do sleep 0.1; done",
             Mounts,
             "Never") + Volumes);
-        await _cluster.UntilAsync("brig", static pod => pod?.Status.Phase == "Running");
+        // The script must have read the first value before it changes.
+        Assert.That(() => _cluster.ReadLogAsync("brig", ""), Is.EqualTo("checked\n").After(60_000, 50));
         ConfigMap map = await _cluster.Client.GetAsync<ConfigMap>("default", "log");
         map.Data!["course"] = "west";
         await _cluster.Client.UpdateAsync(map);
