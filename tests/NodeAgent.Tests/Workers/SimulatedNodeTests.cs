@@ -118,9 +118,11 @@ public sealed class SimulatedNodeTests
             + "'readinessProbe':{'httpGet':{'port':80},'periodSeconds':1}}]";
         await _cluster.RunAsync(
             Name, "smack", Spec, new Dictionary<string, string> { ["simulated.keelson/ready-after"] = "1500ms" });
-        Pod running = await _cluster.UntilAsync("smack", static pod => pod?.Status.Phase == "Running");
-        Assert.That(running.Status.ContainerStatuses![0].Ready, Is.False);
-        await _cluster.UntilAsync("smack", static pod => pod?.Status.ContainerStatuses?[0].Ready == true);
+        Pod ready = await _cluster.UntilAsync("smack", static pod => pod?.Status.ContainerStatuses?[0].Ready == true);
+        PodCondition readiness = ready.Status.Conditions!.Find(static condition => condition.Type == "Ready")!;
+        // Both times are cut to whole seconds.
+        TimeSpan? unready = readiness.LastTransitionTime - ready.Status.ContainerStatuses![0].State.Running!.StartedAt;
+        Assert.That(unready, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
     }
 
     [Test]
