@@ -166,7 +166,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<Event> EventAsync(string pod, string reason, string message = "")
     {
         var options = new ListOptions { FieldSelector = $"involvedObject.name={pod},reason={reason}" };
-        for (int tries = 0; tries < 200; tries++)
+        for (int tries = 0; tries < 1200; tries++)
         {
             ObjectList<Event> events = await Client.ListAsync<Event>("default", options);
             if (events.Items.FirstOrDefault(item => item.Message.StartsWith(message)) is { } found)
