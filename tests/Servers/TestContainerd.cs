@@ -104,7 +104,7 @@ public sealed class TestContainerd : IAsyncDisposable
         _process.ErrorDataReceived += (_, line) => File.AppendAllText(log, line.Data + "\n");
         _process.BeginErrorReadLine();
         using CriRuntime runtime = Connect();
-        for (int tries = 0; tries < 200; tries++)
+        for (int tries = 0; tries < 1200; tries++)
         {
             try
             {
