@@ -10,6 +10,9 @@ internal static class Calls
     public const string Silence = "silence";
     public const string Refused = nameof(SocketError.ConnectionRefused);
 
+    /// <summary>For a call that is made once and must be answered, however busy the machine is.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>Longer than the second after which a lost SYN is sent again.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
 
@@ -41,12 +44,18 @@ internal static class Calls
             return await response.ReadToEndAsync(cancellation);
         });
 
-    public static Task<string> GetAsync(this NetworkNamespace client, string address, int port, string path) =>
-        client.CallAsync(address, port, $"GET {path} HTTP/1.0\r\n\r\n");
+    public static Task<string> GetAsync(
+        this NetworkNamespace client, string address, int port, string path, TimeSpan? timeout = null) =>
+        client.CallAsync(address, port, $"GET {path} HTTP/1.0\r\n\r\n", timeout);
 
     /// <summary>The different answers to so many calls that each of a few backends gets one.</summary>
-    public static async Task<string[]> CallOftenAsync(this NetworkNamespace client, string address, int port) =>
-        [.. (await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.CallAsync(address, port)))).Distinct()];
+    public static async Task<string[]> CallOftenAsync(
+        this NetworkNamespace client, string address, int port, TimeSpan? timeout = null)
+    {
+        string[] answers =
+            await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.CallAsync(address, port, timeout: timeout)));
+        return [.. answers.Distinct()];
+    }
 
     /// <summary>The response to one more datagram of a flow.</summary>
     public static Task<string> ExchangeAsync(this Socket flow) => TryAsync(CallTimeout, async cancellation =>

@@ -35,12 +35,12 @@ internal sealed class OneMachineTests
 
         await _cluster.Server.KillAsync();
 
-        Assert.That(await pod.Network.CallAsync(address, 80), Does.StartWith("a "));
+        Assert.That(await pod.Network.CallAsync(address, 80, timeout: Calls.AnswerTimeout), Does.StartWith("a "));
         Assert.That(
             pod.Network.Execute("dig", ["+short", "@10.96.0.10", "web.default.svc.cluster.local"]).Trim(),
             Is.EqualTo(address));
         Assert.That(
-            await node.Machine.GetAsync("127.0.0.1", 10249, "/metrics"),
+            await node.Machine.GetAsync("127.0.0.1", 10249, "/metrics", Calls.AnswerTimeout),
             Does.Match("coredns_dns_requests_total [1-9]").And.Match(
                 "kubeproxy_sync_proxy_rules_duration_seconds_count [1-9]"));
     }
@@ -54,7 +54,9 @@ internal sealed class OneMachineTests
 
         await proxy.WaitForLineAsync("this node cannot serve DNS");
         Assert.That(await proxy.WaitForLineAsync("needs the program nft"), Does.Contain("not permitted"));
-        Assert.That(await _cluster.Outside.GetAsync("127.0.0.1", 10256, "/healthz"), Does.Contain(" 503 "));
+        Assert.That(
+            await _cluster.Outside.GetAsync("127.0.0.1", 10256, "/healthz", Calls.AnswerTimeout),
+            Does.Contain(" 503 "));
     }
 
     [Test]

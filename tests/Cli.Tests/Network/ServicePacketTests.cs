@@ -48,7 +48,7 @@ internal sealed class ServicePacketTests
         await _cluster.UntilAsync(
             () => _nodes[2].Machine.CallOftenAsync(address, 80), static () => Has.Length.EqualTo(3).And.All.Match(
                 "^[abc] "));
-        Assert.That(await FirstPod.CallAsync(address, 81), Is.EqualTo(Calls.Refused));
+        Assert.That(await FirstPod.CallAsync(address, 81, timeout: Calls.AnswerTimeout), Is.EqualTo(Calls.Refused));
     }
 
     [Test]
@@ -104,7 +104,8 @@ internal sealed class ServicePacketTests
             static () => Does.Contain(" 503 ").And.Contain("\"localEndpoints\": 0"));
         await UntilAnsweredAsync(_cluster.Outside, with, port, $"^a {Stranger}$");
         Assert.That(await _cluster.Outside.CallAsync(without, port), Is.EqualTo(Calls.Silence));
-        Assert.That(await _cluster.Outside.GetAsync(without, 10256, "/healthz"), Does.Contain(" 200 "));
+        Assert.That(
+            await _cluster.Outside.GetAsync(without, 10256, "/healthz", Calls.AnswerTimeout), Does.Contain(" 200 "));
     }
 
     [Test]
@@ -147,7 +148,9 @@ internal sealed class ServicePacketTests
         await _cluster.SetEndpointsAsync("sticky", _pods);
         await RestartFirstNodeAsync("after-sticky");
 
-        Assert.That(await FirstPod.CallOftenAsync(address, 80), Is.EqualTo([$"b {_pods[0].Addresses[0]}"]));
+        Assert.That(
+            await FirstPod.CallOftenAsync(address, 80, Calls.AnswerTimeout),
+            Is.EqualTo([$"b {_pods[0].Addresses[0]}"]));
         Assert.That(_nodes[0].Proxy.Text, Does.Not.Contain("nft refused"));
     }
 
@@ -163,7 +166,7 @@ internal sealed class ServicePacketTests
         {
             while (!stop.IsCancellationRequested)
             {
-                responses.Add(await FirstPod.CallAsync(address, 80, timeout: TimeSpan.FromSeconds(30)));
+                responses.Add(await FirstPod.CallAsync(address, 80, timeout: Calls.AnswerTimeout));
                 Interlocked.Increment(ref calls);
             }
         });
