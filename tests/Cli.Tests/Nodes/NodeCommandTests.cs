@@ -77,9 +77,8 @@ internal sealed class NodeCommandTests
 
         string pods = $"{ServerAddress()}/api/v1/namespaces/default/pods/cook";
         using var http = new HttpMessageInvoker(new SocketsHttpHandler { SslOptions = CreateTls() });
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{pods}/log");
-        using HttpResponseMessage log = await http.SendAsync(request, default);
-        Assert.That(await log.Content.ReadAsStringAsync(), Is.EqualTo("breakfast\n"));
+        // A pod runs before its first line has reached the log.
+        Assert.That(() => GetAsync(http, $"{pods}/log"), Is.EqualTo("breakfast\n").After(60_000, 50));
         using var socket = new ClientWebSocket();
         socket.Options.AddSubProtocol("v4.channel.k8s.io");
         await socket.ConnectAsync(
@@ -92,6 +91,13 @@ internal sealed class NodeCommandTests
         string files = Path.Combine(_directory, "annex", "node", "pods");
         Assert.That(() => Directory.GetDirectories(files), Is.Empty.After(30_000, 50));
         Assert.That(Links(), Does.Not.Contain(link));
+    }
+
+    private static async Task<string> GetAsync(HttpMessageInvoker http, string address)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        using HttpResponseMessage response = await http.SendAsync(request, default);
+        return await response.Content.ReadAsStringAsync();
     }
 
     private static async Task<string> ReadAsync(ClientWebSocket socket)
