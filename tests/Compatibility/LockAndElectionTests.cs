@@ -10,6 +10,7 @@ namespace Keelson.Compatibility;
 public sealed class LockAndElectionTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private EtcdProcess _etcd = null!;
     private StoreProcess _store = null!;
@@ -35,6 +36,7 @@ public sealed class LockAndElectionTests
         await call("lock/lock", $$"""{"name":"{{Base64("l")}}","lease":17}""");
         await call("lock/lock", $$"""{"name":"{{Base64("l")}}","lease":17}""");
         Task<string> second = call("lock/lock", $$"""{"name":"{{Base64("l")}}","lease":18}""");
+        await WaitForKeyAsync(await call("", ""), "l/12");
         Assert.That(await Task.WhenAny(second, Task.Delay(Moment)), Is.Not.SameAs(second), "the lock is taken");
         await call("lock/unlock", $$"""{"key":"{{Base64("l/11")}}"}""");
         await second;
@@ -48,19 +50,18 @@ public sealed class LockAndElectionTests
     {
         await GrantAsync(call, 27, 28, 29);
         await call("lock/lock", $$"""{"name":"{{Base64("g")}}","lease":27}""");
-        using (var leaving = new CancellationTokenSource(Moment))
-        {
-            string endpoint = await call("", "");
-            Assert.That(
-                async () => await GatewayClient.Http.SendAsync(
-                    GatewayClient.Request(
-                        endpoint, "/v3/lock/lock", $$"""{"name":"{{Base64("g")}}","lease":28}"""),
-                    leaving.Token),
-                Throws.InstanceOf<OperationCanceledException>());
-        }
+        string endpoint = await call("", "");
+        using CancellationTokenSource leaving = new();
+        using HttpRequestMessage request =
+            GatewayClient.Request(endpoint, "/v3/lock/lock", $$"""{"name":"{{Base64("g")}}","lease":28}""");
+        Task waiting = GatewayClient.Http.SendAsync(request, leaving.Token);
+        await WaitForKeyAsync(endpoint, "g/1c");
+        await leaving.CancelAsync();
+        await Assert.ThatAsync(() => waiting, Throws.InstanceOf<OperationCanceledException>());
+        await WaitForKeyAsync(endpoint, "g/1c", exists: false);
 
         Task<string> third = call("lock/lock", $$"""{"name":"{{Base64("g")}}","lease":29}""");
-        await Task.Delay(Moment);
+        await WaitForKeyAsync(endpoint, "g/1d");
         await call("lock/unlock", $$"""{"key":"{{Base64("g/1b")}}"}""");
         await third;
     });
@@ -80,7 +81,7 @@ public sealed class LockAndElectionTests
         await call("election/proclaim", $$"""{"leader":{{key}},"value":"{{Base64("three")}}"}""");
         await call("election/leader", $$"""{"name":"{{name}}"}""");
         Task<string> next = call("election/campaign", Candidacy(name, 38, "four"));
-        await Task.Delay(Moment);
+        await WaitForKeyAsync(await call("", ""), "e/26");
         await call("election/resign", $$"""{"leader":{{key}}}""");
         await next;
         await call("election/proclaim", $$"""{"leader":{{key}},"value":"{{Base64("late")}}"}""");
@@ -111,7 +112,7 @@ public sealed class LockAndElectionTests
                 endpoint, "/v3/election/campaign", Candidacy(name, lease, value));
             if (lease == 48)
             {
-                await Task.Delay(Moment);
+                await WaitForKeyAsync(endpoint, "o/30");
                 await GatewayClient.PostAsync(endpoint, "/v3/lease/revoke", """{"ID":47}""");
             }
 
@@ -122,6 +123,21 @@ public sealed class LockAndElectionTests
 
         reader!.Dispose();
         return lines;
+    }
+
+    /// <summary>
+    /// A call that waits shows only by its key, which ends in its lease in hexadecimal. Responses contain revisions, so
+    /// both servers must get all writes in the same order.
+    /// </summary>
+    private static async Task WaitForKeyAsync(string endpoint, string key, bool exists = true)
+    {
+        using CancellationTokenSource timeout = new(Patience);
+        string range = $$"""{"key":"{{Base64(key)}}"}""";
+        while ((await GatewayClient.PostAsync(endpoint, "/v3/kv/range", range))
+            .Contains("\"kvs\":[{", StringComparison.Ordinal) != exists)
+        {
+            await Task.Delay(10, timeout.Token);
+        }
     }
 
     private static async Task GrantAsync(Func<string, string, Task<string>> call, params int[] leases)
