@@ -8,6 +8,12 @@ namespace Keelson.Compatibility;
 /// <summary>The flags of an encrypted etcd give an encrypted store.</summary>
 public sealed partial class SecureStoreTests
 {
+    /// <summary>For a client that is refused: it tries again until its time is over.</summary>
+    private const string Brief = "--command-timeout=1s";
+
+    /// <summary>For a client that is accepted: the time includes its handshake.</summary>
+    private const string Patient = "--command-timeout=30s";
+
     private CertificateFolder _files = null!;
 
     [SetUp]
@@ -30,11 +36,11 @@ public sealed partial class SecureStoreTests
         string[] trust = ["--cacert", _files.AuthorityFile];
         string[][] clients =
         [
-            [.. trust, .. Show(_files)],
-            trust,
-            [.. trust, .. Show(others)],
-            ["--cacert", others.AuthorityFile, .. Show(_files)],
-            ["--insecure-skip-tls-verify", .. Show(_files)],
+            [Patient, .. trust, .. Show(_files)],
+            [Brief, .. trust],
+            [Brief, .. trust, .. Show(others)],
+            [Brief, "--cacert", others.AuthorityFile, .. Show(_files)],
+            [Patient, "--insecure-skip-tls-verify", .. Show(_files)],
         ];
         using EtcdProcess etcd = EtcdProcess.StartSecure(TlsSetting.ForClients(_files));
         using StoreProcess store = StoreProcess.StartSecure(TlsSetting.ForClients(_files));
@@ -118,9 +124,9 @@ public sealed partial class SecureStoreTests
         using StoreProcess store = StoreProcess.StartSecure(TlsSetting.ForClients(_files));
         _files.AddWeak("client");
         string[] flags = ["--cacert", _files.AuthorityFile, .. Show(_files)];
-        Assert.That(Try(store, flags), Does.StartWith("1"));
+        Assert.That(Try(store, [Brief, .. flags]), Does.StartWith("1"));
         _files.Add("client").Dispose();
-        Assert.That(Try(store, flags), Does.StartWith("0"));
+        Assert.That(Try(store, [Patient, .. flags]), Does.StartWith("0"));
     }
 
     /// <summary>What OpenSSL's client says, and the response to its request.</summary>
@@ -142,8 +148,7 @@ public sealed partial class SecureStoreTests
     private static string Try(ServerProcess server, string[] flags)
     {
         CommandResult result = RunningCommand.Run(
-            PeerPrograms.Etcdctl,
-            ["--endpoints", server.ClientUrl, "--command-timeout", "1s", .. flags, "put", "k", "v"]);
+            PeerPrograms.Etcdctl, ["--endpoints", server.ClientUrl, .. flags, "put", "k", "v"]);
         return $"{result.ExitCode} {Reason().Match(result.Errors).Value}";
     }
 
