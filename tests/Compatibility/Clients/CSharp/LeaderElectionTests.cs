@@ -11,6 +11,12 @@ internal sealed class LeaderElectionTests : ClientFixture
 {
     private const string Lease = "leader";
 
+    /// <summary>The shortest lease.</summary>
+    private static readonly TimeSpan Brief = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than the test may take.</summary>
+    private static readonly TimeSpan Ample = TimeSpan.FromMinutes(1);
+
     private readonly Channel<string> _events = Channel.CreateUnbounded<string>();
 
     [Test]
@@ -19,13 +25,16 @@ internal sealed class LeaderElectionTests : ClientFixture
     {
         using var first = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var second = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task one = RunAsync("one", first.Token);
+        Task one = RunAsync(Configure("one", Brief), first.Token);
         Assert.That(await _events.Reader.ReadAsync(cancellation), Is.EqualTo("one leads"));
-        Task two = RunAsync("two", second.Token);
+        // A candidate waits for its own lease duration, so this one takes nothing from a leader that is only slow.
+        LeaderElectionConfig follower = Configure("two", Ample);
+        Task two = RunAsync(follower, second.Token);
         Assert.That(await _events.Reader.ReadAsync(cancellation), Is.EqualTo("two follows one"));
 
         await first.CancelAsync();
         Assert.That(await _events.Reader.ReadAsync(cancellation), Is.EqualTo("one stops"));
+        follower.LeaseDuration = Brief;
         Assert.That(await _events.Reader.ReadAsync(cancellation), Is.EqualTo("two leads"));
         V1Lease lease = await Client.CoordinationV1.ReadNamespacedLeaseAsync(
             Lease, Namespace, cancellationToken: cancellation);
@@ -35,16 +44,19 @@ internal sealed class LeaderElectionTests : ClientFixture
         await Task.WhenAll(one, two);
     }
 
-    /// <summary>Runs for the lease until it is cancelled.</summary>
-    private async Task RunAsync(string name, CancellationToken cancellation)
-    {
-        // A lease lasts at least a second. The next leader waits for its end.
-        using var elector = new LeaderElector(new LeaderElectionConfig(new LeaseLock(Client, Namespace, Lease, name))
+    private LeaderElectionConfig Configure(string name, TimeSpan leaseDuration) =>
+        new(new LeaseLock(Client, Namespace, Lease, name))
         {
-            LeaseDuration = TimeSpan.FromSeconds(1),
-            RenewDeadline = TimeSpan.FromMilliseconds(900),
+            LeaseDuration = leaseDuration,
+            RenewDeadline = Ample,
             RetryPeriod = TimeSpan.FromMilliseconds(100),
-        });
+        };
+
+    /// <summary>Runs for the lease until it is cancelled.</summary>
+    private async Task RunAsync(LeaderElectionConfig configuration, CancellationToken cancellation)
+    {
+        string name = configuration.Lock.Identity;
+        using LeaderElector elector = new(configuration);
         elector.OnStartedLeading += () => _events.Writer.TryWrite($"{name} leads");
         elector.OnStoppedLeading += () => _events.Writer.TryWrite($"{name} stops");
         elector.OnNewLeader += leader =>
