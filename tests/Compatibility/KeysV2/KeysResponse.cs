@@ -7,6 +7,9 @@ internal static class KeysResponse
 {
     private const int LongTtl = 10;
 
+    /// <summary>The requests' long TTLs are multiples of this.</summary>
+    private const int TtlStep = 100;
+
     /// <summary>Status, headers and content. The order in which etcd lists nodes is random.</summary>
     public static string Of(HttpResponseMessage response, string body)
     {
@@ -48,8 +51,8 @@ internal static class KeysResponse
 
         if (fields["ttl"]?.GetValue<long>() is { } ttl and >= LongTtl)
         {
-            // One second may have passed more with one of them.
-            fields["ttl"] = (ttl + 1) / LongTtl * LongTtl;
+            // A server that stalls before a write has some seconds more left than the other.
+            fields["ttl"] = (ttl + (TtlStep / 2)) / TtlStep * TtlStep;
         }
 
         Normalize(fields["node"]);
