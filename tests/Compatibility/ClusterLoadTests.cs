@@ -15,6 +15,8 @@ public sealed class ClusterLoadTests
 {
     private const int Writers = 6;
 
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly int[] _acknowledged = new int[Writers];
 
@@ -51,6 +53,8 @@ public sealed class ClusterLoadTests
 
     private async Task RunAsync(ClusterProcesses cluster, Func<Task> disturb)
     {
+        // The tests share the fixture, and each writer counts from 1.
+        Array.Clear(_acknowledged);
         using var over = new CancellationTokenSource();
         Task[] writing = [.. Enumerable.Range(0, Writers).Select(number => WriteAsync(cluster, number, over.Token))];
         await Task.Delay(TimeSpan.FromSeconds(1));
@@ -58,6 +62,7 @@ public sealed class ClusterLoadTests
         await Task.Run(disturb);
         int[] after = [.. _acknowledged];
         await Task.Delay(TimeSpan.FromSeconds(1));
+        SpinWait.SpinUntil(() => _acknowledged.Zip(after).All(static pair => pair.First > pair.Second), Patience);
         await over.CancelAsync();
         await Task.WhenAll(writing);
 
