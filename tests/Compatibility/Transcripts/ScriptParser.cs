@@ -35,6 +35,7 @@ internal static class ScriptParser
             "%" => new ScriptStep.Run(line, true, words[1..], ""),
             "start" => new ScriptStep.Start(line, words[1], words[2..], ""),
             "await" => new ScriptStep.Await(line, words[1], int.Parse(words[2], CultureInfo.InvariantCulture)),
+            "until" => new ScriptStep.Until(line, words[1], words[2..]),
             "end" => new ScriptStep.End(line, words[1]),
             _ => throw new FormatException($"not a step: {line}"),
         };

@@ -28,6 +28,9 @@ internal abstract class ScriptPlayer : IDisposable
             case ScriptStep.Await wait:
                 Background[wait.Name].WaitForOutput(wait.Lines);
                 return [];
+            case ScriptStep.Until until:
+                Watch(until);
+                return [];
             case ScriptStep.End end:
                 Background[end.Name].Kill();
                 Background[end.Name].WaitForEnd();
@@ -55,6 +58,13 @@ internal abstract class ScriptPlayer : IDisposable
 
     /// <summary>Removes what differs between two runs.</summary>
     protected abstract string Normalize(string text);
+
+    private void Watch(ScriptStep.Until until)
+    {
+        (string program, IReadOnlyDictionary<string, string>? environment) = Find(isOffline: false);
+        using RunningCommand command = RunningCommand.Start(program, until.Arguments.Select(Fill), environment);
+        Assert.That(command.WaitForOutput(until.Text), Is.True, () => $"{until.Line}\n{command.Errors}");
+    }
 
     private IEnumerable<string> Show(CommandResult result)
     {

@@ -14,6 +14,9 @@ internal abstract record ScriptStep(string Line)
     /// <summary><c>await name lines</c>: waits until the background command has printed so many lines.</summary>
     internal sealed record Await(string Line, string Name, int Lines) : ScriptStep(Line);
 
+    /// <summary><c>until text args</c>: runs a watch until it has printed the text, and shows nothing.</summary>
+    internal sealed record Until(string Line, string Text, IReadOnlyList<string> Arguments) : ScriptStep(Line);
+
     /// <summary><c>end name</c>: kills the background command and records its output.</summary>
     internal sealed record End(string Line, string Name) : ScriptStep(Line);
 }
