@@ -200,6 +200,8 @@ public sealed class MembershipTests
         cluster.Etcdctl([1], "put", "k", "w").RequireSuccess();
         CommandResult old = cluster.Etcdctl([2], "get", "k", "--rev", "2", "--print-value-only");
         Assert.That(old.Output.Trim(), Is.EqualTo("v"));
+        // Each hashes what it has applied; a linearizable read waits until that is the put.
+        cluster.Etcdctl([0], "get", "k").RequireSuccess();
         Assert.That(Hashes(cluster).Distinct().Count(), Is.EqualTo(1));
         Directory.Delete(Path.GetDirectoryName(backup)!, recursive: true);
     }

@@ -94,6 +94,12 @@ public sealed partial class SecureStoreTests
             Assert.That(puts.Stop(), Is.GreaterThan(0));
         }
 
+        // Each hashes what it has applied; a linearizable read waits until that is the last put.
+        for (int member = 1; member < 3; member++)
+        {
+            cluster.Etcdctl([member], "get", "k").RequireSuccess();
+        }
+
         string[] hashes = [.. Hash().Matches(cluster.Etcdctl("endpoint", "hashkv").Output).Select(each => each.Value)];
         Assert.That(hashes, Has.Length.EqualTo(3));
         Assert.That(hashes.Distinct().Count(), Is.EqualTo(1));
