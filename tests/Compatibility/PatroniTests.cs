@@ -59,7 +59,7 @@ public sealed class PatroniTests
             restapi: {listen: "{{addresses[0]}}", connect_address: "{{addresses[0]}}"}
             etcd3: {hosts: "{{string.Join(',', store)}}"}
             bootstrap:
-              dcs: {ttl: 20, loop_wait: 1, retry_timeout: 3}
+              dcs: {ttl: 30, loop_wait: 1, retry_timeout: 10}
               initdb: [{encoding: UTF8}, no-sync]
               pg_hba: ["host all all 127.0.0.1/32 trust"]
             postgresql:
