@@ -52,8 +52,12 @@ internal sealed class BrowserTests
     public async Task Rollout_IsShownInMotion_UntilItEnds()
     {
         await _tab.SeeAsync(".tile", @"Workloads\s+1 of 1");
-        await SetImageAsync("web:2");
+        // The first new pod does not count as available, which holds the rollout until the page has shown it.
+        await _cluster.PatchAsync<Deployment>("shop", "web", """
+            {"spec":{"minReadySeconds":300,"template":{"spec":{"containers":[{"name":"web","image":"web:2"}]}}}}
+            """);
         await _tab.SeeAsync("tr", @"web.*Rolling out.*[12]\supdated.*web:2");
+        await _cluster.PatchAsync<Deployment>("shop", "web", """{"spec":{"minReadySeconds":0}}""");
         await _tab.MissAsync("h2", "In motion");
         await _tab.SeeAsync("summary", "keelson-admin updated Deployment web.*web:1.*web:2");
     }
