@@ -95,9 +95,9 @@ internal sealed class ScriptedServer : IDisposable
                 }
             }
         }
-        catch (Exception exception) when (exception is IOException or SocketException)
+        catch (Exception exception) when (exception is IOException or SocketException or InvalidOperationException)
         {
-            // The client has disconnected, or never connected.
+            // The client has disconnected or never connected, or the test has ended before this thread began.
         }
     }
 }
