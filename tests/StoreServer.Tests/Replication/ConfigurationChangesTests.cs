@@ -13,7 +13,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task Cluster_GrowsFromOneToThreeAndBack_LosesNothing()
     {
-        await using var cluster = new ReplicaCluster(3, first: 1);
+        await using var cluster = new ReplicaCluster(3, first: 1, isSteady: true);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         foreach (ReplicaMember next in cluster.Members.Skip(1))
@@ -40,7 +40,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task SingleMember_GetsASecondVoter_StopsAnsweringAloneBeforeOthersKnow()
     {
-        await using var cluster = new ReplicaCluster(2, first: 1);
+        await using var cluster = new ReplicaCluster(2, first: 1, isSteady: true);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         var told = new ConcurrentQueue<bool>();
@@ -79,7 +79,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task MemberOfTwo_BecomesTheOnlyOne_AnswersAloneOnlyWhenItHasAppliedThat()
     {
-        await using var cluster = new ReplicaCluster(2, first: 1);
+        await using var cluster = new ReplicaCluster(2, first: 1, isSteady: true);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         await JoinAsync(first, cluster.Members[1]);
@@ -114,7 +114,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task Change_NotOnTheLeader_DoesNotTakePlace()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isSteady: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember other = cluster.Members.First(member => member != leader);
         ConfigurationResult outcome = await other.ChangeAsync(new MemberChange(ChangeKind.Remove, leader.Id));

@@ -8,24 +8,37 @@ namespace Keelson.StoreServer.Tests.Replication;
 /// <summary>The members of a cluster in one process, with real threads.</summary>
 internal sealed class ReplicaCluster : IAsyncDisposable
 {
+    private const int QuickElectionTicks = 10;
+    private const int SteadyElectionTicks = 600;
+
     private readonly HashSet<MemberId> _isolated = [];
     private ulong _seed;
     private Task _states = Task.CompletedTask;
 
     /// <param name="size">The number of running members.</param>
     /// <param name="first">The number of members with which the cluster begins; all by default.</param>
-    public ReplicaCluster(int size, int? first = null)
+    /// <param name="isSteady">
+    /// Whether the election timeout outlasts a stalled thread. Then only the test makes the leader change.
+    /// </param>
+    public ReplicaCluster(int size, int? first = null, bool isSteady = false)
     {
+        int ticks = isSteady ? SteadyElectionTicks : QuickElectionTicks;
         MemberId[] ids = [.. Enumerable.Range(1, size).Select(number => new MemberId((ulong)number))];
         var founders = Configuration.Of(ids.Take(first ?? size));
         Members =
         [
             .. ids.Select(id => new ReplicaMember(
-                id, founders.Contains(id) ? founders : Configuration.Empty, Deliver, DeliverState)),
+                id, founders.Contains(id) ? founders : Configuration.Empty, Deliver, DeliverState, ticks)),
         ];
         foreach (ReplicaMember member in Members)
         {
             Start(member);
+        }
+
+        if (isSteady && (first ?? size) > 1)
+        {
+            // Saves the wait for the first election.
+            Deliver(new Message { Kind = MessageKind.TimeoutNow, From = ids[1], To = ids[0], Term = new Term(1) });
         }
     }
 

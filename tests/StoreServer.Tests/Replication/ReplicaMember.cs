@@ -19,7 +19,7 @@ namespace Keelson.StoreServer.Tests.Replication;
 
 /// <summary>A member with its own threads, a disk in memory, and method calls as its network.</summary>
 internal sealed class ReplicaMember(
-    MemberId id, Configuration bootstrap, Action<Message> send, Action<StateMessage> sendState)
+    MemberId id, Configuration bootstrap, Action<Message> send, Action<StateMessage> sendState, int electionTicks)
 {
     private MemberEngine? _member;
 
@@ -69,6 +69,7 @@ internal sealed class ReplicaMember(
             StatusChanged = status => StatusChanged(status),
             Outdated = NewerPeers.Add,
             HeartbeatMilliseconds = 10,
+            ElectionTicks = electionTicks,
             LogSegmentsKept = 1,
         },
         Open = () => new EngineDependencies(Disk, new SystemClock(), new SeededRandom(seed)),

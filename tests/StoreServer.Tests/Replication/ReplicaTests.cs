@@ -186,7 +186,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task HandOver_ToAnyone_LosesNoPutAndNeedsNoElectionTime()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isSteady: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         Task<RequestOutcome>[] puts =
             [.. Enumerable.Range(0, 200).Select(number => leader.PutAsync($"k{number}", "v"))];
@@ -201,7 +201,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task HandOver_ToAGivenMember_MakesItTheLeader()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isSteady: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember target = cluster.Members.Last(member => member != leader);
         Assert.That(await leader.TransferLeadershipAsync(target.Id), Is.True);
@@ -225,7 +225,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task GiveWay_MakesTheOneThatIsUpToDateTheLeader()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isSteady: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember[] others = [.. cluster.Members.Where(member => member != leader)];
         await cluster.ConvergeAsync();
@@ -240,7 +240,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task Get_LeadersResponseLost_IsRequestedAgain()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isSteady: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember other = cluster.Members.First(member => member != leader);
         await leader.PutAsync("k", "v");
