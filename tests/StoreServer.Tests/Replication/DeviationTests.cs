@@ -29,11 +29,14 @@ public sealed class DeviationTests
     private static async Task RunAsync(
         ReplicaCluster cluster, ReplicaMember leader, ReplicaMember[] damaged, ReplicaMember[] replaced)
     {
+        // Who leads decides which members get the damaged entry.
+        cluster.OnlyCandidate = leader;
         await leader.PutAsync("before", "1");
         await cluster.ConvergeAsync();
         cluster.Alters = message =>
             Array.Exists(damaged, member => member.Id == message.To) ? Damage(message) : message;
         Assert.That((await leader.PutAsync("k", "right")).Error, Is.EqualTo(StoreError.None));
+        cluster.OnlyCandidate = null;
         await cluster.Until(() => Array.TrueForAll(replaced, member => member.Installations > 0));
         cluster.Alters = static message => message;
         ReplicaMember next = await cluster.LeaderAsync();

@@ -53,6 +53,9 @@ internal sealed class ReplicaCluster : IAsyncDisposable
     /// <summary>Whether the network loses a message of a state transfer.</summary>
     public Func<StateMessage, bool>? LosesState { get; set; }
 
+    /// <summary>If set, no other member gets elected, however long this one stalls.</summary>
+    public ReplicaMember? OnlyCandidate { get; set; }
+
     /// <summary>Waits for a leader that a majority knows.</summary>
     public async Task<ReplicaMember> LeaderAsync()
     {
@@ -142,6 +145,9 @@ internal sealed class ReplicaCluster : IAsyncDisposable
         }
     }
 
+    private bool ElectsAnother(Message message) => OnlyCandidate is { } only
+        && (message.Kind == MessageKind.TimeoutNow || (message.Kind == MessageKind.PreVote && message.From != only.Id));
+
     private void Deliver(Message message)
     {
         if (IsCut(message.From, message.To))
@@ -149,7 +155,7 @@ internal sealed class ReplicaCluster : IAsyncDisposable
             return;
         }
 
-        if (Loses?.Invoke(message) == true)
+        if (ElectsAnother(message) || Loses?.Invoke(message) == true)
         {
             return;
         }

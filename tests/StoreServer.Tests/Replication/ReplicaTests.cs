@@ -169,6 +169,7 @@ public sealed class ReplicaTests
     {
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
+        cluster.OnlyCandidate = leader;
         ReplicaMember other = cluster.Members.First(member => member != leader);
         int forwards = 0;
         cluster.Loses = message =>
@@ -214,6 +215,7 @@ public sealed class ReplicaTests
     {
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
+        cluster.OnlyCandidate = leader;
         ReplicaMember target = cluster.Members.First(member => member != leader);
         cluster.Isolate(target);
         await leader.PutAsync("a", "1");
