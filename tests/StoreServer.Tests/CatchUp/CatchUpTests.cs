@@ -41,8 +41,7 @@ public sealed class CatchUpTests
         await RequireEqualAsync(cluster);
 
         await late.PutAsync("after", "1");
-        ReplicaMember leader = await cluster.LeaderAsync();
-        Assert.That(await leader.TransferLeadershipAsync(late.Id));
+        await cluster.HandOverAsync(late);
         await late.PutAsync("after", "2");
         await cluster.ConvergeAsync();
         await RequireEqualAsync(cluster);
@@ -137,19 +136,20 @@ public sealed class CatchUpTests
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember late = await StopOneAsync(cluster);
         await WriteUntilCompactedAsync(cluster, late);
-        ReplicaMember first = await cluster.LeaderAsync();
         var goneOn = new List<bool>();
-        var isCut = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var cut = new TaskCompletionSource<ReplicaMember>(TaskCreationOptions.RunContinuationsAsynchronously);
         cluster.LosesState = message =>
         {
-            if (message is { Kind: StateMessageKind.Piece, Number: 4 } && message.From == first.Id)
+            if (message is { Kind: StateMessageKind.Piece, Number: 4 } && !cut.Task.IsCompleted)
             {
-                cluster.Isolate(first);
-                isCut.TrySetResult();
+                // The leader may change until then.
+                ReplicaMember sender = cluster.Members.First(member => member.Id == message.From);
+                cluster.Isolate(sender);
+                cut.SetResult(sender);
                 return true;
             }
 
-            if (message is { Kind: StateMessageKind.Request, Number: 0 } && message.To != first.Id)
+            if (message is { Kind: StateMessageKind.Request, Number: 0 } && cut.Task.IsCompleted)
             {
                 goneOn.Add(!message.Held.IsStart);
             }
@@ -157,7 +157,7 @@ public sealed class CatchUpTests
             return false;
         };
         cluster.Start(late);
-        await isCut.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        ReplicaMember first = await cut.Task.WaitAsync(TimeSpan.FromMinutes(1));
         ReplicaMember second = cluster.Members.First(member => member != late && member != first);
         await second.PutAsync("next", "1");
         cluster.Heal();

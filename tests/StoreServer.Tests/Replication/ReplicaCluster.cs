@@ -69,6 +69,19 @@ internal sealed class ReplicaCluster : IAsyncDisposable
         return leader!;
     }
 
+    /// <summary>Makes a member the leader. A single handover is given up after one election timeout.</summary>
+    public async Task HandOverAsync(ReplicaMember target)
+    {
+        ReplicaMember leader = await LeaderAsync();
+        for (int attempt = 0; attempt < 100 && leader != target; attempt++)
+        {
+            await leader.TransferLeadershipAsync(target.Id);
+            leader = await LeaderAsync();
+        }
+
+        Assert.That(leader, Is.SameAs(target));
+    }
+
     public void Start(ReplicaMember member) => member.Start(++_seed);
 
     public void Isolate(ReplicaMember member)
