@@ -28,7 +28,8 @@ public sealed class FlowControlTests
     [Test]
     public async Task User_WhoseLevelIsFull_Waits_ThenIsRefused_WhileOthersAreServed()
     {
-        await using TestApiServer server = await StartAsync();
+        await using TestApiServer server =
+            await StartAsync(static options => options with { Time = new ShortQuarter() });
         using HttpClient ann = server.CreateUser("ann"), bob = server.CreateUser("bob");
         var body = new Pipe();
         using var slow = new StreamContent(body.Reader.AsStream());
@@ -38,7 +39,7 @@ public sealed class FlowControlTests
         await body.Writer.WriteAsync(new byte[64 << 10].Select(static _ => (byte)' ').ToArray());
         await AwaitMetricAsync(server, "current_executing_requests", 1);
 
-        Assert.That(await GetAsync(ann, $"{Maps}?timeout=40ms"), Is.EqualTo("429 1"), "after a quarter of its time");
+        Assert.That(await GetAsync(ann, $"{Maps}?timeout=52s"), Is.EqualTo("429 1"), "after a quarter of its time");
         Task<string> waiting = GetAsync(ann, Maps);
         await AwaitMetricAsync(server, "current_inqueue_requests", 1);
         Assert.That(await GetAsync(ann, Maps), Is.EqualTo("429 1"));
@@ -144,5 +145,13 @@ public sealed class FlowControlTests
         while (!found.Contains(expected, StringComparison.Ordinal)
             && TimeProvider.System.GetElapsedTime(began) < TimeSpan.FromSeconds(30));
         Assert.That(found, Does.Contain(expected));
+    }
+
+    /// <summary>A quarter of 52 seconds passes at once, and the refusal has the rest of them to be sent.</summary>
+    private sealed class ShortQuarter : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(
+                callback, state, dueTime == TimeSpan.FromSeconds(13) ? TimeSpan.FromMilliseconds(1) : dueTime, period);
     }
 }
