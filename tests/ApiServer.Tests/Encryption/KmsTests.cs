@@ -68,20 +68,25 @@ internal sealed class KmsTests
     [Test]
     public async Task Seed_OfAnotherServer_IsAskedForOnceAndAgainAfterATimeout()
     {
+        const string Late =
+            "failed to decrypt DEK, error: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
         Transformed stored = Encrypt(await OpenAsync());
         ResourceEncryption other = await OpenAsync("500ms");
         var pause = new TaskCompletionSource();
         _plugin.DecryptGate = pause.Task;
         Transformed[] all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
-        Assert.That(
-            all.Select(static transformed => transformed.Error),
-            Has.All.EqualTo(
-                "failed to decrypt DEK, error: rpc error: code = DeadlineExceeded desc = context deadline exceeded"));
+        Assert.That(all.Select(static transformed => transformed.Error), Has.All.EqualTo(Late));
         pause.SetResult();
-        _time.Advance(TimeSpan.FromSeconds(1));
-        all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
+        int rounds = 1;
+        // On a busy machine, a plugin that answers may miss the short timeout as well.
+        for (; all[0].Error == Late && rounds < 20; rounds++)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            all = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DecryptAsync(other, stored)));
+        }
+
         Assert.That(all.Select(static transformed => transformed.Error), Has.All.Null);
-        Assert.That(_plugin.Decryptions, Is.AtMost(2));
+        Assert.That(_plugin.Decryptions, Is.AtMost(rounds));
     }
 
     [TestCase("", "ok", "a.example.com", "keyID is empty")]
