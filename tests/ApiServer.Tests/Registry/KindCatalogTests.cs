@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Tests.Encryption;
 using Keelson.Objects.CoordinationV1;
 
 namespace Keelson.ApiServer.Tests.Registry;
@@ -60,9 +61,9 @@ public sealed class KindCatalogTests
             new("/registry/leases/default/b"u8.ToArray(), """{"metadata":{"name":"b"}}"""u8.ToArray()), default);
         Serve();
         await _server.SendAsync(HttpMethod.Post, Leases, """{"metadata":{"name":"c"}}""");
-        string events = await _server.Admin.GetStringAsync(
-            $"{Leases}?watch=1&resourceVersion={version}&timeoutSeconds=1");
-        Assert.That(NamesIn(events), Is.EqualTo(new[] { "b", "c" }));
+        Assert.That(
+            await _server.ReadEventsAsync($"{Leases}?resourceVersion={version}", 2),
+            Is.EqualTo(["ADDED b", "ADDED c"]));
     }
 
     [Test]
@@ -86,9 +87,6 @@ public sealed class KindCatalogTests
         await _server.SendAsync(HttpMethod.Post, Maps, """{"metadata":{"name":"last"}}""");
         Assert.That(await watch.WaitAsync(TestTimeout), Is.EquivalentTo(written), "each was seen once");
     }
-
-    private static IEnumerable<string> NamesIn(string events) =>
-        events.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(NameIn);
 
     private static string NameIn(string line) => (string)JsonNode.Parse(line)!["object"]!["metadata"]!["name"]!;
 
