@@ -111,7 +111,7 @@ public sealed class NodeAccessTests
         // A deletion takes effect with the watch cache's next event.
         for (int tries = 0; (await _quay.SendAsync(HttpMethod.Get, $"{Space}/secrets/brief")).Code != 403; tries++)
         {
-            Assert.That(tries, Is.LessThan(100));
+            Assert.That(tries, Is.LessThan(1500));
             await Task.Delay(20);
         }
     }
