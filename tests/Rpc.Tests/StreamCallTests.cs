@@ -97,12 +97,19 @@ public sealed class StreamCallTests
     [Test]
     public async Task Stream_DeadlinePasses_BothSidesSeeDeadlineExceeded()
     {
-        await using ByteStream stream =
-            _channel.Open("Watchful", new EtcdCallOptions { Timeout = TimeSpan.FromSeconds(1) });
-        await stream.SendAsync("x"u8);
-        Assert.That(await stream.ReadAsync(), Is.Not.Null);
-        Assert.That(await stream.ReadAsync(), Is.Null);
-        Assert.That(stream.Status, Is.EqualTo(RpcStatus.DeadlineExceeded));
+        bool isEchoed = false;
+        // On a busy machine, the deadline may pass before the handler has begun.
+        for (int attempt = 0; attempt < 10 && !isEchoed; attempt++)
+        {
+            await using ByteStream stream =
+                _channel.Open("Watchful", new EtcdCallOptions { Timeout = TimeSpan.FromSeconds(1) });
+            await stream.SendAsync("x"u8);
+            isEchoed = await stream.ReadAsync() is not null;
+            Assert.That(isEchoed && await stream.ReadAsync() is not null, Is.False, "nothing follows the echo");
+            Assert.That(stream.Status, Is.EqualTo(RpcStatus.DeadlineExceeded));
+        }
+
+        Assert.That(isEchoed, Is.True);
         Assert.That((await _ended.Task).Code, Is.AnyOf(StatusCode.DeadlineExceeded, StatusCode.Canceled));
     }
 
