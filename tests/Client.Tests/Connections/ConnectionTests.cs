@@ -106,7 +106,14 @@ public sealed class ConnectionTests
         var client = new ApiClient(
             ServerConnector.Connect(access, "tests", TimeProvider.System, TimeSpan.FromSeconds(2)));
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        Exception? error = await VirtualThread.CatchAsync(WatchAsync(client, relay.Silence, limit.Token));
+        Exception? error;
+        do
+        {
+            // The two seconds also limit the handshake, for which a busy machine may need longer.
+            error = await VirtualThread.CatchAsync(WatchAsync(client, relay.Silence, limit.Token));
+        }
+        while (error is HttpRequestException && !relay.IsSilent && !limit.IsCancellationRequested);
+
         Assert.That(error, Is.InstanceOf<IOException>(), $"{error}");
     }
 
@@ -133,6 +140,8 @@ public sealed class ConnectionTests
         }
 
         public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+        public bool IsSilent => _silence.IsCancellationRequested;
 
         public void Silence() => _silence.Cancel();
 
