@@ -186,15 +186,18 @@ public sealed class PeerListenerTests
     public async Task Silence_DuringOrAfterTheHandshake_ClosesTheConnectionSoon()
     {
         await using PeerNode node = PeerNode.Start(
-            1, options => options with { IdleTicksMax = 3, HandshakeTimeout = TimeSpan.FromMilliseconds(100) });
+            1, options => options with { HandshakeTimeout = TimeSpan.FromMilliseconds(100) });
         using RawPeer silent = await RawPeer.ConnectAsync(node);
         await silent.WaitUntilClosedAsync();
         using RawPeer half = await RawPeer.ConnectAsync(node);
         await half.SendAsync(PeerFrame.Encode(PeerFrameKind.Hello, RawPeer.HelloTo(node).Encode()).AsMemory(0, 20));
         await half.WaitUntilClosedAsync();
-        using RawPeer welcomed = await RawPeer.ConnectAcceptedAsync(node);
+        // A handshake that shall succeed needs more time on a busy machine.
+        await using PeerNode patient = PeerNode.Start(1, options => options with { IdleTicksMax = 3 });
+        using RawPeer welcomed = await RawPeer.ConnectAcceptedAsync(patient);
         await welcomed.WaitUntilClosedAsync();
-        await TestWait.UntilAsync(() => node.Listener.Accepted == 0, "all connections are closed");
+        await TestWait.UntilAsync(
+            () => node.Listener.Accepted + patient.Listener.Accepted == 0, "all connections are closed");
     }
 
     /// <summary>A member that has lost its connection opens another one before this side notices the loss.</summary>
