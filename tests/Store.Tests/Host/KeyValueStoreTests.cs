@@ -131,10 +131,15 @@ public sealed class KeyValueStoreTests : IDisposable
     public async Task Lease_NotKeptAlive_ExpiresWithItsKeys()
     {
         await using KeyValueStore store = KeyValueStore.Open(_directory, Options with { LeaseTtlSecondsMin = 1 });
-        LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(1));
-        await store.PutAsync("session", "alive", new PutOptions { Lease = lease.Id });
-        Assert.That(store.GetLeaseTimeToLive(lease.Id), Is.GreaterThan(TimeSpan.Zero));
-        Assert.That(() => store.Get("session"), Is.Null.After(10_000, 20));
+        bool wasAlive = false;
+        // On a slow disk, the lease may end before the put has returned.
+        for (int attempt = 0; attempt < 10 && !wasAlive; attempt++)
+        {
+            wasAlive = await TryPutForASecondAsync(store, "session");
+        }
+
+        Assert.That(wasAlive, Is.True);
+        Assert.That(() => store.Get("session"), Is.Null.After(30_000, 20));
         Assert.That(store.ListLeases(), Is.Empty);
     }
 
@@ -279,4 +284,19 @@ public sealed class KeyValueStoreTests : IDisposable
     private (string Name, DateTime Written, long Length)[] Files() =>
         [.. new DirectoryInfo(_directory).GetFiles().OrderBy(static file => file.Name).Select(
             static file => (file.Name, file.LastWriteTimeUtc, file.Length))];
+
+    /// <summary>Whether the key was written, and its lease had time left afterwards.</summary>
+    private static async Task<bool> TryPutForASecondAsync(KeyValueStore store, string key)
+    {
+        LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(1));
+        try
+        {
+            await store.PutAsync(key, "alive", new PutOptions { Lease = lease.Id });
+            return store.GetLeaseTimeToLive(lease.Id) > TimeSpan.Zero;
+        }
+        catch (StoreException refusal) when (refusal.Error == StoreError.LeaseNotFound)
+        {
+            return false;
+        }
+    }
 }
