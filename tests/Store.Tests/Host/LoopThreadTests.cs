@@ -132,10 +132,12 @@ public sealed class LoopThreadTests
         using var loop = new LoopThread(
             "test",
             () => Interlocked.Increment(ref steps) == 2 ? throw new IOException() : Timeout.InfiniteTimeSpan,
-            error => failure = error);
+            error => Volatile.Write(ref failure, error));
         loop.Start();
         await TestWait.UntilAsync(() => Volatile.Read(ref steps) == 1, "the loop did not start");
         loop.StepInline();
+        // If the loop's thread has not left the first step yet, it makes the second one too.
+        await TestWait.UntilAsync(() => Volatile.Read(ref failure) is not null, "the failure was not told");
         loop.StepInline();
         Assert.That(failure, Is.TypeOf<IOException>());
         Assert.That(steps, Is.EqualTo(2));
