@@ -130,10 +130,11 @@ public sealed class PodSchedulerTests
     [Test]
     public async Task Pod_ThatFails_IsTriedAgain()
     {
-        // Asked only where two nodes are as good.
-        _random.Failures = 2;
         await _client.CreateAsync(Samples.Node("one", cpu: "4"));
         await _client.CreateAsync(Samples.Node("other", cpu: "4"));
+        await WaitForNodesAsync(2);
+        // Asked only where two nodes are as good.
+        _random.Failures = 2;
         Pod pod = await _client.CreateAsync(Samples.Pod("cpu=1"));
         await WaitAsync(pod, static seen => seen.Spec.NodeName.Length > 0);
         Assert.That(_random.Failures, Is.Zero);
@@ -141,6 +142,19 @@ public sealed class PodSchedulerTests
 
     private static PodCondition? ConditionOf(Pod pod) =>
         pod.Status.Conditions?.Find(static condition => condition.Type == "PodScheduled");
+
+    /// <summary>Pods may reach the scheduler before older nodes. One that fits nowhere tells what it knows.</summary>
+    private async Task WaitForNodesAsync(int count)
+    {
+        using var limit = new CancellationTokenSource(Deadline);
+        string reason = "";
+        while (!reason.StartsWith($"0/{count} nodes", StringComparison.Ordinal))
+        {
+            Pod probe = await _client.CreateAsync(Samples.Pod("cpu=1000"), limit.Token);
+            reason = ConditionOf(await WaitForReasonAsync(probe, "nodes"))!.Message;
+            await _client.DeleteAsync(probe);
+        }
+    }
 
     private Task<Pod> WaitForReasonAsync(Pod pod, string part) =>
         WaitAsync(pod, seen => ConditionOf(seen)?.Message.Contains(part, StringComparison.Ordinal) == true);
