@@ -23,9 +23,9 @@ internal sealed class OutageTests
 
         await using TestCluster cluster = await TestCluster.StartAsync(interference: new() { Listed = Fail });
 
+        await TestCluster.UntilAsync("a failed list", () => Task.FromResult(Volatile.Read(ref failures) > 0));
         await TestCluster.UntilAsync("the default service account", async () =>
             await cluster.Client.FindAsync<ServiceAccount>("default", "default") is not null);
-        Assert.That(failures, Is.Positive);
     }
 
     [Test]
