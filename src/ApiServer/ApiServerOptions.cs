@@ -106,6 +106,9 @@ public sealed record ApiServerOptions
     /// </summary>
     public KubernetesVersion? EmulatedVersion { get; init; }
 
+    /// <summary>Whether resource.k8s.io is also served as v1beta2, which Kubernetes has but turns off.</summary>
+    public bool ServesBetaDevices { get; init; }
+
     public AdmissionOptions Admission { get; init; } = new();
 
     /// <summary>/healthz and /readyz fail until this completes, so that clients wait for other components.</summary>

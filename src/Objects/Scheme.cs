@@ -6,4 +6,7 @@ public static partial class Scheme
     private static readonly Lazy<IReadOnlyList<KindDescription>> All = new(ListKinds);
 
     public static IReadOnlyList<KindDescription> Kinds => All.Value;
+
+    /// <summary>Versions of those that a server has only if it is asked to, as with --runtime-config.</summary>
+    internal static IReadOnlyList<KindDescription> OptInKinds => field ??= ListOptInKinds();
 }

@@ -12,15 +12,10 @@ internal static class SchemeEmitter
         code.Line();
         code.Block("public static partial class Scheme", () =>
         {
-            code.Line("private static IReadOnlyList<KindDescription> ListKinds() =>");
-            code.Line("[");
-            foreach (DescribedType type in catalog.Types.Where(type => type.IsKind))
-            {
-                code.Line($"    {type.FullName}.Definition,");
-            }
-
-            code.Line("];");
-            code.Line();
+            ILookup<bool, DescribedType> byOptIn =
+                catalog.Types.Where(type => type.IsKind).ToLookup(type => type.Resource is { IsOptIn: true });
+            EmitList(code, "ListKinds", byOptIn[false]);
+            EmitList(code, "ListOptInKinds", byOptIn[true]);
             code.Line("/// <summary>Null for a type that is not described.</summary>");
             code.Block("internal static Custom.ITableConverter? FindConverter(Type type)", () =>
             {
@@ -35,5 +30,18 @@ internal static class SchemeEmitter
             });
         });
         return code.ToString();
+    }
+
+    private static void EmitList(CodeText code, string method, IEnumerable<DescribedType> kinds)
+    {
+        code.Line($"private static IReadOnlyList<KindDescription> {method}() =>");
+        code.Line("[");
+        foreach (DescribedType type in kinds)
+        {
+            code.Line($"    {type.FullName}.Definition,");
+        }
+
+        code.Line("];");
+        code.Line();
     }
 }

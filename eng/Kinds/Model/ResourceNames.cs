@@ -8,6 +8,9 @@ internal sealed record ResourceNames(string Plural, IReadOnlyList<string> ShortN
     /// <summary>Objects belong to no namespace.</summary>
     public bool IsClusterScoped { get; set; }
 
+    /// <summary>Served only on request.</summary>
+    public bool IsOptIn { get; set; }
+
     /// <summary>Groups of kinds for kubectl: "all".</summary>
     public IReadOnlyList<string> Categories { get; set; } = [];
 

@@ -141,6 +141,9 @@ internal sealed class DescriptionParser
             case ["cluster"] when type.Resource is not null:
                 type.Resource.IsClusterScoped = true;
                 break;
+            case ["opt-in"] when type.Resource is not null:
+                type.Resource.IsOptIn = true;
+                break;
             case ["stored", var name] when type.Resource is not null:
                 type.Resource.StoredAs = name;
                 break;
@@ -161,7 +164,7 @@ internal sealed class DescriptionParser
                     "expected a field (\"NUMBER NAME TYPE\"), \"column\", \"json-by-hand\", \"atomic\", "
                     + "\"defaults CLASS\", \"older CLASS\", \"details FIELD...\" or \"shape NUMBER\"; of a kind with a "
                     + "plural also \"cluster\", \"since VERSION\", \"categories\", \"verbs\", \"subresources\", "
-                    + "\"select\" or \"stored KIND\"");
+                    + "\"select\", \"opt-in\" or \"stored KIND\"");
         }
     }
 

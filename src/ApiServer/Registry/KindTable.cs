@@ -45,7 +45,8 @@ internal static class KindTable
 
     /// <param name="time">For strategies that record times.</param>
     /// <param name="eventTtl">The TTL of events; zero if they never expire.</param>
-    public static ServedKinds Create(TimeProvider time, TimeSpan eventTtl = default)
+    /// <param name="servesBetaDevices">Whether resource.k8s.io/v1beta2 is served.</param>
+    public static ServedKinds Create(TimeProvider time, TimeSpan eventTtl = default, bool servesBetaDevices = false)
     {
         ServedKind[] stored =
         [
@@ -53,11 +54,14 @@ internal static class KindTable
             .. Cluster(time), .. Admission(),
         ];
         var kinds = new ServedKinds(stored);
+        // Made in any case: managedFields may name the version although it is served no more.
+        ServedKind[] betaDevices = [.. Scheme.OptInKinds.Select(kind => new BetaDeviceView(kind, kinds).Served)];
         return new ServedKinds(
         [
             .. stored,
             new AutoscalerView(kinds.Find(HorizontalPodAutoscaler.Definition)).Served,
             new EventView(kinds.Find(Event.Definition)).Served,
+            .. servesBetaDevices ? betaDevices : [],
         ]);
     }
 

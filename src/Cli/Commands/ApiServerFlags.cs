@@ -91,6 +91,7 @@ internal static class ApiServerFlags
             // Who brings the keys expects this from kube-controller-manager, or from nobody.
             ChecksPolicyTypes = certificates is not null || components is { HasScheduler: true },
             RequestTimeout = flags.ReadDuration(Timeout),
+            ServesBetaDevices = FeatureGateFlags.WantsBetaDevices(flags),
             NodeAddressTypes = flags.ReadList(AddressTypes),
         }.WithFlags(flags).WithKeyFiles(flags);
         FeatureGateFlags.Check(flags, options.EmulatedVersion ?? KubernetesVersion.Newest);

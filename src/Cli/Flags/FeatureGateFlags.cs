@@ -94,15 +94,20 @@ internal static class FeatureGateFlags
         resource.k8s.io/v1 scheduling.k8s.io/v1 storage.k8s.io/v1
         """;
 
+    private const string BetaDevices = "resource.k8s.io/v1beta2";
+
     private static readonly Option<string[]> Gates = Define.Flag<string[]>(
         "--feature-gates", "NAME=true or NAME=false. A setting that would change the server's features is refused.")
         .Checking(CheckGate);
 
     private static readonly Option<string[]> Apis = Define.Flag<string[]>(
-        "--runtime-config", "GROUP/VERSION=true or false. A setting that would change the served APIs is refused.")
+        "--runtime-config", $"GROUP/VERSION=true or false. Only {BetaDevices} can be added, and none removed.")
         .Checking(CheckApi);
 
     public static void AddTo(Command command) => command.AddFlags(HelpGroup.Api, Gates, Apis);
+
+    public static bool WantsBetaDevices(ParseResult flags) =>
+        flags.ReadList(Apis).Select(ParseApi).LastOrDefault(static api => api?.Name == BetaDevices)?.IsWanted == true;
 
     /// <summary>Checks the gates that are on in some versions only.</summary>
     /// <exception cref="FormatException">One of them is set otherwise than the version has it.</exception>
@@ -127,7 +132,7 @@ internal static class FeatureGateFlags
     private static KubernetesVersion? FirstVersionOf(string gate) =>
         OnSince135.Split().Contains(gate) ? new(35) : OnSince136.Split().Contains(gate) ? new(36) : null;
 
-    private static GateSetting? ParseGate(string setting) =>
+    private static Toggle? ParseGate(string setting) =>
         (setting.StartsWith("kube:", StringComparison.Ordinal) ? setting["kube:".Length..] : setting)
             .Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var text]
         && GoBoolean.Parse(text) is { } isWanted ? new(name, isWanted) : null;
@@ -142,19 +147,27 @@ internal static class FeatureGateFlags
         : name == "AllBeta" ? "Keelson has the beta features that are on by default, and no others"
         : "Keelson knows no such feature gate";
 
-    private static string? CheckApi(string setting)
+    private static Toggle? ParseApi(string setting)
     {
         string[] parts = setting.Split('=', 2, StringSplitOptions.TrimEntries);
-        // A resource may follow the version.
-        string version = string.Join('/', parts[0].TrimStart('/').Split('/').Take(parts[0] is ['/', ..] ? 1 : 2));
         bool? isWanted = parts is [_] or [_, ""] ? true : GoBoolean.Parse(parts[1]);
-        bool isServed = Served.Split().Contains(version);
-        bool isUnstable = version.Contains("alpha", StringComparison.Ordinal)
-            || version.Contains("beta", StringComparison.Ordinal);
-        return isWanted is null || version.Length == 0 ? "expected GROUP/VERSION=true or GROUP/VERSION=false"
-            : (isWanted.Value ? isServed : isUnstable) ? null
-            : "Keelson serves all stable APIs of Kubernetes, and no alpha or beta ones";
+        return isWanted is null || parts[0].TrimStart('/').Length == 0 ? null : new(parts[0], isWanted.Value);
     }
 
-    private sealed record GateSetting(string Name, bool IsWanted);
+    private static string? CheckApi(string setting) =>
+        ParseApi(setting) is { } api ? CheckApi(api.Name, api.IsWanted) : "expected GROUP/VERSION=true or false";
+
+    private static string? CheckApi(string name, bool isWanted)
+    {
+        // A resource may follow the version.
+        string version = string.Join('/', name.TrimStart('/').Split('/').Take(name is ['/', ..] ? 1 : 2));
+        bool isServed = Served.Split().Contains(version) || name == BetaDevices;
+        bool isUnstable = version.Contains("alpha", StringComparison.Ordinal)
+            || version.Contains("beta", StringComparison.Ordinal);
+        return (isWanted ? isServed : isUnstable)
+            ? null
+            : $"Keelson serves all stable APIs of Kubernetes, and of the others only {BetaDevices}, as a whole";
+    }
+
+    private sealed record Toggle(string Name, bool IsWanted);
 }

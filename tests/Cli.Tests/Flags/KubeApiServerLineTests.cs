@@ -52,6 +52,13 @@ internal sealed class KubeApiServerLineTests
         Assert.That(options.Access is { AllowsAnonymous: false, AllowsBootstrapTokens: false });
     }
 
+    [TestCase("apps/v1", false)]
+    [TestCase("resource.k8s.io/v1beta2=true", true)]
+    [TestCase("api/alpha=false,resource.k8s.io/v1beta2", true)]
+    [TestCase("resource.k8s.io/v1beta2=true,resource.k8s.io/v1beta2=false", false)]
+    public void BetaDevices_AreServedOnRequest(string settings, bool isServed) =>
+        Assert.That(Read($"--runtime-config={settings}").ServesBetaDevices, Is.EqualTo(isServed));
+
     [TestCase("--tracing-config-file x", "--tracing-config-file is a flag of kube-apiserver that")]
     [TestCase("--etcd-prefix=/other", "--etcd-prefix can only be /registry")]
     [TestCase("--enable-logs-handler", "--enable-logs-handler can only be false")]
@@ -66,6 +73,8 @@ internal sealed class KubeApiServerLineTests
     [TestCase("--feature-gates=Warp=true", "Warp=true: Keelson knows no such")]
     [TestCase("--feature-gates=WatchList", "expected NAME=true")]
     [TestCase("--runtime-config=api/all=true", "--runtime-config api/all=true: ")]
+    [TestCase("--runtime-config=resource.k8s.io/v1beta1", "of the others only resource.k8s.io/v1beta2")]
+    [TestCase("--runtime-config=resource.k8s.io/v1beta2/deviceclasses", "v1beta2, as a whole")]
     [TestCase("--runtime-config=batch/v1/jobs=false", "--runtime-config batch/v1/jobs=false: ")]
     [TestCase("--enable-admission-plugins=Priority,PodSecurityPolicy", "PodSecurityPolicy: no such plugin")]
     [TestCase("--enable-admission-plugins=Priority --disable-admission-plugins=Priority", "Priority is in both")]

@@ -37,6 +37,7 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
     {
         (_services, _random) = (services, random);
         _own = [.. Scheme.Kinds.Where(static kind => !kind.Group.EndsWith("metrics.k8s.io", StringComparison.Ordinal))
+            .Concat(services.Kinds.All.Select(static kind => kind.Description))
             .Select(static kind => $"{kind.Version}.{kind.Group}")];
         _registered = new(services.Storage, services.Time, services.Logger.ObjectUnreadable)
         {

@@ -52,6 +52,7 @@ internal sealed class ServedResource
     {
         ("events.k8s.io", "Event") => "/v1",
         ("autoscaling", "HorizontalPodAutoscaler") => "autoscaling/v2",
+        ("resource.k8s.io", _) => "resource.k8s.io/v1",
         _ => $"{Kind.Group}/{Kind.Custom?.StorageVersion ?? Kind.Version}",
     };
 

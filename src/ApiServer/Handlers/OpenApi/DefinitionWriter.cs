@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion version, IEnumerable<string> apiVersions)
 {
     private static readonly Lazy<Dictionary<TypeTable, KindDescription>> Kinds =
-        new(() => Scheme.Kinds.ToDictionary(kind => kind.Table));
+        new(() => Scheme.Kinds.Concat(Scheme.OptInKinds).ToDictionary(kind => kind.Table));
 
     private readonly HashSet<string> _named = [];
     private readonly Queue<Definition> _waiting = new();

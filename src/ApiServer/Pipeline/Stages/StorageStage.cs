@@ -18,7 +18,7 @@ internal sealed class StorageStage
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
         Store = store;
-        BuiltIn = KindTable.Create(time, options.EventLife);
+        BuiltIn = KindTable.Create(time, options.EventLife, options.ServesBetaDevices);
         Kinds = new KindCatalog(new ServedKinds(BuiltIn.Of(context.Version.Current)));
         Version = new ClusterVersion(new VersionStore(store), options, logger)
         {

@@ -42,7 +42,7 @@ internal static class GroupPriorities
     {
         ("", _) => 1,
         ("autoscaling", "v2") => 30,
-        ("flowcontrol.apiserver.k8s.io" or "resource.k8s.io", _) => 21,
+        ("flowcontrol.apiserver.k8s.io" or "resource.k8s.io", "v1") => 21,
         _ => ByGroup.ContainsKey(group) ? 15 : 100,
     };
 }
