@@ -147,7 +147,7 @@ public sealed partial class RaftCore
             == true;
         foreach (Progress progress in _progress.Values)
         {
-            progress.RecentlyActive = false;
+            (progress.WasActive, progress.RecentlyActive) = (progress.RecentlyActive, false);
         }
 
         return isActive;
@@ -165,13 +165,7 @@ public sealed partial class RaftCore
         }
 
         _oldestWriteTicks = 0;
-        Progress? best = _progress.Values
-            .Where(each => each.RecentlyActive && Configuration.Voters.Contains(each.Member))
-            .MaxBy(each => each.Match);
-        if (best is not null)
-        {
-            TransferLeadership(best.Member);
-        }
+        TransferLeadership(FindSuccessor(mayBeBehind: true));
     }
 
     private void SendHeartbeats()

@@ -13,6 +13,16 @@ public sealed partial class RaftCore
     public MemberId Transferee => _transferee;
 
     /// <summary>
+    /// The active voter with the longest log; 0 when there is none. From a quorum check until the next response, those
+    /// count as active that were before it.
+    /// </summary>
+    /// <param name="mayBeBehind">Whether one that is still catching up will do.</param>
+    public MemberId FindSuccessor(bool mayBeBehind) => _progress.Values
+        .Where(each => (each.RecentlyActive || each.WasActive) && Configuration.Voters.Contains(each.Member)
+            && (mayBeBehind || each.State == ProgressState.Replicate))
+        .MaxBy(static each => (each.RecentlyActive, each.Match))?.Member ?? default;
+
+    /// <summary>
     /// Transfers leadership to a voter once it has the whole log. The leader accepts no proposals meanwhile, and gives
     /// up after one election timeout. Returns false when this member does not lead or the target cannot.
     /// </summary>

@@ -18,6 +18,23 @@ public sealed class ElectionTests
         Assert.That(cluster[1].Disk.HardState, Is.EqualTo(new HardState(new Term(5), TestCluster.Id(2))));
     }
 
+    /// <summary>The ticks span several quorum checks, each of which forgets who was active.</summary>
+    [Test]
+    public void Leader_HasASuccessorAtEveryTick_ButNeverOneThatIsLongSilent()
+    {
+        var cluster = new TestCluster(1, 3, 3);
+        TestMember leader = cluster.Elect();
+        TestMember[] others = [.. cluster.Members.Where(member => member != leader)];
+        cluster.Isolate(others[0].Id);
+        for (int tick = 0; tick < 60; tick++)
+        {
+            cluster.Settle();
+            cluster.Tick(leader);
+            MemberId successor = leader.Core.FindSuccessor(mayBeBehind: false);
+            Assert.That(successor, tick < 30 ? Is.AnyOf(others[0].Id, others[1].Id) : Is.EqualTo(others[1].Id));
+        }
+    }
+
     [Test]
     public void Point01_PreVote_PersistsNothingAndChangesNoTerm()
     {

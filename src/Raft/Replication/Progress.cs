@@ -25,6 +25,9 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     /// <summary>Whether the member sent anything since the last quorum check.</summary>
     public bool RecentlyActive { get; set; }
 
+    /// <summary>Whether it had at that check.</summary>
+    public bool WasActive { get; set; }
+
     /// <summary>The last heartbeat round that it answered.</summary>
     public long Round { get; private set; }
 

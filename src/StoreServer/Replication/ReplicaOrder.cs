@@ -265,16 +265,10 @@ internal sealed class ReplicaOrder : IBatchOrder
     {
         while (Replica.Transfers.TryDequeue(out TransferRequest? transfer))
         {
-            MemberId target = transfer.Target.Value != 0 ? transfer.Target : FindSuccessor(transfer.MayBeBehind);
+            MemberId target = transfer.Target.Value != 0 ? transfer.Target : _core.FindSuccessor(transfer.MayBeBehind);
             transfer.Respond(_core.TransferLeadership(target));
         }
     }
-
-    /// <summary>The active follower with the longest log; 0 when there is none.</summary>
-    private MemberId FindSuccessor(bool mayBeBehind) => _core.Progress
-        .Where(each => each.RecentlyActive && _core.Configuration.Voters.Contains(each.Member)
-            && (mayBeBehind || each.State == ProgressState.Replicate))
-        .MaxBy(each => each.Match)?.Member ?? default;
 
     // Missed ticks are skipped: a process that was suspended has received no messages in that time.
     private void Tick()
