@@ -2,6 +2,7 @@ using Keelson.Controllers.Tests.World;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.PolicyV1;
 using Keelson.Objects.StorageV1;
 
@@ -40,6 +41,37 @@ public sealed class GrowthTests
             await meter.RunAsync(
                 ("pod status", 200, index => server.Put(NotReady(pods[index]))),
                 ("new node", 200, index => server.Put(new Node { Metadata = { Name = $"new{index}" } })));
+        });
+
+    /// <summary>Each version of a slice costs a send to every node.</summary>
+    [TestCase(999, new[] { 2, 1, 0, 0 })]
+    [TestCase(1000, new[] { 3, 3, 3, 0 })]
+    public void ChangesOfAServicesPods_InALargeCluster_ShareOneVersionOfItsSlice(int nodes, int[] expected) =>
+        VirtualThread.Run(async time =>
+        {
+            var server = new MemoryServer();
+            AddSelectors(server, "web");
+            Pod[] pods = [.. AddNodes(server, nodes)[..3].Select(
+                node => AddPod(server, "web", null, node.Metadata.Name))];
+            int CountReady() => server.All<EndpointSlice>().Single().Endpoints!.Count(
+                static endpoint => endpoint.Conditions.Ready == true);
+            List<int> ready = [];
+
+            await server.ControlAsync(time, async () =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(4), time);
+                foreach (Pod pod in pods)
+                {
+                    server.Put(NotReady(pod));
+                    await Task.Delay(TimeSpan.FromMilliseconds(60), time);
+                    ready.Add(CountReady());
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(60), time);
+                ready.Add(CountReady());
+            });
+
+            Assert.That(ready, Is.EqualTo(expected));
         });
 
     [Test]

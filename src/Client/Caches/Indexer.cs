@@ -12,6 +12,17 @@ public sealed class Indexer<T> : ILister<T>
     /// <summary>Null if mutation detection is off.</summary>
     internal ChangeDetector<T>? Detector { get; init; }
 
+    internal int Size
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _all.Count;
+            }
+        }
+    }
+
     public T? Find(string space, string name)
     {
         Detector?.ThrowIfFound();

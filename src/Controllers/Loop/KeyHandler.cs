@@ -8,6 +8,9 @@ internal sealed class KeyHandler<T>(Func<T, IEnumerable<ObjectKey>> keysOf, Work
     : IObjectHandler<T>
     where T : KubernetesObject
 {
+    /// <summary>How long a key waits for further changes; null for not at all.</summary>
+    public Func<TimeSpan>? BatchPeriod { get; init; }
+
     public void Added(T value) => Add(value);
 
     public void Updated(T before, T after)
@@ -22,7 +25,7 @@ internal sealed class KeyHandler<T>(Func<T, IEnumerable<ObjectKey>> keysOf, Work
     {
         foreach (ObjectKey key in keysOf(value))
         {
-            queue.Add(key);
+            queue.AddAfter(key, BatchPeriod?.Invoke() ?? TimeSpan.Zero);
         }
     }
 }

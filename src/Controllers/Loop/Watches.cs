@@ -30,7 +30,12 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         return informer.Lister;
     }
 
-    /// <summary>The same for objects of one name, in all namespaces. Others are not cached.</summary>
+    /// <summary>The same, but a key is queued a while after the first of its changes.</summary>
+    public void FollowInBatches<T>(Func<T, IEnumerable<ObjectKey>> keysOf, Func<TimeSpan>? period)
+        where T : KubernetesObject, IDescribedKind =>
+        Read<T>().AddHandler(new KeyHandler<T>(keysOf, queue) { BatchPeriod = period });
+
+    /// <summary>Like <c>Follow</c>, for objects of one name, in all namespaces. Others are not cached.</summary>
     public ILister<T> FollowNamed<T>(string name, Func<T, IEnumerable<ObjectKey>> keysOf)
         where T : KubernetesObject, IDescribedKind => FollowSelected("", $"metadata.name={name}", keysOf);
 

@@ -12,15 +12,18 @@ internal sealed class ServicePods
 {
     private readonly LabelIndex<Pod> _pods;
 
-    public ServicePods(Watches watches)
+    /// <param name="batchPeriod">How long a service waits for further changes of its pods; null for not at all.</param>
+    public ServicePods(Watches watches, Func<TimeSpan>? batchPeriod = null)
     {
         _pods = new LabelIndex<Pod>(watches.Read<Pod>());
         SelectorCache<Service> services = watches.FollowSelectors<Service>(SelectorOf, ObjectKey.Of);
 
         // The last state of a deleted pod may be the first in which it has ended and lost its address.
-        watches.Follow<Pod>(pod => pod.Status is { PodIP: "", Phase: "Pending" } && PodStates.IsActive(pod)
-            ? []
-            : services.Find(pod.Metadata.Namespace, pod.Metadata.Labels));
+        watches.FollowInBatches<Pod>(
+            pod => pod.Status is { PodIP: "", Phase: "Pending" } && PodStates.IsActive(pod)
+                ? []
+                : services.Find(pod.Metadata.Namespace, pod.Metadata.Labels),
+            batchPeriod);
     }
 
     /// <summary>Empty for a service without a selector: somebody else manages its endpoints.</summary>
