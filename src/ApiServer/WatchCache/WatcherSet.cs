@@ -9,10 +9,15 @@ internal sealed class WatcherSet
     /// <summary>Up to this many watchers are woken at once.</summary>
     public const int SliceSize = 256;
 
+    /// <summary>How much longer a slice pauses than it had to wait in the thread pool's queue.</summary>
+    private const int BackoffFactor = 4;
+
     public static readonly TimeSpan SlicePeriod = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Slices grow if the last watcher would otherwise be woken later than this.</summary>
     public static readonly TimeSpan SweepMax = TimeSpan.FromSeconds(4);
+
+    private static readonly TimeSpan BackoffMax = TimeSpan.FromMilliseconds(150);
 
     private readonly Lock _lock = new();
     private readonly HashSet<WatchSignal> _remote = [];
@@ -79,10 +84,22 @@ internal sealed class WatcherSet
                 watchers[next].Wake();
             }
 
-            await Task.Delay(SlicePeriod, time);
-            // Timers pass the queued requests. Behind them, a busy server makes fewer sends with more events each.
-            await Task.Yield();
+            await PauseAsync(time);
         }
+    }
+
+    /// <summary>
+    /// Sweeps take whatever CPU time is left, so the queue grows until they slow down. They do so early, because a
+    /// write waits in it several times. A busy server then makes fewer sends with more events each.
+    /// </summary>
+    private static async Task PauseAsync(TimeProvider time)
+    {
+        await Task.Delay(SlicePeriod, time);
+        // Timers pass the queued requests.
+        long queuedAt = time.GetTimestamp();
+        await Task.Yield();
+        TimeSpan backoff = BackoffFactor * time.GetElapsedTime(queuedAt);
+        await Task.Delay(backoff < BackoffMax ? backoff : BackoffMax, time);
     }
 
     /// <summary>While events keep coming, sweeps go at half the pace.</summary>

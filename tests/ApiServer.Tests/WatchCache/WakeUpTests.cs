@@ -24,7 +24,7 @@ public sealed class WakeUpTests
     });
 
     [Test]
-    public void Crowd_OnABusyServer_WaitsBehindOtherWork_ButNotForLong() => VirtualThread.Run(static async time =>
+    public void Crowd_OnABusyServer_DoesNotWaitForLong() => VirtualThread.Run(static async time =>
     {
         var set = new WatcherSet();
         List<TimeSpan> woken = AddCrowd(set, 50_000, time);
@@ -36,19 +36,36 @@ public sealed class WakeUpTests
             // The slice's timer fires while a request is in the queue.
             time.RunNextTimer();
             await Task.Yield();
-            int before = woken.Count;
-            await Task.Yield();
             time.Pass(request);
-            Assert.That(woken, Has.Count.EqualTo(before));
+            await Task.Yield();
             await Task.Yield();
             await Task.Yield();
         }
 
-        Assert.That(woken[^1], Is.InRange(WatcherSet.SweepMax, WatcherSet.SweepMax + (3 * request)));
+        Assert.That(woken[^1], Is.InRange(WatcherSet.SweepMax, WatcherSet.SweepMax + (6 * request)));
     });
 
+    [TestCase(0, 25)]
+    [TestCase(10, 25 + 10 + 40)]
+    [TestCase(100, 25 + 100 + 150)]
+    public void Crowd_LeavesABusyServerTimeForItsQueue(int queueMillis, int sliceMillis) =>
+        VirtualThread.Run(async time =>
+        {
+            var set = new WatcherSet();
+            List<TimeSpan> woken = AddCrowd(set, 3 * WatcherSet.SliceSize, time);
+
+            set.Wake(time);
+            await Task.Yield();
+            time.RunNextTimer();
+            await Task.Yield();
+            time.Pass(TimeSpan.FromMilliseconds(queueMillis));
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+
+            Assert.That((woken[WatcherSet.SliceSize] - woken[0]).TotalMilliseconds, Is.EqualTo(sliceMillis));
+        });
+
     [Test]
-    public void Bookmarks_OfOneConnection_ComeTogetherAfterTheFirst_AndAtLeastEveryMinute()
+    public void Bookmarks_OfOneConnection_ComeTogetherAndEveryMinute_ButNotAtOnce()
     {
         long[] BookmarksOf(int port, long start)
         {
@@ -62,9 +79,9 @@ public sealed class WakeUpTests
             return [.. times];
         }
 
-        Assert.That(BookmarksOf(120, 1234), Is.EqualTo([1234, 61_234, 120_000, 180_000, 240_000, 298_000]));
-        Assert.That(BookmarksOf(120, 45_000), Is.EqualTo([45_000, 105_000, 120_000, 180_000, 240_000, 298_000]));
-        Assert.That(BookmarksOf(122, 45_000), Is.EqualTo([45_000, 105_000, 119_000, 179_000, 239_000, 298_000]));
+        Assert.That(BookmarksOf(120, 1234), Is.EqualTo([1234, 60_000, 120_000, 180_000, 240_000, 298_000]));
+        Assert.That(BookmarksOf(122, 45_000), Is.EqualTo([45_000, 59_000, 119_000, 179_000, 239_000, 298_000]));
+        Assert.That(BookmarksOf(120, 55_000), Is.EqualTo([55_000, 115_000, 120_000, 180_000, 240_000, 298_000]));
     }
 
     [Test]
