@@ -63,7 +63,7 @@ internal sealed record NodeProfile
 
     public bool ListsPodsConsistently { get; init; }
 
-    /// <summary>Otherwise each pod reads its ConfigMaps and Secrets, which are watched from a minute later.</summary>
+    /// <summary>Otherwise each pod reads its ConfigMaps and Secrets, which are watched within a minute.</summary>
     public bool WatchesSourcesAtOnce { get; init; }
 
     /// <summary>Otherwise it sends the whole object.</summary>

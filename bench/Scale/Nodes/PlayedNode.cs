@@ -20,6 +20,7 @@ internal sealed class PlayedNode(NodeContext node, ApiSession network)
     {
         await _heartbeat.RegisterAsync();
         node.Scope.Start(_heartbeat.RunAsync);
+        node.Scope.Start(CountMinutesAsync);
         List<WatchLoop> watches =
         [
             new(node.Session, Own(OwnPods)) { OnObject = OnPod, StartsConsistent = node.Profile.ListsPodsConsistently },
@@ -29,6 +30,18 @@ internal sealed class PlayedNode(NodeContext node, ApiSession network)
         ];
         watches.ForEach(watch => node.Scope.Start(() => watch.RunAsync(node.Stop)));
         await Task.WhenAll(watches.Select(static watch => watch.Synced)).WaitAsync(node.Stop);
+    }
+
+    private async Task CountMinutesAsync()
+    {
+        using PeriodicTimer timer = new(TimeSpan.FromMinutes(1));
+        while (await timer.WaitForNextTickAsync(node.Stop))
+        {
+            foreach ((_, PlayedPod pod) in _pods)
+            {
+                pod.PassMinute();
+            }
+        }
     }
 
     private string Own(string path) => path.Replace(NodeProfile.OwnName, node.Name, StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Threading.Channels;
 using Keelson.Bench.Scale.Wire;
 using Keelson.Objects.AuthenticationV1;
 using Keelson.Objects.CoreV1;
@@ -10,40 +11,45 @@ namespace Keelson.Bench.Scale.Nodes;
 internal sealed class PlayedPod(NodeContext node, SourceWatches watches, Pod bound, string address)
 {
     /// <summary>Four fifths of a token's hour.</summary>
-    private const int RefreshesPerToken = 48;
-
-    private static readonly TimeSpan RefreshPeriod = TimeSpan.FromMinutes(1);
+    private const int MinutesPerToken = 48;
 
     private readonly string _namespacePath = $"/api/v1/namespaces/{bound.Metadata.Namespace}";
     private readonly string _name = bound.Metadata.Name;
     private readonly string _uid = bound.Metadata.Uid;
     private readonly VolumeSource[] _sources = VolumeSource.Of(bound);
-    private readonly PeriodicTimer _refresh = new(RefreshPeriod);
+    private readonly Channel<int> _dueMinutes = Channel.CreateBounded<int>(1);
 
     /// <summary>Dropped at the start: the objects of a large cluster would take gigabytes.</summary>
     private Pod? _bound = bound;
 
     private volatile Pod? _deleted;
     private bool _isWatching;
+    private int _minutes;
 
     private string Path => $"{_namespacePath}/pods/{_name}";
 
     public void Terminate(Pod deleted)
     {
         _deleted = deleted;
-        _refresh.Dispose();
+        _dueMinutes.Writer.TryComplete();
+    }
+
+    /// <summary>The node's clock: a timer for each pod would take a noticeable share of the machine.</summary>
+    public void PassMinute()
+    {
+        if (++_minutes % MinutesPerToken == 0 || !Volatile.Read(ref _isWatching))
+        {
+            _dueMinutes.Writer.TryWrite(_minutes);
+        }
     }
 
     public async Task RunAsync()
     {
-        using (_refresh)
+        await StartAsync();
+        await foreach (int minute in _dueMinutes.Reader.ReadAllAsync(node.Stop))
         {
-            await StartAsync();
-            for (int refreshes = 1; await _refresh.WaitForNextTickAsync(node.Stop); refreshes++)
-            {
-                await WatchSourcesAsync();
-                await RefreshAsync(needsToken: refreshes % RefreshesPerToken == 0);
-            }
+            await WatchSourcesAsync();
+            await RefreshAsync(needsToken: minute % MinutesPerToken == 0);
         }
 
         await StopAsync(_deleted!);
