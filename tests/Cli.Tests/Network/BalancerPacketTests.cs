@@ -35,7 +35,9 @@ internal sealed class BalancerPacketTests
         await _cluster.SetEndpointsAsync("spread", _pods);
         PacketNode owner = await UntilSettledAsync(family);
 
-        Assert.That(await _cluster.Outside.GetAsync(owner.Addresses[0], 10256, "/livez"), Does.Contain("HTTP"));
+        Assert.That(
+            await _cluster.Outside.GetAsync(owner.Addresses[0], 10256, "/livez", Calls.AnswerTimeout),
+            Does.Contain("HTTP"));
         Assert.That(await _cluster.Outside.GetAsync(Spread[family], 10256, "/livez"), Does.Not.Contain("HTTP"));
     }
 
