@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Tests.Extensions;
+using Keelson.Objects;
 
 namespace Keelson.ApiServer.Tests.Handlers;
 
@@ -26,34 +28,34 @@ public sealed class BetaDeviceTests
         JsonNode sent = KindSamples.Create(kind);
         sent["apiVersion"] = "resource.k8s.io/v1beta2";
 
-        JsonNode created = await ExpectAsync(201, HttpMethod.Post, $"{Group}/v1beta2/{objects}", sent);
-        JsonNode stable = await ExpectAsync(200, HttpMethod.Get, $"{Group}/v1/{objects}/sample");
+        JsonNode created = await _server.ExpectAsync(201, HttpMethod.Post, $"{Group}/v1beta2/{objects}", $"{sent}");
+        JsonNode stable = await _server.ExpectAsync(200, HttpMethod.Get, $"{Group}/v1/{objects}/sample");
 
         Assert.That((string?)stable["apiVersion"], Is.EqualTo("resource.k8s.io/v1"));
         stable["apiVersion"] = "resource.k8s.io/v1beta2";
         Assert.That(stable.ToJsonString(), Is.EqualTo(created.ToJsonString()));
-        JsonNode list = await ExpectAsync(200, HttpMethod.Get, $"{Group}/v1beta2/{objects}");
+        JsonNode list = await _server.ExpectAsync(200, HttpMethod.Get, $"{Group}/v1beta2/{objects}");
         Assert.That(list["items"]![0]!["spec"]!.ToJsonString(), Is.EqualTo(stable["spec"]!.ToJsonString()));
-        await ExpectAsync(200, HttpMethod.Delete, $"{Group}/v1beta2/{objects}/sample");
-        await ExpectAsync(404, HttpMethod.Get, $"{Group}/v1/{objects}/sample");
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{Group}/v1beta2/{objects}/sample");
+        await _server.ExpectAsync(404, HttpMethod.Get, $"{Group}/v1/{objects}/sample");
     }
 
     [Test]
     public async Task Object_FollowsTheRulesOfV1()
     {
-        JsonNode refused = await ExpectAsync(
-            422, HttpMethod.Post, $"{Group}/v1beta2/resourceslices", JsonNode.Parse("""{"metadata":{"name":"a"}}"""));
+        JsonNode refused = await _server.ExpectAsync(
+            422, HttpMethod.Post, $"{Group}/v1beta2/resourceslices", """{"metadata":{"name":"a"}}""");
         Assert.That((string?)refused["message"], Does.Contain("spec.driver: Required value"));
     }
 
     [Test]
     public async Task Discovery_PrefersV1_AndOpenApiNamesTheKinds()
     {
-        JsonNode group = await ExpectAsync(200, HttpMethod.Get, Group);
+        JsonNode group = await _server.ExpectAsync(200, HttpMethod.Get, Group);
         Assert.That(
             group["versions"]!.AsArray().Select(static item => (string?)item!["version"]),
             Is.EqualTo(["v1", "v1beta2"]));
-        JsonNode document = await ExpectAsync(200, HttpMethod.Get, $"/openapi/v3{Group}/v1beta2");
+        JsonNode document = await _server.ExpectAsync(200, HttpMethod.Get, $"/openapi/v3{Group}/v1beta2");
         JsonNode schema = document["components"]!["schemas"]!["io.k8s.api.resource.v1beta2.ResourceClaim"]!;
         Assert.That((string?)schema["x-kubernetes-group-version-kind"]![0]!["version"], Is.EqualTo("v1beta2"));
     }
@@ -64,12 +66,5 @@ public sealed class BetaDeviceTests
         await using TestApiServer plain = await TestApiServer.StartAsync();
         Assert.That((await plain.SendAsync(HttpMethod.Get, $"{Group}/v1beta2/deviceclasses")).Code, Is.EqualTo(404));
         Assert.That((await plain.SendAsync(HttpMethod.Get, Group)).Body["versions"]!.AsArray(), Has.Count.EqualTo(1));
-    }
-
-    private async Task<JsonNode> ExpectAsync(int code, HttpMethod method, string path, JsonNode? body = null)
-    {
-        (int found, JsonNode response) = await _server.SendAsync(method, path, body?.ToJsonString());
-        Assert.That(found, Is.EqualTo(code), () => $"{method} {path}: {response.ToJsonString()}");
-        return response;
     }
 }
