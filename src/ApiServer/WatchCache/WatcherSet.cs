@@ -17,6 +17,7 @@ internal sealed class WatcherSet
     /// <summary>Slices grow if the last watcher would otherwise be woken later than this.</summary>
     public static readonly TimeSpan SweepMax = TimeSpan.FromSeconds(4);
 
+    /// <summary>After a longer pause, the slice that keeps to <see cref="SweepMax"/> would be a burst.</summary>
     private static readonly TimeSpan BackoffMax = TimeSpan.FromMilliseconds(150);
 
     private readonly Lock _lock = new();
