@@ -7,6 +7,7 @@ namespace Keelson.Controllers.Tests.World;
 /// <summary>Stores pods at once, but tells watches of them late, as a busy server does. May refuse writes.</summary>
 internal sealed class LateServer(TimeProvider time) : IApiConnection
 {
+    private readonly Lock _lock = new();
     private readonly List<Pod> _pods = [];
     private int _version = 10;
 
@@ -32,6 +33,39 @@ internal sealed class LateServer(TimeProvider time) : IApiConnection
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
     {
         await Task.Yield();
+        // Outside the simulator, the requests of a batch continue on several threads.
+        lock (_lock)
+        {
+            return Respond(request, cancellation);
+        }
+    }
+
+    /// <summary>Only questions for a single object may be refused: the others fill caches.</summary>
+    public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>
+        request.Options.Limit == 1 && Refuse(Requests.Count) is { } refusal
+            ? throw new ApiException(refusal)
+            : Task.FromResult(
+                new ObjectList<KubernetesObject>(new ListMeta { ResourceVersion = $"{_version}" }, []));
+
+    public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
+        ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        for (int told = 0; ;)
+        {
+            await Task.Delay(WatchDelay, time, cancellation);
+            for (; told < _pods.Count && request.Kind == Pod.Definition; told++)
+            {
+                yield return new WatchEvent<KubernetesObject>(WatchEventType.Added, _pods[told].Clone());
+            }
+
+            var mark = new Pod();
+            mark.Metadata.ResourceVersion = $"{_version}";
+            yield return new WatchEvent<KubernetesObject>(WatchEventType.Bookmark, mark);
+        }
+    }
+
+    private ApiDocument Respond(ApiRequest request, CancellationToken cancellation)
+    {
         if (request.Kind == Event.Definition)
         {
             return request.Body ?? new Status();
@@ -61,29 +95,5 @@ internal sealed class LateServer(TimeProvider time) : IApiConnection
         Stored();
         cancellation.ThrowIfCancellationRequested();
         return LosesFirstResponse && number == 0 ? throw new IOException("the connection broke") : pod.Clone();
-    }
-
-    /// <summary>Only questions for a single object may be refused: the others fill caches.</summary>
-    public Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation) =>
-        request.Options.Limit == 1 && Refuse(Requests.Count) is { } refusal
-            ? throw new ApiException(refusal)
-            : Task.FromResult(
-                new ObjectList<KubernetesObject>(new ListMeta { ResourceVersion = $"{_version}" }, []));
-
-    public async IAsyncEnumerable<WatchEvent<KubernetesObject>> WatchAsync(
-        ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        for (int told = 0; ;)
-        {
-            await Task.Delay(WatchDelay, time, cancellation);
-            for (; told < _pods.Count && request.Kind == Pod.Definition; told++)
-            {
-                yield return new WatchEvent<KubernetesObject>(WatchEventType.Added, _pods[told].Clone());
-            }
-
-            var mark = new Pod();
-            mark.Metadata.ResourceVersion = $"{_version}";
-            yield return new WatchEvent<KubernetesObject>(WatchEventType.Bookmark, mark);
-        }
     }
 }
