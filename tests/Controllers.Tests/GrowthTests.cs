@@ -96,10 +96,11 @@ public sealed class GrowthTests
         }, growthMax: 1.2);
 
     [Test]
-    public void ClaimsThatAwaitTheirPods_AmongTenTimesTheLocalVolumes_CostNoMore() =>
+    public void Claims_AmongTenTimesTheFreeVolumes_CostNoMore(
+        [Values("WaitForFirstConsumer", "Immediate")] string mode) =>
         AssertNoGrowth(500, async (server, size, meter) =>
         {
-            server.Put(Read<StorageClass>("local", "'volumeBindingMode':'WaitForFirstConsumer'"));
+            server.Put(Read<StorageClass>("local", $"'volumeBindingMode':'{mode}'"));
             const string Spec = "'spec':{'storageClassName':'local'}";
             for (int index = 0; index < size; index++)
             {

@@ -4,23 +4,25 @@ using Keelson.Scheduler.Volumes;
 
 namespace Keelson.Scheduler.Tests;
 
-/// <summary>Goal: among the local volumes of many nodes, a claim gets the right one without reading all.</summary>
+/// <summary>Goal: among the free volumes of many nodes, a claim gets the right one without reading all.</summary>
 public sealed class FreeVolumeTests
 {
     private const int Small = Placement.CandidatesMax + 100;
 
-    [TestCase(1, typeof(Decision.Reserve))]
-    [TestCase(2, typeof(Decision.Wait))]
-    public void Claim_AmongTenTimesTheVolumes_AllocatesNoMore(int size, Type expected)
+    [TestCase(1, true, typeof(Decision.Reserve))]
+    [TestCase(2, true, typeof(Decision.Wait))]
+    [TestCase(1, false, typeof(Decision.Reserve))]
+    [TestCase(2, false, typeof(Decision.Wait))]
+    public void Claim_AmongTenTimesTheVolumes_AllocatesNoMore(int size, bool areLocal, Type expected)
     {
         long BytesOfLast(int nodes)
         {
-            var cluster = new LocalDisks(nodes);
+            var cluster = new LocalDisks(nodes, areLocal);
             long before = 0;
             // The first search of a node allocates its results.
             for (int index = 0; index < 15; index++)
             {
-                cluster.PutVolume($"new{index}", $"n{index}", 1);
+                cluster.PutVolume($"new{index}", areLocal ? $"n{index}" : null, 1);
                 before = GC.GetAllocatedBytesForCurrentThread();
                 Assert.That(cluster.Schedule(size), Is.TypeOf(expected));
             }
@@ -76,7 +78,7 @@ public sealed class FreeVolumeTests
         private readonly Dictionary<string, PersistentVolume> _volumes = [];
         private int _number;
 
-        public LocalDisks(int nodes)
+        public LocalDisks(int nodes, bool areLocal = true)
         {
             var local = new StorageClass
             {
@@ -96,7 +98,7 @@ public sealed class FreeVolumeTests
             for (int index = 0; index < nodes; index++)
             {
                 Scheduler.PutNode(Samples.Node($"n{index}"));
-                PutVolume($"small{index}", $"n{index}", 1);
+                PutVolume($"small{index}", areLocal ? $"n{index}" : null, 1);
             }
         }
 

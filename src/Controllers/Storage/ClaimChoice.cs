@@ -13,7 +13,9 @@ internal static class ClaimChoice
         where T : KubernetesObject
     {
         T[] all = [.. equals.OrderBy(static item => item.Metadata.Name, StringComparer.Ordinal)];
-        uint number = claim.Metadata.Uid.Aggregate(0u, static (sum, letter) => unchecked((31 * sum) + letter));
-        return all.Length == 0 ? null : all[number % all.Length];
+        return all.Length == 0 ? null : all[NumberOf(claim) % all.Length];
     }
+
+    public static uint NumberOf(PersistentVolumeClaim claim) =>
+        claim.Metadata.Uid.Aggregate(0u, static (sum, letter) => unchecked((31 * sum) + letter));
 }

@@ -14,12 +14,13 @@ namespace Keelson.Controllers.VolumeBinding;
 /// </summary>
 internal sealed class BinderController : IController
 {
-    /// <summary>Indexes claims by their volume and volumes by their claim; unbound ones by their class.</summary>
+    /// <summary>Indexes claims by their volume, or else their class, and volumes by their claim.</summary>
     private const string Index = "counterpart";
 
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly ILister<PersistentVolume> _volumes;
     private readonly ILister<StorageClass> _classes;
+    private readonly AvailableVolumes _available;
     private readonly Func<PersistentVolumeClaim, IReadOnlyList<Pod>> _podsOf;
 
     public BinderController(Watches watches)
@@ -30,7 +31,8 @@ internal sealed class BinderController : IController
         _podsOf = PodsByClaim.Read(watches);
         watches.Follow<PersistentVolumeClaim>(claim =>
             _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()).Select(ObjectKey.Of).Append(ObjectKey.Of(claim)));
-        watches.Follow<PersistentVolume>(volume => RelatedClaims(volume).Append(ObjectKey.Of(volume)));
+        _available = new(volume => RelatedClaims(volume).Append(ObjectKey.Of(volume)).ToList().ForEach(watches.Add));
+        watches.Read<PersistentVolume>().AddHandler(_available);
         watches.Follow<StorageClass>(
             storageClass =>
                 UnboundClaimsOf(storageClass.Metadata.Name).Concat(UnboundClaimsOf("")).Select(ObjectKey.Of));
@@ -62,11 +64,7 @@ internal sealed class BinderController : IController
         [claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : OfClass(VolumeMatching.ClassOf(claim))];
 
     private static IEnumerable<string> CounterpartOf(PersistentVolume volume) =>
-    [
-        volume.Spec.ClaimRef is { } named
-            ? new ObjectKey(named.Namespace, named.Name).ToString()
-            : OfClass(VolumeMatching.ClassOf(volume)),
-    ];
+        volume.Spec.ClaimRef is { } named ? [new ObjectKey(named.Namespace, named.Name).ToString()] : [];
 
     private IReadOnlyList<PersistentVolumeClaim> UnboundClaimsOf(string storageClass) =>
         _claims.ByIndex(Index, OfClass(storageClass));
@@ -84,7 +82,7 @@ internal sealed class BinderController : IController
         return
         [
             // In this order, a volume that is reserved between the two lookups is not missed.
-            .. awaitsPod ? [] : _volumes.ByIndex(Index, OfClass(storageClass)),
+            .. awaitsPod ? [] : _available.Find(claim),
             .. _volumes.ByIndex(Index, ObjectKey.Of(claim).ToString()),
         ];
     }

@@ -5,8 +5,8 @@ namespace Keelson.Controllers.VolumeBinding;
 
 /// <summary>What decides about a claim.</summary>
 /// <param name="Volumes">
-/// At least the one that it names; if it names none, those that name it, and the free ones of its class unless that
-/// waits for a pod.
+/// At least the one that it names; if it names none, those that name it, and, unless its class waits for a pod, a best
+/// one of the available volumes or else those that are pending.
 /// </param>
 /// <param name="Pods">Those that name it.</param>
 internal sealed record ClaimContext(

@@ -72,8 +72,11 @@ public static class VolumeMatching
     /// <summary>The claim may take the volume: one that is reserved for it, or a free one that it asks for.</summary>
     public static bool Suits(PersistentVolume volume, PersistentVolumeClaim claim) =>
         (volume.Spec.ClaimRef is not null ? IsReservedFor(volume, claim) : IsCandidate(volume, claim))
-        && volume.Metadata.DeletionTimestamp is null
-        && CapacityOf(volume) >= RequestOf(claim)
+        && volume.Metadata.DeletionTimestamp is null && Fits(volume, claim);
+
+    /// <summary>The volume is large enough, and can be used in the ways that the claim asks for.</summary>
+    internal static bool Fits(PersistentVolume volume, PersistentVolumeClaim claim) =>
+        CapacityOf(volume) >= RequestOf(claim)
         && (volume.Spec.VolumeMode ?? "Filesystem") == (claim.Spec.VolumeMode ?? "Filesystem")
         && (volume.Spec.VolumeAttributesClassName ?? "") == (claim.Spec.VolumeAttributesClassName ?? "")
         && (claim.Spec.AccessModes ?? []).TrueForAll(mode => volume.Spec.AccessModes?.Contains(mode) == true);

@@ -4,20 +4,24 @@ using Keelson.Objects.Selection;
 namespace Keelson.Scheduler.Volumes;
 
 /// <summary>
-/// The volumes that no claim has, by class and host, the smallest first. Local volumes are as many as the nodes, so a
-/// claim reads only those of the nodes that it tries.
+/// The volumes that any claim may take, by class. Local volumes are as many as the nodes, so they are kept by host, the
+/// smallest first, and a claim reads only those of the nodes that it tries.
 /// </summary>
 internal sealed class FreeVolumes
 {
-    /// <summary>Stands for the host of volumes that are not local.</summary>
-    public const string NoHost = "";
-
     private readonly Dictionary<string, VolumeReach> _byName = [];
-    private readonly Dictionary<string, Dictionary<string, List<VolumeReach>>> _byClass = [];
+    private readonly Dictionary<string, Dictionary<string, List<VolumeReach>>> _local = [];
+    private readonly Dictionary<string, VolumePool> _others = [];
 
     /// <summary>By host; null if the class has none.</summary>
-    public IReadOnlyDictionary<string, List<VolumeReach>>? Of(string storageClass) =>
-        _byClass.GetValueOrDefault(storageClass);
+    public IReadOnlyDictionary<string, List<VolumeReach>>? LocalOf(string storageClass) =>
+        _local.GetValueOrDefault(storageClass);
+
+    /// <summary>Volumes that are not local: for each set of nodes, the smallest that suit a claim.</summary>
+    /// <param name="count">How many the claims of one pod may take.</param>
+    public IEnumerable<VolumeReach> FindOthers(string storageClass, PersistentVolumeClaim claim, int count) =>
+        _others.GetValueOrDefault(storageClass)?.FindSmallest(claim, count)
+            .Select(volume => _byName[volume.Metadata.Name]) ?? [];
 
     /// <param name="volume">Null if it is gone.</param>
     /// <returns>The hosts that have other free volumes now.</returns>
@@ -28,22 +32,42 @@ internal sealed class FreeVolumes
             Remove(before);
         }
 
-        VolumeReach? after = volume is { Spec.ClaimRef: null } ? Add(_byName[name] = new VolumeReach(volume)) : null;
+        VolumeReach? after =
+            volume is not null && VolumePool.Admits(volume) ? Add(_byName[name] = new VolumeReach(volume)) : null;
         return [.. new[] { before?.Host, after?.Host }.OfType<string>()];
     }
 
     private VolumeReach Add(VolumeReach volume)
     {
-        var hosts = CollectionsMarshal.GetValueRefOrAddDefault(_byClass, ClassOf(volume), out _) ??= [];
-        var volumes = CollectionsMarshal.GetValueRefOrAddDefault(hosts, volume.Host ?? NoHost, out _) ??= [];
+        string name = VolumeMatching.ClassOf(volume.Volume);
+        if (volume.Host is not { } host)
+        {
+            (CollectionsMarshal.GetValueRefOrAddDefault(_others, name, out _) ??= new(groupsByNodes: true))
+                .Add(volume.Volume);
+            return volume;
+        }
+
+        var hosts = CollectionsMarshal.GetValueRefOrAddDefault(_local, name, out _) ??= [];
+        var volumes = CollectionsMarshal.GetValueRefOrAddDefault(hosts, host, out _) ??= [];
         volumes.Insert(~volumes.BinarySearch(volume, VolumeReach.BySize), volume);
         return volume;
     }
 
     private void Remove(VolumeReach volume)
     {
-        var hosts = _byClass[ClassOf(volume)];
-        string host = volume.Host ?? NoHost;
+        string name = VolumeMatching.ClassOf(volume.Volume);
+        if (volume.Host is not { } host)
+        {
+            _others[name].Remove(volume.Volume);
+            if (_others[name].IsEmpty)
+            {
+                _others.Remove(name);
+            }
+
+            return;
+        }
+
+        var hosts = _local[name];
         hosts[host].RemoveAt(hosts[host].BinarySearch(volume, VolumeReach.BySize));
         if (hosts[host].Count == 0)
         {
@@ -52,9 +76,7 @@ internal sealed class FreeVolumes
 
         if (hosts.Count == 0)
         {
-            _byClass.Remove(ClassOf(volume));
+            _local.Remove(name);
         }
     }
-
-    private static string ClassOf(VolumeReach volume) => VolumeMatching.ClassOf(volume.Volume);
 }

@@ -73,7 +73,7 @@ internal sealed class PodClaims
         else if (name.Length == 0
             && storage.Class(VolumeMatching.ClassOf(claim) ?? "") is { VolumeBindingMode: "WaitForFirstConsumer" } its)
         {
-            Unbound.Add(new UnboundClaim(claim, its, storage, free));
+            Unbound.Add(new(claim, its, storage, free, All.Count(static each => !VolumeMatching.IsBound(each))));
         }
         else
         {

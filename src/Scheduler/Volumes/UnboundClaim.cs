@@ -14,10 +14,10 @@ internal sealed class UnboundClaim
 {
     private readonly StorageClass _class;
 
-    /// <summary>The one that is reserved for it, or else the free ones that would do and are not local.</summary>
+    /// <summary>The one that is reserved for it, or else the best of the free ones that are not local.</summary>
     private readonly VolumeReach[] _volumes;
 
-    /// <summary>The free volumes of its class by host; null if it takes none of them.</summary>
+    /// <summary>The free local volumes of its class by host; null if it takes none of them.</summary>
     private readonly IReadOnlyDictionary<string, List<VolumeReach>>? _free;
 
     /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
@@ -26,13 +26,21 @@ internal sealed class UnboundClaim
     /// <summary>The same by one of the labels that each requires, so that a node is compared with its own.</summary>
     private readonly ILookup<KeyValuePair<string, string>, LabelSelector> _capacitiesByLabel;
 
-    public UnboundClaim(PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage, FreeVolumes free)
+    /// <summary>Whether it is its pod's only unbound claim, so that no other takes a volume from it.</summary>
+    private readonly bool _isAlone;
+
+    /// <param name="claims">How many of the pod's claims are unbound.</param>
+    public UnboundClaim(
+        PersistentVolumeClaim claim, StorageClass storageClass, StorageLookup storage, FreeVolumes free, int claims)
     {
-        (Claim, _class) = (claim, storageClass);
+        (Claim, _class, _isAlone) = (claim, storageClass, claims == 1);
         SelectedNode = claim.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation);
         VolumeReach? reserved = SelectedNode is null ? FindReserved(storage) : null;
-        _free = SelectedNode is null && reserved is null ? free.Of(storageClass.Metadata.Name) : null;
-        _volumes = reserved is null ? [.. FreeAt(FreeVolumes.NoHost)?.Where(Suits) ?? []] : [reserved];
+        bool takesFree = SelectedNode is null && reserved is null;
+        _free = takesFree ? free.LocalOf(storageClass.Metadata.Name) : null;
+        _volumes = takesFree ? [.. free.FindOthers(storageClass.Metadata.Name, claim, claims)]
+            : reserved is null ? []
+            : [reserved];
         _capacities = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :
         [
             .. storage.Capacities(storageClass.Metadata.Name)
@@ -48,7 +56,7 @@ internal sealed class UnboundClaim
     /// <summary>Where its volume is being made; null if that has not begun.</summary>
     public string? SelectedNode { get; }
 
-    /// <summary>Those that would do, except for free local ones. The smallest first.</summary>
+    /// <summary>Those that it chooses from, except for free local ones.</summary>
     public IReadOnlyList<VolumeReach> Volumes => _volumes;
 
     /// <summary>At least the hosts whose free local volumes would do.</summary>
@@ -61,10 +69,14 @@ internal sealed class UnboundClaim
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
         string? host = node.Metadata.Labels?.GetValueOrDefault(WellKnown.HostnameLabel);
-        VolumeReach? local = host is null ? null : FindFirst(CollectionsMarshal.AsSpan(FreeAt(host)), node, taken);
-        VolumeReach? other = FindFirst(_volumes, node, taken);
-        bool isLocal = other is null || (local is not null && VolumeReach.BySize.Compare(local, other) < 0);
-        return (isLocal ? local : other)?.Volume;
+        VolumeReach? best = host is null ? null : FindLocal(host, node, taken);
+        foreach (VolumeReach volume in _volumes)
+        {
+            bool isSmaller = best is null || VolumeReach.BySize.Compare(volume, best) < 0;
+            best = isSmaller && volume.Has(node) && !IsAmong(volume.Volume, taken) ? volume : best;
+        }
+
+        return best?.Volume;
     }
 
     public bool CanProvisionOn(Node node) => HasProvisioner && VolumeMatching.Allows(_class, node);
@@ -73,24 +85,25 @@ internal sealed class UnboundClaim
         _capacities is null || (node.Metadata.Labels ?? []).Append(default).Any(
             label => _capacitiesByLabel[label].Any(nodes => LabelSelectors.Matches(nodes, node.Metadata.Labels)));
 
-    /// <summary>Whether both can get the same volumes on the nodes whose local volumes have not changed.</summary>
+    /// <summary>Whether both find a volume on the same nodes, among those whose local volumes have not changed.</summary>
     public bool HasSameChoice(UnboundClaim other) =>
         _class == other._class && SelectedNode == other.SelectedNode
         && _free == other._free && (_free is null || Claim.Spec.DeepEquals(other.Claim.Spec))
-        && _volumes.Select(static each => each.Volume).SequenceEqual(other._volumes.Select(static each => each.Volume))
+        && _volumes.Length == other._volumes.Length && !_volumes.Zip(other._volumes, AreAlike).Contains(false)
         && (_capacities is null ? other._capacities is null : other._capacities?.SequenceEqual(_capacities) == true);
 
     private VolumeReach? FindReserved(StorageLookup storage) => storage.VolumesOf(ObjectKey.Of(Claim))
         .Where(static volume => volume.Spec.ClaimRef is not null).Select(static volume => new VolumeReach(volume))
         .Where(Suits).Min(VolumeReach.BySize);
 
-    private List<VolumeReach>? FreeAt(string host) => _free?.GetValueOrDefault(host);
+    private bool AreAlike(VolumeReach volume, VolumeReach other) =>
+        _isAlone ? volume.HasSameNodes(other) : volume.Volume == other.Volume;
 
     private bool Suits(VolumeReach volume) => VolumeMatching.Suits(volume.Volume, Claim);
 
-    private VolumeReach? FindFirst(ReadOnlySpan<VolumeReach> volumes, Node node, ReadOnlySpan<PersistentVolume?> taken)
+    private VolumeReach? FindLocal(string host, Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
-        foreach (VolumeReach volume in volumes)
+        foreach (VolumeReach volume in CollectionsMarshal.AsSpan(_free?.GetValueOrDefault(host)))
         {
             if (volume.Has(node) && !IsAmong(volume.Volume, taken) && Suits(volume))
             {

@@ -9,10 +9,8 @@ internal sealed class VolumeReach(PersistentVolume volume)
         volume.Spec.NodeAffinity?.Required?.NodeSelectorTerms?.Select(static term => new NodeTerm(term)).ToArray();
 
     /// <summary>The smallest first, and equals by name.</summary>
-    public static Comparer<VolumeReach> BySize { get; } = Comparer<VolumeReach>.Create(static (left, right) =>
-        VolumeMatching.CapacityOf(left.Volume).CompareTo(VolumeMatching.CapacityOf(right.Volume)) is not 0 and var order
-            ? order
-            : string.CompareOrdinal(left.Volume.Metadata.Name, right.Volume.Metadata.Name));
+    public static Comparer<VolumeReach> BySize { get; } =
+        Comparer<VolumeReach>.Create(static (left, right) => VolumePool.BySize.Compare(left.Volume, right.Volume));
 
     public PersistentVolume Volume => volume;
 

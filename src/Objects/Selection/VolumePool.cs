@@ -1,0 +1,104 @@
+using System.Text;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Objects.Selection;
+
+/// <summary>
+/// Volumes of one class that any claim may take. Those that differ only in name, size and labels are a group, sorted by
+/// size, so a claim without a selector reads a few of each group however many there are.
+/// </summary>
+/// <param name="groupsByNodes">Whether the volumes of a group also have the same node affinity.</param>
+internal sealed class VolumePool(bool groupsByNodes)
+{
+    private readonly SortedDictionary<string, List<PersistentVolume>> _groups = new(StringComparer.Ordinal);
+
+    /// <summary>The smallest first, and equals by name.</summary>
+    public static Comparer<PersistentVolume> BySize { get; } = Comparer<PersistentVolume>.Create(static (left, right) =>
+        VolumeMatching.CapacityOf(left).CompareTo(VolumeMatching.CapacityOf(right)) is not 0 and var order
+            ? order
+            : string.CompareOrdinal(left.Metadata.Name, right.Metadata.Name));
+
+    public bool IsEmpty => _groups.Count == 0;
+
+    /// <summary>Whether a volume belongs in a pool.</summary>
+    public static bool Admits(PersistentVolume volume) =>
+        volume is { Spec.ClaimRef: null, Status.Phase: "Available", Metadata.DeletionTimestamp: null };
+
+    public void Add(PersistentVolume volume)
+    {
+        string key = GroupOf(volume);
+        List<PersistentVolume> group = _groups.GetValueOrDefault(key) ?? (_groups[key] = []);
+        group.Insert(~group.BinarySearch(volume, BySize), volume);
+    }
+
+    /// <param name="volume">As it was added.</param>
+    public void Remove(PersistentVolume volume)
+    {
+        string key = GroupOf(volume);
+        _groups[key].RemoveAt(_groups[key].BinarySearch(volume, BySize));
+        if (_groups[key].Count == 0)
+        {
+            _groups.Remove(key);
+        }
+    }
+
+    /// <summary>The smallest volumes of each group that suit a claim.</summary>
+    /// <param name="count">At most so many of a group.</param>
+    public IEnumerable<PersistentVolume> FindSmallest(PersistentVolumeClaim claim, int count) =>
+        GroupsFor(claim).SelectMany(group => FindSuiting(group, claim).Take(count));
+
+    /// <summary>One of the smallest volumes of each group that suit a claim.</summary>
+    /// <param name="choice">Picks among those of the same size.</param>
+    public IEnumerable<PersistentVolume> FindAnySmallest(PersistentVolumeClaim claim, uint choice)
+    {
+        foreach (List<PersistentVolume> group in GroupsFor(claim))
+        {
+            if (FindSuiting(group, claim).FirstOrDefault() is not { } first)
+            {
+                continue;
+            }
+
+            int start = group.BinarySearch(first, BySize);
+            int end = CountWhile(group, size => size <= VolumeMatching.CapacityOf(first));
+            int chosen = start + (int)(choice % (end - start));
+            yield return group.Take(chosen..end).FirstOrDefault(volume => VolumeMatching.Suits(volume, claim)) ?? first;
+        }
+    }
+
+    private static IEnumerable<PersistentVolume> FindSuiting(
+        List<PersistentVolume> group, PersistentVolumeClaim claim) =>
+        group.Skip(CountWhile(group, size => size < VolumeMatching.RequestOf(claim)))
+            .Where(volume => VolumeMatching.Suits(volume, claim));
+
+    private static int CountWhile(List<PersistentVolume> group, Func<Quantity, bool> isSmall)
+    {
+        (int low, int high) = (0, group.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = isSmall(VolumeMatching.CapacityOf(group[middle])) ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    private IEnumerable<List<PersistentVolume>> GroupsFor(PersistentVolumeClaim claim) =>
+        _groups.Values.Where(group => VolumeMatching.Fits(group[^1], claim));
+
+    private string GroupOf(PersistentVolume volume)
+    {
+        PersistentVolumeSpec spec = volume.Spec;
+        var key = new StringBuilder().AppendJoin(' ', spec.VolumeMode, spec.VolumeAttributesClassName, "")
+            .AppendJoin(',', spec.AccessModes ?? []);
+        if (groupsByNodes && spec.NodeAffinity?.Required?.NodeSelectorTerms is { } terms)
+        {
+            key.Append('\n').AppendJoin('\n', terms.Select(
+                static term => $"{TextOf(term.MatchExpressions)};{TextOf(term.MatchFields)}"));
+        }
+
+        return key.ToString();
+    }
+
+    private static string TextOf(List<NodeSelectorRequirement>? all) => string.Join(
+        ' ', (all ?? []).Select(static one => $"{one.Key} {one.Operator} ({string.Join(',', one.Values ?? [])})"));
+}
