@@ -36,7 +36,8 @@ public sealed class BetaDeviceTests
         Assert.That(stable.ToJsonString(), Is.EqualTo(created.ToJsonString()));
         JsonNode list = await _server.ExpectAsync(200, HttpMethod.Get, $"{Group}/v1beta2/{objects}");
         Assert.That(list["items"]![0]!["spec"]!.ToJsonString(), Is.EqualTo(stable["spec"]!.ToJsonString()));
-        await _server.ExpectAsync(200, HttpMethod.Delete, $"{Group}/v1beta2/{objects}/sample");
+        JsonNode deleted = await _server.ExpectAsync(200, HttpMethod.Delete, $"{Group}/v1beta2/{objects}/sample");
+        Assert.That((string?)deleted["kind"], Is.EqualTo(kind.Name));
         await _server.ExpectAsync(404, HttpMethod.Get, $"{Group}/v1/{objects}/sample");
     }
 

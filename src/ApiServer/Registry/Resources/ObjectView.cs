@@ -13,7 +13,8 @@ internal abstract class ObjectView
     protected ObjectView(KindDescription served, ServedKind? stored = null)
     {
         Stored = stored;
-        Served = new ServedKind(served, ObjectStrategy.Default, this);
+        ObjectStrategy strategy = new() { ReturnsDeleted = stored is { Strategy.ReturnsDeleted: true } };
+        Served = new ServedKind(served, strategy, this);
         if (stored is not null)
         {
             stored.Codec.OlderView = this;
