@@ -164,7 +164,8 @@ internal static class FeatureGateFlags
         bool isServed = Served.Split().Contains(version) || name == BetaDevices;
         bool isUnstable = version.Contains("alpha", StringComparison.Ordinal)
             || version.Contains("beta", StringComparison.Ordinal);
-        return (isWanted ? isServed : isUnstable)
+        // A part of that version could only be removed by ignoring the setting.
+        return (isWanted ? isServed : isUnstable && (version != BetaDevices || name == BetaDevices))
             ? null
             : $"Keelson serves all stable APIs of Kubernetes, and of the others only {BetaDevices}, as a whole";
     }

@@ -75,6 +75,7 @@ internal sealed class KubeApiServerLineTests
     [TestCase("--runtime-config=api/all=true", "--runtime-config api/all=true: ")]
     [TestCase("--runtime-config=resource.k8s.io/v1beta1", "of the others only resource.k8s.io/v1beta2")]
     [TestCase("--runtime-config=resource.k8s.io/v1beta2/deviceclasses", "v1beta2, as a whole")]
+    [TestCase("--runtime-config=resource.k8s.io/v1beta2/deviceclasses=false", "v1beta2, as a whole")]
     [TestCase("--runtime-config=batch/v1/jobs=false", "--runtime-config batch/v1/jobs=false: ")]
     [TestCase("--enable-admission-plugins=Priority,PodSecurityPolicy", "PodSecurityPolicy: no such plugin")]
     [TestCase("--enable-admission-plugins=Priority --disable-admission-plugins=Priority", "Priority is in both")]
