@@ -31,6 +31,20 @@ internal sealed class CodeText
         Line("}");
     }
 
+    /// <summary>Adds a method that returns a collection, and an empty line.</summary>
+    public void ListMethod(string heading, IEnumerable<string> items)
+    {
+        Line($"{heading} =>");
+        Line("[");
+        foreach (string item in items)
+        {
+            Line($"    {item},");
+        }
+
+        Line("];");
+        Line();
+    }
+
     public void Summary(string text)
     {
         if (text.Length > 0)

@@ -32,15 +32,7 @@ internal sealed class ColumnsEmitter
             : Plain.Select(name => new DescribedColumn { Line = _kind.Line, Name = name, Owner = "metadata" });
         List<ResolvedColumn> columns = [.. described.Select(Resolve)];
         _code.Line();
-        _code.Line($"private static {Functions}.ColumnDefinition[] {ListMethod}() =>");
-        _code.Line("[");
-        foreach (ResolvedColumn column in columns)
-        {
-            _code.Line($"    {DefinitionOf(column)},");
-        }
-
-        _code.Line("];");
-        _code.Line();
+        _code.ListMethod($"private static {Functions}.ColumnDefinition[] {ListMethod}()", columns.Select(DefinitionOf));
         _code.Block($"internal override void WriteCells({Functions}.TableRow row)", () =>
         {
             foreach (ResolvedColumn column in columns)

@@ -32,16 +32,7 @@ internal static class SchemeEmitter
         return code.ToString();
     }
 
-    private static void EmitList(CodeText code, string method, IEnumerable<DescribedType> kinds)
-    {
-        code.Line($"private static IReadOnlyList<KindDescription> {method}() =>");
-        code.Line("[");
-        foreach (DescribedType type in kinds)
-        {
-            code.Line($"    {type.FullName}.Definition,");
-        }
-
-        code.Line("];");
-        code.Line();
-    }
+    private static void EmitList(CodeText code, string method, IEnumerable<DescribedType> kinds) => code.ListMethod(
+        $"private static IReadOnlyList<KindDescription> {method}()",
+        kinds.Select(static type => $"{type.FullName}.Definition"));
 }
