@@ -45,7 +45,8 @@ internal sealed class VolumePool(bool groupsByNodes)
     /// <summary>The smallest volumes of each group that suit a claim.</summary>
     /// <param name="count">At most so many of a group.</param>
     public IEnumerable<PersistentVolume> FindSmallest(PersistentVolumeClaim claim, int count) =>
-        GroupsFor(claim).SelectMany(group => FindSuiting(group, claim).Take(count));
+        GroupsFor(claim).SelectMany(
+            group => FindSuiting(group, claim, 0, group.Count).Take(count), static (group, index) => group[index]);
 
     /// <summary>One of the smallest volumes of each group that suit a claim.</summary>
     /// <param name="choice">Picks among those of the same size.</param>
@@ -53,22 +54,22 @@ internal sealed class VolumePool(bool groupsByNodes)
     {
         foreach (List<PersistentVolume> group in GroupsFor(claim))
         {
-            if (FindSuiting(group, claim).FirstOrDefault() is not { } first)
+            foreach (int first in FindSuiting(group, claim, 0, group.Count).Take(1))
             {
-                continue;
+                int end = CountWhile(group, size => size <= VolumeMatching.CapacityOf(group[first]));
+                int chosen = first + (int)(choice % (end - first));
+                yield return group[FindSuiting(group, claim, chosen, end).FirstOrDefault(first)];
             }
-
-            int start = group.BinarySearch(first, BySize);
-            int end = CountWhile(group, size => size <= VolumeMatching.CapacityOf(first));
-            int chosen = start + (int)(choice % (end - start));
-            yield return group.Take(chosen..end).FirstOrDefault(volume => VolumeMatching.Suits(volume, claim)) ?? first;
         }
     }
 
-    private static IEnumerable<PersistentVolume> FindSuiting(
-        List<PersistentVolume> group, PersistentVolumeClaim claim) =>
-        group.Skip(CountWhile(group, size => size < VolumeMatching.RequestOf(claim)))
-            .Where(volume => VolumeMatching.Suits(volume, claim));
+    /// <summary>The positions of the volumes that suit a claim, within a part of a group.</summary>
+    private static IEnumerable<int> FindSuiting(
+        List<PersistentVolume> group, PersistentVolumeClaim claim, int start, int end)
+    {
+        int first = Math.Max(start, CountWhile(group, size => size < VolumeMatching.RequestOf(claim)));
+        return Enumerable.Range(first, end - first).Where(index => VolumeMatching.Suits(group[index], claim));
+    }
 
     private static int CountWhile(List<PersistentVolume> group, Func<Quantity, bool> isSmall)
     {

@@ -24,7 +24,7 @@ internal sealed class FreeVolumes
             .Select(volume => _byName[volume.Metadata.Name]) ?? [];
 
     /// <param name="volume">Null if it is gone.</param>
-    /// <returns>The hosts that have other free volumes now.</returns>
+    /// <returns>The hosts whose local volumes have changed.</returns>
     public string[] Put(string name, PersistentVolume? volume)
     {
         if (_byName.Remove(name, out VolumeReach? before))

@@ -85,7 +85,7 @@ internal sealed class UnboundClaim
         _capacities is null || (node.Metadata.Labels ?? []).Append(default).Any(
             label => _capacitiesByLabel[label].Any(nodes => LabelSelectors.Matches(nodes, node.Metadata.Labels)));
 
-    /// <summary>Whether both find a volume on the same nodes, among those whose local volumes have not changed.</summary>
+    /// <summary>Whether both find a volume on the same nodes, where local volumes have not changed.</summary>
     public bool HasSameChoice(UnboundClaim other) =>
         _class == other._class && SelectedNode == other.SelectedNode
         && _free == other._free && (_free is null || Claim.Spec.DeepEquals(other.Claim.Spec))

@@ -32,9 +32,7 @@ public sealed class VolumePoolTests
                 .. all.Values.Where(volume => VolumeMatching.Suits(volume, claim)).Order(VolumePool.BySize)
                     .GroupBy(volume => GroupOf(volume, groupsByNodes), static (_, group) => group.ToArray()),
             ];
-            Assert.That(
-                pool.FindSmallest(claim, 2).Select(static volume => volume.Metadata.Name),
-                Is.EquivalentTo(groups.SelectMany(static group => group.Take(2), static (_, one) => one.Metadata.Name)));
+            Assert.That(pool.FindSmallest(claim, 2), Is.EquivalentTo(groups.SelectMany(static group => group.Take(2))));
             (string, Quantity) Describe(PersistentVolume volume) =>
                 (GroupOf(volume, groupsByNodes), VolumeMatching.CapacityOf(volume));
             Assert.That(
