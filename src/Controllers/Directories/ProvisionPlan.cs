@@ -37,7 +37,7 @@ internal static class ProvisionPlan
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
         if (claim is not { Spec.VolumeName: "", Metadata.DeletionTimestamp: null } || !AppliesTo(claim)
             || storageClass is null || !Serves(storageClass.Provisioner)
-            || (selected is null && storageClass.VolumeBindingMode == "WaitForFirstConsumer"))
+            || (selected is null && VolumeMatching.AwaitsPod(storageClass)))
         {
             return Plan.Nothing;
         }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Keelson.Client.Caches;
 using Keelson.Controllers.Storage;
 using Keelson.Objects.CoreV1;
@@ -13,22 +12,21 @@ namespace Keelson.Controllers.VolumeBinding;
 internal sealed class AvailableVolumes(Action<PersistentVolume> changed) : IObjectHandler<PersistentVolume>
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, VolumePool> _byClass = [];
+    private readonly VolumePool _pool = new(groupsByNodes: false);
 
-    /// <summary>The volumes in the pools, by name.</summary>
-    private readonly Dictionary<string, PersistentVolume> _pooled = [];
+    /// <summary>The new volumes that are about to become available, by class.</summary>
+    private readonly SetMap<string, PersistentVolume> _pending = new();
 
-    /// <summary>The new volumes that are about to become available, by name.</summary>
-    private readonly Dictionary<string, PersistentVolume> _pending = [];
+    /// <summary>The volumes of both, by name.</summary>
+    private readonly Dictionary<string, PersistentVolume> _byName = [];
 
-    /// <summary>Some available volumes, among which is a best one for the claim; else all that are pending.</summary>
+    /// <summary>Some available volumes, among which is a best one for the claim; else the pending ones.</summary>
     public PersistentVolume[] Find(PersistentVolumeClaim claim)
     {
         lock (_lock)
         {
-            VolumePool? pool = _byClass.GetValueOrDefault(VolumeMatching.ClassOf(claim) ?? "");
-            PersistentVolume[] best = [.. pool?.FindAnySmallest(claim, ClaimChoice.NumberOf(claim)) ?? []];
-            return best.Length > 0 ? best : [.. _pending.Values];
+            PersistentVolume[] best = [.. _pool.FindAnySmallest(claim, ClaimChoice.NumberOf(claim))];
+            return best.Length > 0 ? best : [.. _pending[VolumeMatching.ClassOf(claim) ?? ""]];
         }
     }
 
@@ -54,31 +52,31 @@ internal sealed class AvailableVolumes(Action<PersistentVolume> changed) : IObje
     {
         lock (_lock)
         {
-            _pending.Remove(name);
-            if (_pooled.Remove(name, out PersistentVolume? before))
+            if (_byName.Remove(name, out PersistentVolume? before))
             {
                 Remove(before);
             }
 
             if (volume is { Spec.ClaimRef: null, Status.Phase: "Pending" })
             {
-                _pending[name] = volume;
+                _pending.Add(VolumeMatching.ClassOf(volume), _byName[name] = volume);
             }
             else if (volume is not null && VolumePool.Admits(volume))
             {
-                (CollectionsMarshal.GetValueRefOrAddDefault(_byClass, VolumeMatching.ClassOf(volume), out _)
-                    ??= new(groupsByNodes: false)).Add(_pooled[name] = volume);
+                _pool.Add(_byName[name] = volume);
             }
         }
     }
 
     private void Remove(PersistentVolume volume)
     {
-        string name = VolumeMatching.ClassOf(volume);
-        _byClass[name].Remove(volume);
-        if (_byClass[name].IsEmpty)
+        if (VolumePool.Admits(volume))
         {
-            _byClass.Remove(name);
+            _pool.Remove(volume);
+        }
+        else
+        {
+            _pending.Remove(VolumeMatching.ClassOf(volume), volume);
         }
     }
 }

@@ -78,7 +78,7 @@ internal sealed class BinderController : IController
         }
 
         string storageClass = VolumeMatching.ClassOf(claim) ?? "";
-        bool awaitsPod = ClaimPlan.AwaitsPod(classes.FirstOrDefault(each => each.Metadata.Name == storageClass));
+        bool awaitsPod = VolumeMatching.AwaitsPod(classes.FirstOrDefault(each => each.Metadata.Name == storageClass));
         return
         [
             // In this order, a volume that is reserved between the two lookups is not missed.
@@ -92,7 +92,7 @@ internal sealed class BinderController : IController
         IEnumerable<ObjectKey> naming = _claims.ByIndex(Index, volume.Metadata.Name).Select(ObjectKey.Of);
         string storageClass = VolumeMatching.ClassOf(volume);
         return volume.Spec.ClaimRef is { } named ? naming.Append(new ObjectKey(named.Namespace, named.Name))
-            : ClaimPlan.AwaitsPod(_classes.Find("", storageClass)) ? naming
+            : VolumeMatching.AwaitsPod(_classes.Find("", storageClass)) ? naming
             : naming.Concat(
                 UnboundClaimsOf(storageClass).Where(claim => VolumeMatching.Suits(volume, claim)).Select(ObjectKey.Of));
     }

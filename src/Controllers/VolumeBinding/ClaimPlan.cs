@@ -32,10 +32,6 @@ internal static class ClaimPlan
             : Search(claim, context, now);
     }
 
-    /// <summary>For the claims of such a class it is the scheduler that chooses among free volumes.</summary>
-    public static bool AwaitsPod(StorageClass? storageClass) =>
-        storageClass?.VolumeBindingMode == "WaitForFirstConsumer";
-
     private static Plan Keep(PersistentVolumeClaim claim, PersistentVolume? volume)
     {
         const string Data = "Data on the volume is lost!";
@@ -88,7 +84,7 @@ internal static class ClaimPlan
     {
         string? name = VolumeMatching.ClassOf(claim);
         StorageClass? found = context.Classes.FirstOrDefault(storageClass => storageClass.Metadata.Name == name);
-        bool awaitsPod = AwaitsPod(found);
+        bool awaitsPod = VolumeMatching.AwaitsPod(found);
         if (Choose(claim, context.Volumes.Where(volume => !awaitsPod || volume.Spec.ClaimRef is not null))
             is { } volume)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.StorageV1;
 
@@ -46,6 +47,10 @@ public static class VolumeMatching
         .ThenByDescending(static storageClass => storageClass.Metadata.CreationTimestamp)
         .ThenBy(static storageClass => storageClass.Metadata.Name, StringComparer.Ordinal)
         .FirstOrDefault();
+
+    /// <summary>Whether the claims of a class are bound only once a pod that uses them has a node.</summary>
+    internal static bool AwaitsPod([NotNullWhen(true)] StorageClass? storageClass) =>
+        storageClass?.VolumeBindingMode == "WaitForFirstConsumer";
 
     /// <summary>Whether the class may make volumes for a node.</summary>
     public static bool Allows(StorageClass storageClass, Node node) =>

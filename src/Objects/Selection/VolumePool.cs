@@ -4,13 +4,13 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Selection;
 
 /// <summary>
-/// Volumes of one class that any claim may take. Those that differ only in name, size and labels are a group, sorted by
-/// size, so a claim without a selector reads a few of each group however many there are.
+/// Volumes that any claim may take. Those that differ only in name, size and labels are a group, sorted by size, so a
+/// claim without a selector reads a few of each group of its class, however many there are.
 /// </summary>
 /// <param name="groupsByNodes">Whether the volumes of a group also have the same node affinity.</param>
 internal sealed class VolumePool(bool groupsByNodes)
 {
-    private readonly SortedDictionary<string, List<PersistentVolume>> _groups = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SortedDictionary<string, List<PersistentVolume>>> _groupsByClass = [];
 
     /// <summary>The smallest first, and equals by name.</summary>
     public static Comparer<PersistentVolume> BySize { get; } = Comparer<PersistentVolume>.Create(static (left, right) =>
@@ -18,27 +18,33 @@ internal sealed class VolumePool(bool groupsByNodes)
             ? order
             : string.CompareOrdinal(left.Metadata.Name, right.Metadata.Name));
 
-    public bool IsEmpty => _groups.Count == 0;
-
     /// <summary>Whether a volume belongs in a pool.</summary>
     public static bool Admits(PersistentVolume volume) =>
         volume is { Spec.ClaimRef: null, Status.Phase: "Available", Metadata.DeletionTimestamp: null };
 
     public void Add(PersistentVolume volume)
     {
-        string key = GroupOf(volume);
-        List<PersistentVolume> group = _groups.GetValueOrDefault(key) ?? (_groups[key] = []);
+        (string storageClass, string key) = (VolumeMatching.ClassOf(volume), GroupOf(volume));
+        var groups = _groupsByClass.GetValueOrDefault(storageClass)
+            ?? (_groupsByClass[storageClass] = new(StringComparer.Ordinal));
+        List<PersistentVolume> group = groups.GetValueOrDefault(key) ?? (groups[key] = []);
         group.Insert(~group.BinarySearch(volume, BySize), volume);
     }
 
     /// <param name="volume">As it was added.</param>
     public void Remove(PersistentVolume volume)
     {
-        string key = GroupOf(volume);
-        _groups[key].RemoveAt(_groups[key].BinarySearch(volume, BySize));
-        if (_groups[key].Count == 0)
+        (string storageClass, string key) = (VolumeMatching.ClassOf(volume), GroupOf(volume));
+        var groups = _groupsByClass[storageClass];
+        groups[key].RemoveAt(groups[key].BinarySearch(volume, BySize));
+        if (groups[key].Count == 0)
         {
-            _groups.Remove(key);
+            groups.Remove(key);
+        }
+
+        if (groups.Count == 0)
+        {
+            _groupsByClass.Remove(storageClass);
         }
     }
 
@@ -84,7 +90,8 @@ internal sealed class VolumePool(bool groupsByNodes)
     }
 
     private IEnumerable<List<PersistentVolume>> GroupsFor(PersistentVolumeClaim claim) =>
-        _groups.Values.Where(group => VolumeMatching.Fits(group[^1], claim));
+        _groupsByClass.GetValueOrDefault(VolumeMatching.ClassOf(claim) ?? "")?.Values
+            .Where(group => VolumeMatching.Fits(group[^1], claim)) ?? [];
 
     private string GroupOf(PersistentVolume volume)
     {

@@ -11,7 +11,7 @@ internal sealed class FreeVolumes
 {
     private readonly Dictionary<string, VolumeReach> _byName = [];
     private readonly Dictionary<string, Dictionary<string, List<VolumeReach>>> _local = [];
-    private readonly Dictionary<string, VolumePool> _others = [];
+    private readonly VolumePool _others = new(groupsByNodes: true);
 
     /// <summary>By host; null if the class has none.</summary>
     public IReadOnlyDictionary<string, List<VolumeReach>>? LocalOf(string storageClass) =>
@@ -19,9 +19,8 @@ internal sealed class FreeVolumes
 
     /// <summary>Volumes that are not local: for each set of nodes, the smallest that suit a claim.</summary>
     /// <param name="count">How many the claims of one pod may take.</param>
-    public IEnumerable<VolumeReach> FindOthers(string storageClass, PersistentVolumeClaim claim, int count) =>
-        _others.GetValueOrDefault(storageClass)?.FindSmallest(claim, count)
-            .Select(volume => _byName[volume.Metadata.Name]) ?? [];
+    public IEnumerable<VolumeReach> FindOthers(PersistentVolumeClaim claim, int count) =>
+        _others.FindSmallest(claim, count).Select(volume => _byName[volume.Metadata.Name]);
 
     /// <param name="volume">Null if it is gone.</param>
     /// <returns>The hosts whose local volumes have changed.</returns>
@@ -39,14 +38,13 @@ internal sealed class FreeVolumes
 
     private VolumeReach Add(VolumeReach volume)
     {
-        string name = VolumeMatching.ClassOf(volume.Volume);
         if (volume.Host is not { } host)
         {
-            (CollectionsMarshal.GetValueRefOrAddDefault(_others, name, out _) ??= new(groupsByNodes: true))
-                .Add(volume.Volume);
+            _others.Add(volume.Volume);
             return volume;
         }
 
+        string name = VolumeMatching.ClassOf(volume.Volume);
         var hosts = CollectionsMarshal.GetValueRefOrAddDefault(_local, name, out _) ??= [];
         var volumes = CollectionsMarshal.GetValueRefOrAddDefault(hosts, host, out _) ??= [];
         volumes.Insert(~volumes.BinarySearch(volume, VolumeReach.BySize), volume);
@@ -55,18 +53,13 @@ internal sealed class FreeVolumes
 
     private void Remove(VolumeReach volume)
     {
-        string name = VolumeMatching.ClassOf(volume.Volume);
         if (volume.Host is not { } host)
         {
-            _others[name].Remove(volume.Volume);
-            if (_others[name].IsEmpty)
-            {
-                _others.Remove(name);
-            }
-
+            _others.Remove(volume.Volume);
             return;
         }
 
+        string name = VolumeMatching.ClassOf(volume.Volume);
         var hosts = _local[name];
         hosts[host].RemoveAt(hosts[host].BinarySearch(volume, VolumeReach.BySize));
         if (hosts[host].Count == 0)

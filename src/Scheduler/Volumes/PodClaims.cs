@@ -71,7 +71,7 @@ internal sealed class PodClaims
             Volumes.Add(volume);
         }
         else if (name.Length == 0
-            && storage.Class(VolumeMatching.ClassOf(claim) ?? "") is { VolumeBindingMode: "WaitForFirstConsumer" } its)
+            && storage.Class(VolumeMatching.ClassOf(claim) ?? "") is var its && VolumeMatching.AwaitsPod(its))
         {
             Unbound.Add(new(claim, its, storage, free, All.Count(static each => !VolumeMatching.IsBound(each))));
         }

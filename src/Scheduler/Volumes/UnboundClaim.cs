@@ -38,7 +38,7 @@ internal sealed class UnboundClaim
         VolumeReach? reserved = SelectedNode is null ? FindReserved(storage) : null;
         bool takesFree = SelectedNode is null && reserved is null;
         _free = takesFree ? free.LocalOf(storageClass.Metadata.Name) : null;
-        _volumes = takesFree ? [.. free.FindOthers(storageClass.Metadata.Name, claim, claims)]
+        _volumes = takesFree ? [.. free.FindOthers(claim, claims)]
             : reserved is null ? []
             : [reserved];
         _capacities = storage.Driver(storageClass.Provisioner)?.Spec.StorageCapacity != true ? null :

@@ -8,6 +8,7 @@ namespace Keelson.Objects.Tests.Selection;
 public sealed class VolumePoolTests
 {
     private static readonly List<string>[] Modes = [["ReadWriteOnce"], ["ReadWriteOnce", "ReadOnlyMany"]];
+    private static readonly string[] Classes = ["", "fast"];
 
     [Test]
     public void Claim_WhileVolumesComeAndGo_FindsTheSmallestOfEachGroup([Values] bool groupsByNodes)
@@ -50,7 +51,9 @@ public sealed class VolumePoolTests
             pool.Add(NewVolume(name, new Random(1)));
         }
 
-        var claim = new PersistentVolumeClaim { Spec = { VolumeMode = NewVolume("", new Random(1)).Spec.VolumeMode } };
+        PersistentVolumeSpec spec = NewVolume("", new Random(1)).Spec;
+        PersistentVolumeClaim claim =
+            new() { Spec = { StorageClassName = spec.StorageClassName, VolumeMode = spec.VolumeMode } };
         Assert.That(
             Enumerable.Range(0, 4).Select(choice => pool.FindAnySmallest(claim, (uint)choice).Single().Metadata.Name),
             Is.EqualTo(["a", "b", "c", "a"]));
@@ -68,6 +71,7 @@ public sealed class VolumePoolTests
             Metadata = { Name = name, Labels = new() { ["zone"] = zone } },
             Spec =
             {
+                StorageClassName = Classes[random.Next(2)],
                 AccessModes = Modes[random.Next(2)],
                 Capacity = new() { ["storage"] = Quantity.Parse($"{random.Next(1, 5)}") },
                 VolumeMode = random.Next(4) == 0 ? "Block" : "Filesystem",
@@ -81,6 +85,7 @@ public sealed class VolumePoolTests
     {
         Spec =
         {
+            StorageClassName = Classes[random.Next(2)],
             AccessModes = Modes[random.Next(2)],
             Resources = { Requests = new() { ["storage"] = Quantity.Parse($"{random.Next(1, 6)}") } },
             VolumeMode = random.Next(4) == 0 ? "Block" : null,
