@@ -15,8 +15,8 @@ public static class QosClass
     public static string Of(PodSpec pod)
     {
         // Resources of the whole pod take precedence over those of its containers.
-        List<ResourceRequirements> all = pod.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 }
-            ? [pod.Resources]
+        List<ResourceRequirements> all = PodResources.HasPodLevel(pod)
+            ? [pod.Resources!]
             : [.. (pod.InitContainers ?? []).Concat(pod.Containers ?? []).Select(container => container.Resources)];
         if (!all.Exists(IsAnyNamed))
         {

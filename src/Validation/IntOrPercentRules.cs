@@ -16,9 +16,9 @@ internal static class IntOrPercentRules
                 "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', "
                     + "regex used for validation is '[0-9]+%')");
         }
-        else if (share is { Text: null, Number: < 0 })
+        else if (share is { Text: null, Number: var number })
         {
-            errors.Invalid(field, share.Value, "must be greater than or equal to 0");
+            errors.InvalidIfNegative(field, number);
         }
     }
 

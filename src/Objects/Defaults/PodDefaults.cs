@@ -22,9 +22,9 @@ internal static class PodDefaults
 
         Complete(spec.InitContainers, spec.HostNetwork);
         Complete(spec.Containers, spec.HostNetwork);
-        if (spec.Resources is { Limits.Count: > 0 } or { Requests.Count: > 0 })
+        if (PodResources.HasPodLevel(spec))
         {
-            CompleteHugePages(spec.Resources, PodRequests.Sum(spec, static own => own.Limits));
+            CompleteHugePages(spec.Resources!, PodRequests.Sum(spec, static own => own.Limits));
         }
 
         if (spec.Resources is { Limits.Count: > 0 } resources)

@@ -30,7 +30,7 @@ internal static class PodCharges
     public static IEnumerable<string> FindUnbounded(PodSpec spec, IEnumerable<string> resources) =>
         from resource in resources.Order(StringComparer.Ordinal)
         where (After(Requests, resource) ?? After(Limits, resource) ?? resource) is "cpu" or "memory"
-        where spec.Resources is not ({ Requests.Count: > 0 } or { Limits.Count: > 0 })
+        where !PodResources.HasPodLevel(spec)
         let names = (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
             .Where(container =>
                 Name(container.Resources.Requests, container.Resources.Limits).All(part => part.Resource != resource))

@@ -166,7 +166,7 @@ internal static class DeviceSharingRules
     {
         if (amount < default(Quantity))
         {
-            errors.Invalid(field, amount, "must be greater than or equal to 0");
+            errors.InvalidIfNegative(field, amount);
         }
         else if (amount > whole)
         {
