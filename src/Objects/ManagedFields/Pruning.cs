@@ -9,7 +9,8 @@ namespace Keelson.Objects.ManagedFields;
 /// </summary>
 /// <param name="keepsEmptied">
 /// An object or list that loses its last part, but still has a manager, stays empty instead of becoming null. Custom
-/// objects need that: Kubernetes 1.34 refuses the null, and dropping it would change their meaning.
+/// objects need that: Kubernetes 1.34 refuses the null unless it is allowed or replaced by a default, and dropping it
+/// would change their meaning.
 /// </param>
 internal sealed class Pruning(bool keepsEmptied)
 {
@@ -25,9 +26,13 @@ internal sealed class Pruning(bool keepsEmptied)
     public JsonElement RestoreDangling(JsonElement merged, JsonElement pruned, FieldSet last, MergeType type) =>
         Remove(merged, Lost(merged, pruned, type).Intersect(ValueFields.WithParents(last, type)), type);
 
-    private static FieldSet Lost(JsonElement merged, JsonElement pruned, MergeType type) =>
-        ValueFields.WithParents(ValueFields.Of(merged, type), type)
-            .Except(ValueFields.WithParents(ValueFields.Of(pruned, type), type));
+    private static FieldSet Lost(JsonElement merged, JsonElement pruned, MergeType type)
+    {
+        FieldSet all = ValueFields.WithParents(ValueFields.Of(merged, type), type);
+        // A list that was emptied is still there, like the null that it stands for.
+        FieldSet kept = ValueFields.Of(pruned, type, hasEmptyLists: true).Intersect(all);
+        return all.Except(ValueFields.WithParents(kept, type));
+    }
 
     private JsonElement Remove(JsonElement value, FieldSet paths, MergeType type) =>
         JsonValues.Write(json => Write(json, value, paths, type));
@@ -41,7 +46,7 @@ internal sealed class Pruning(bool keepsEmptied)
         }
 
         List<ValuePart> kept = type.Split(value).FindAll(part => !paths[part.Step].IsMember);
-        if (kept.Count == 0 && !keepsEmptied)
+        if (kept.Count == 0 && (!keepsEmptied || type.Schema is { IsNullable: true } or { Default: not null }))
         {
             json.Null();
             return;

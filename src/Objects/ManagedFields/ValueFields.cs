@@ -10,9 +10,12 @@ internal static class ValueFields
     /// What applying a value claims: its leaves, the items of its lists and the entries of its maps. A declared field
     /// that has parts is not claimed itself.
     /// </summary>
-    public static FieldSet Of(JsonElement value, MergeType type) => !type.IsGranular(value)
+    /// <param name="hasEmptyLists">Whether those count too, which nobody can claim.</param>
+    public static FieldSet Of(JsonElement value, MergeType type, bool hasEmptyLists = false) => !type.IsGranular(value)
         ? FieldSet.Leaf
-        : FieldSet.Of(isMember: false, type.SplitSorted(value).ConvertAll(part => (part.Step, Of(part, type))));
+        : FieldSet.Of(
+            isMember: hasEmptyLists && value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 0,
+            type.SplitSorted(value).ConvertAll(part => (part.Step, Of(part, type, hasEmptyLists))));
 
     /// <summary>Adds the declared fields that lie on the way to the set's paths.</summary>
     public static FieldSet WithParents(FieldSet set, MergeType type) => set.Map(
@@ -35,9 +38,9 @@ internal static class ValueFields
                 ? below
                 : Fit(below, PathSteps.NameOf(step) is { } name ? type.Member(name) : type.Item));
 
-    private static FieldSet Of(ValuePart part, MergeType parent)
+    private static FieldSet Of(ValuePart part, MergeType parent, bool hasEmptyLists)
     {
-        FieldSet below = part.Duplicates is null ? Of(part.Value, part.Type) : FieldSet.Leaf;
+        FieldSet below = part.Duplicates is null ? Of(part.Value, part.Type, hasEmptyLists) : FieldSet.Leaf;
         bool isEmptyObject = part.Value.ValueKind == JsonValueKind.Object && part.Value.GetPropertyCount() == 0;
         return below.WithMember(below.IsMember || part.Name is null || isEmptyObject || !parent.Declares(part.Name));
     }
