@@ -23,6 +23,9 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
 
     public bool IsLinkLocalMulticast => IsVersion6 ? (Value >> 112 & 0xff0f) == 0xff02 : Value >> 8 == 0xe00000;
 
+    /// <summary>The one form that newer fields accept. A text that is no address stays as it is.</summary>
+    public static string Canonicalize(string text) => TryParse(text, out NetworkAddress own) ? own.ToString() : text;
+
     public static bool TryParse(ReadOnlySpan<char> text, out NetworkAddress address)
     {
         if (!text.Contains(':'))

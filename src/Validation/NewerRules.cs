@@ -46,6 +46,7 @@ internal static class NewerRules
         ("CustomResourceDefinition", "metadata.generateName", "spec.names.plural"),
         ("CustomResourceDefinition", "openAPIV3Schema.default.", ""),
         ("CustomResourceDefinition", "spec.preserveUnknownFields", "defaults"),
+        ("EndpointSlice", "endpoints.addresses", "canonical form"),
         ("Event", "count", "immutable"),
         ("Event", "source", "immutable"),
         ("Event", "firstTimestamp", "immutable"),

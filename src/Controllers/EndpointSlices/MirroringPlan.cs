@@ -1,5 +1,3 @@
-using System.Net;
-using Keelson.Base.Codec;
 using Keelson.Controllers.Ownership;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Services;
@@ -120,9 +118,7 @@ internal static class MirroringPlan
 
     private static Endpoint EndpointOf(EndpointAddress address, bool isReady) => new()
     {
-        // Slices take an address only in its shortest form.
-        Addresses =
-            [address.Ip.Contains(':') && IPText.TryParse(address.Ip, out IPAddress? ip) ? $"{ip}" : address.Ip],
+        Addresses = [NetworkAddress.Canonicalize(address.Ip)],
         Conditions = new EndpointConditions { Ready = isReady },
         Hostname = address.Hostname.Length > 0 ? address.Hostname : null,
         NodeName = address.NodeName,

@@ -15,7 +15,10 @@ internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
     public static Target? Of(Service service, Pod pod, string family, Func<string, Node?> nodeOf)
     {
         Node? node = nodeOf(pod.Spec.NodeName);
-        string[] addresses = [.. AddressesOf(pod).Where(ip => ip.Contains(':') == (family == "IPv6"))];
+        string[] addresses =
+        [
+            .. AddressesOf(pod).Select(NetworkAddress.Canonicalize).Where(ip => ip.Contains(':') == (family == "IPv6")),
+        ];
         List<EndpointPort> ports =
         [
             .. (service.Spec.Ports ?? []).Select(port => PortOf(port, pod)).OfType<EndpointPort>(),

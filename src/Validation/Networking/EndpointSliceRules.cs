@@ -138,16 +138,16 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
         }
         else if (type is "IPv4" or "IPv6")
         {
-            bool isAddress = NetworkAddress.TryParse(address, out NetworkAddress parsed);
-            if (!isAddress)
-            {
-                errors.InvalidIf(field.At(index), address, NetworkRules.ValidateAddress(address));
-            }
-            else if (parsed.IsVersion6 != (type == "IPv6"))
+            // As upstream, only IPv4 addresses may have another form than the canonical one.
+            string? error =
+                type == "IPv6" ? NetworkRules.CheckCanonicalAddress(address) : NetworkRules.ValidateAddress(address);
+            errors.InvalidIf(field.At(index), address, error);
+            if (error is null && NetworkRules.IsVersion6(address) != (type == "IPv6"))
             {
                 errors.Invalid(field, address, $"must be an {type} address");
             }
 
+            // Also for another form, about which an upgraded cluster only warns.
             NetworkRules.CheckReachable(address, field.At(index), errors);
         }
     }

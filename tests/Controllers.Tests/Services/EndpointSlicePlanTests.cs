@@ -138,6 +138,16 @@ public sealed class EndpointSlicePlanTests
         Assert.That(_cluster.All<EndpointSlice>().Single().Endpoints, Has.Count.EqualTo(1));
     }
 
+    [Test]
+    public void Address_InAnotherForm_BecomesTheOneThatSlicesAccept()
+    {
+        Pod pod = ServiceSamples.Pod(1);
+        pod.Status.PodIPs = [new() { Ip = "2001:0DB8::1" }];
+        _service.Spec.IpFamilies = ["IPv6"];
+        Apply([pod]);
+        Assert.That(_cluster.All<EndpointSlice>().Single().Endpoints!.Single().Addresses, Is.EqualTo(["2001:db8::1"]));
+    }
+
     private static Node? FindNode(string name) => name == "lost" ? null : new Node
     {
         Metadata = new() { Name = name, Labels = new() { ["topology.kubernetes.io/zone"] = $"zone-of-{name}" } },
