@@ -35,15 +35,15 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
             Leniency.ResetMetadata(value, shown.Metadata, request);
         }
 
-        value = intent.Apply is null ? WithConversionDefaults(value, before) : value;
-
+        KubernetesObject recorded = intent.Apply is null ? WithConversionDefaults(value, before) : value;
         if (request.Manager is null)
         {
             value.Metadata.ManagedFields ??= shown?.Metadata.ManagedFields;
         }
         else if (intent.Apply is null)
         {
-            await FieldManager.UpdateAsync(value, shown, new ManagedWrite(request, now));
+            await FieldManager.UpdateAsync(recorded, shown, new ManagedWrite(request, now));
+            value.Metadata.ManagedFields = recorded.Metadata.ManagedFields;
         }
 
         ApiResult<KubernetesObject> converted = request.View is { } view ? ToStored(view, value, before) : value;

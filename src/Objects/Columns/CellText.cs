@@ -38,9 +38,9 @@ internal static class CellText
         return items.Count > countMax ? $"{first} + {items.Count - countMax} more..." : first;
     }
 
-    /// <summary>Labels in the syntax of selectors, sorted by name.</summary>
+    /// <summary>Labels in the syntax of selectors. As upstream, each is sorted with its value.</summary>
     public static string Labels(Dictionary<string, string>? labels) => OrNone(string.Join(
         ',',
-        (labels ?? []).OrderBy(static label => label.Key, Comparer<string>.Create(ByteOrder.Compare))
-            .Select(static label => $"{label.Key}={label.Value}")));
+        (labels ?? []).Select(static label => $"{label.Key}={label.Value}")
+            .Order(Comparer<string>.Create(ByteOrder.Compare))));
 }

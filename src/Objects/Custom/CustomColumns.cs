@@ -61,6 +61,7 @@ internal sealed class CustomColumns
     /// <summary>Null for a value that is missing or of another type. Anything can be shown as a string.</summary>
     private static DocumentScalar CellOf(DocumentNode? found, string type, DateTimeOffset now) => (type, found) switch
     {
+        ("string", { IsNull: true }) => new(ScalarKind.Text, "<no value>"),
         (_, null or { IsNull: true }) => DocumentScalar.Null,
         ("string", DocumentScalar scalar) => new(ScalarKind.Text, scalar.Text),
         ("string", _) => new(ScalarKind.Text, Documents.TextOf(found)),

@@ -103,8 +103,14 @@ internal static class PathSteps
 
     private static string Describe(KeyValuePair<string, DocumentNode> key) => $"{key.Key}={Describe(key.Value)}";
 
-    private static string Describe(DocumentNode value) =>
-        value is DocumentScalar { Kind: ScalarKind.Text } text ? GoStrings.Quote(text.Text) : Documents.TextOf(value);
+    /// <summary>structured-merge-diff, value/value.go: ToString.</summary>
+    private static string Describe(DocumentNode value) => value switch
+    {
+        DocumentScalar { Kind: ScalarKind.Text } text => GoStrings.Quote(text.Text),
+        DocumentObject whole => string.Concat(whole.Members.Select(Describe)),
+        DocumentList list => $"[{string.Join(',', list.Elements.Select(Describe))}]",
+        _ => Documents.TextOf(value),
+    };
 
     private static DocumentNode Parse(string json) => DocumentNode.Parse(Encoding.UTF8.GetBytes(json));
 

@@ -34,6 +34,8 @@ internal sealed class ValueCheck
         string? expected = (schema.Type, value.ValueKind) switch
         {
             (_, JsonValueKind.Null) or (SchemaType.Any, _) => null,
+            // Its schema names no type, so only decoding refuses a list or a map.
+            (SchemaType.IntOrString, _) when schema.Format != "quantity" => null,
             (SchemaType.Object, var found) => found == JsonValueKind.Object ? null : "map",
             (SchemaType.Array, var found) => found == JsonValueKind.Array ? null : "list",
             (SchemaType.Integer or SchemaType.Number, var found) =>

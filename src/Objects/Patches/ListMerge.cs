@@ -146,10 +146,11 @@ internal readonly struct ListMerge(FieldRow? row, PatchSchema elements)
 
     private void MergeInto(List<DocumentNode> merged, List<DocumentNode> changes)
     {
+        // A missing key in the patch is reported before one in the object.
+        string[] keys = [.. changes.Select(KeyOf)];
         Dictionary<string, int> positions = IndexByKey(merged);
-        foreach (DocumentNode change in changes)
+        foreach ((string key, DocumentNode change) in keys.Zip(changes))
         {
-            string key = KeyOf(change);
             if (positions.TryGetValue(key, out int position))
             {
                 merged[position] = StrategicMergePatch.Merge(

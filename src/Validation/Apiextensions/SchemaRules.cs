@@ -23,11 +23,13 @@ internal static class SchemaRules
     public static void CheckRoot(JSONSchemaProps root, bool hasStatus, FieldPath field, FieldFaults errors)
     {
         const string Why = "at the root of the schema if the status subresource is enabled";
-        if (hasStatus && root.Type is not ("" or "object"))
+        // Upstream names only the first such field, and these come before the type.
+        bool hasIdentity = root is { Id.Length: > 0 } or { Schema.Length: > 0 } or { Ref: not null };
+        if (hasStatus && !hasIdentity && root.Type is not ("" or "object"))
         {
             errors.Invalid(field.Child("type"), root.Type, $"only \"object\" is allowed as the type {Why}");
         }
-        else if (hasStatus && RelatesFields(root))
+        else if (hasStatus && (hasIdentity || RelatesFields(root)))
         {
             errors.Invalid(
                 field, FieldValue.Of(root, JSONSchemaProps.WriteJson), $"only {RootFields} fields are allowed {Why}");
@@ -52,13 +54,20 @@ internal static class SchemaRules
             DefaultRules.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
         }
 
+        bool hasValidDefaults = errors.Count == start;
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
         if (!isSupported && errors.Count == start)
         {
             errors.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
         }
 
-        ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, errors.Count == start, errors);
+        var sound = new SoundParts(errors.All.Skip(start))
+        {
+            // Errors that were cut off could be anywhere.
+            IsStructural = compiled is not null && !errors.IsFull,
+            HasValidDefaults = hasValidDefaults,
+        };
+        ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);
     }
 
     /// <summary>A default at the root is a whole object, which needs its apiVersion and kind.</summary>
@@ -74,7 +83,9 @@ internal static class SchemaRules
         || root is { Default: not null } or { Enum.Count: > 0 } or { MaxProperties: not null }
             or { MinProperties: not null } or { AdditionalProperties: not null } or { Nullable: true }
             or { XKubernetesEmbeddedResource: true } or { XKubernetesIntOrString: true }
-            or { XKubernetesListType: not null } or { XKubernetesMapType: not null };
+            or { XKubernetesListType: not null } or { XKubernetesMapType: not null }
+            or { XKubernetesListMapKeys.Count: > 0 } or { Dependencies: not null } or { AdditionalItems: not null }
+            or { PatternProperties.Count: > 0 } or { Definitions.Count: > 0 };
 
     private static IEnumerable<(string Name, string Why)> FindUnsupported(JSONSchemaProps schema)
     {

@@ -20,6 +20,9 @@ internal sealed class VersionRules(
     private readonly List<CustomResourceDefinitionVersion> _all = spec.Versions ?? [];
     private readonly Parts _common = FindCommon(spec.Versions ?? []);
 
+    private readonly ILookup<string, CustomResourceDefinitionVersion> _byName =
+        (spec.Versions ?? []).ToLookup(static version => version.Name);
+
     private readonly ILookup<string, CustomResourceDefinitionVersion> _before =
         (before?.Versions ?? []).ToLookup(static version => version.Name);
 
@@ -119,7 +122,7 @@ internal sealed class VersionRules(
         if (parts.HasFlag(Parts.Schema) && schema is not null)
         {
             FieldPath root = schemaField.Child("openAPIV3Schema");
-            SchemaRules.CheckRoot(schema, HasStatus(version), root, errors);
+            SchemaRules.CheckRoot(schema, HasStatus(_byName[version.Name].First()), root, errors);
             // What was accepted once stays valid, also if it was written under older rules.
             if (!schema.DeepEquals(FindBefore(version)?.Schema?.OpenAPIV3Schema))
             {

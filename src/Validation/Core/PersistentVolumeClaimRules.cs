@@ -14,46 +14,27 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     /// <summary>Also used for ephemeral volumes of pods.</summary>
     internal static void CheckSpec(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults errors)
     {
-        if (spec.AccessModes is not { Count: > 0 })
-        {
-            errors.Required(field.Child("accessModes"), "at least 1 access mode is required");
-        }
-
-        LabelRules.CheckSelector(spec.Selector, field.Child("selector"), errors);
-        AccessModeRules.Check(spec.AccessModes, field, errors);
-        FieldPath size = field.Child("resources").Key(Storage);
-        if (SizeOf(spec.Resources.Requests) is { } requested)
-        {
-            ResourceRules.CheckPositive(requested, size, errors);
-        }
-        else
-        {
-            errors.Required(size);
-        }
-
-        if (!string.IsNullOrEmpty(spec.StorageClassName))
-        {
-            errors.InvalidIf(
-                field.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
-        }
-
-        if (!string.IsNullOrEmpty(spec.VolumeAttributesClassName))
-        {
-            errors.InvalidIf(
-                field.Child("volumeAttributesClassName"),
-                spec.VolumeAttributesClassName,
-                Names.FaultsOfSubdomain(spec.VolumeAttributesClassName));
-        }
-
-        CheckSources(spec, field, errors);
+        CheckWithoutGroups(spec, field, errors);
+        CheckGroups(spec, field, errors);
     }
 
     protected override void Check(PersistentVolumeClaim value, FieldFaults errors) =>
-        CheckSpec(value.Spec, Spec, errors);
+        CheckWithoutGroups(value.Spec, Spec, errors);
+
+    protected override void CheckNew(PersistentVolumeClaim value, FieldFaults errors)
+    {
+        CheckWhole(value, errors);
+        CheckGroups(value.Spec, Spec, errors);
+    }
 
     protected override void CheckChange(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
         CheckWholeTwice(value, errors);
+        if (before.Spec is { DataSource: null or { ApiGroup: null }, DataSourceRef: null or { ApiGroup: null } })
+        {
+            CheckGroups(value.Spec, Spec, errors);
+        }
+
         CheckOldClass(value, before, errors);
         PersistentVolumeClaimSpec rest = WithoutChangeable(value, before);
         if (!rest.DeepEquals(before.Spec))
@@ -95,6 +76,42 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
         }
 
         ClaimResizeRules.Check(value.Status, errors);
+    }
+
+    private static void CheckWithoutGroups(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults errors)
+    {
+        if (spec.AccessModes is not { Count: > 0 })
+        {
+            errors.Required(field.Child("accessModes"), "at least 1 access mode is required");
+        }
+
+        LabelRules.CheckSelector(spec.Selector, field.Child("selector"), errors);
+        AccessModeRules.Check(spec.AccessModes, field, errors);
+        FieldPath size = field.Child("resources").Key(Storage);
+        if (SizeOf(spec.Resources.Requests) is { } requested)
+        {
+            ResourceRules.CheckPositive(requested, size, errors);
+        }
+        else
+        {
+            errors.Required(size);
+        }
+
+        if (!string.IsNullOrEmpty(spec.StorageClassName))
+        {
+            errors.InvalidIf(
+                field.Child("storageClassName"), spec.StorageClassName, Names.FaultsOfSubdomain(spec.StorageClassName));
+        }
+
+        if (!string.IsNullOrEmpty(spec.VolumeAttributesClassName))
+        {
+            errors.InvalidIf(
+                field.Child("volumeAttributesClassName"),
+                spec.VolumeAttributesClassName,
+                Names.FaultsOfSubdomain(spec.VolumeAttributesClassName));
+        }
+
+        CheckSources(spec, field, errors);
     }
 
     private static string? OldClassOf(PersistentVolumeClaim claim) =>
@@ -209,7 +226,18 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
             errors.Invalid(
                 field, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
         }
-        else if (!string.IsNullOrEmpty(group))
+    }
+
+    /// <summary>Not for a stored claim that names a group: earlier versions of Kubernetes took any.</summary>
+    private static void CheckGroups(PersistentVolumeClaimSpec spec, FieldPath field, FieldFaults errors)
+    {
+        CheckGroup(spec.DataSource?.ApiGroup, field.Child("dataSource"), errors);
+        CheckGroup(spec.DataSourceRef?.ApiGroup, field.Child("dataSourceRef"), errors);
+    }
+
+    private static void CheckGroup(string? group, FieldPath field, FieldFaults errors)
+    {
+        if (!string.IsNullOrEmpty(group))
         {
             errors.InvalidIf(field.Child("apiGroup"), group, Names.FaultsOfSubdomain(group));
         }

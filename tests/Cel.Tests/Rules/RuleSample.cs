@@ -26,7 +26,8 @@ internal static class RuleSample
     public static string[] Refusals(string field)
     {
         var errors = new FieldFaults { Version = KubernetesVersion.V134 };
-        ExpressionRules.Check(Compile(field), FieldPath.Of("s"), isSound: true, errors);
+        SoundParts all = new([]) { IsStructural = true, HasValidDefaults = true };
+        ExpressionRules.Check(Compile(field), FieldPath.Of("s"), all, errors);
         return Show(errors);
     }
 

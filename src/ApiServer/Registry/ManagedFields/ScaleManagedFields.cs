@@ -35,10 +35,10 @@ internal static class ScaleManagedFields
     public static List<ManagedFieldsEntry>? FromScale(
         KubernetesObject scale, KubernetesObject before, StorageCodec codec)
     {
+        ManagerList ofScale = ManagerList.Read(scale.Metadata.ManagedFields);
         HashSet<ManagerId> after =
         [
-            .. ManagerList.Read(scale.Metadata.ManagedFields).All
-                .Where(static manager => !Replicas.Intersect(manager.Fields).IsEmpty)
+            .. ofScale.All.Where(static manager => !Replicas.Intersect(manager.Fields).IsEmpty)
                 .Select(static manager => manager.Name),
         ];
         HashSet<ManagerId> known = [];
@@ -46,8 +46,11 @@ internal static class ScaleManagedFields
         foreach ((ManagerEntry manager, FieldSet path) in earlier)
         {
             known.Add(In(ScaleVersion, manager.Name));
-            manager.Fields =
-                after.Contains(In(ScaleVersion, manager.Name)) ? manager.Fields : manager.Fields.Except(path);
+            // As upstream, an applier keeps the replicas as long as it owns anything of the Scale.
+            bool isKept = manager.Name.Applies
+                ? ofScale.Find(manager.Name) is not null
+                : after.Contains(In(ScaleVersion, manager.Name));
+            manager.Fields = isKept ? manager.Fields : manager.Fields.Except(path);
         }
 
         string version = before.Kind.ApiVersion;

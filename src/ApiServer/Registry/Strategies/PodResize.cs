@@ -53,7 +53,7 @@ internal static class PodResize
 
         if (QosClass.Of(pod.Spec) != QosClass.Of(before.Spec))
         {
-            errors.Invalid(Spec, before.Status.QosClass, "Pod QOS Class may not change as a result of resizing");
+            errors.Invalid(Spec, pod.Status.QosClass, "Pod QOS Class may not change as a result of resizing");
         }
 
         if (!IsSupported(before))
@@ -62,8 +62,9 @@ internal static class PodResize
         }
 
         CheckWhole(pod.Spec.Resources ?? new(), before, errors);
-        if (AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors)
-            && AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors))
+        bool areSame = AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
+        if (AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors)
+            && areSame)
         {
             CheckAll(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors);
             CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
@@ -75,12 +76,10 @@ internal static class PodResize
     private static string? Validate(Pod pod, Pod before, KubernetesVersion version) =>
         PodStrategy.IsStatic(before) ? "static pods cannot be resized"
         : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
-        : version < KubernetesVersion.V136 && (HasOwnResources(before) || HasOwnResources(pod))
+        : version < KubernetesVersion.V136
+            && (PodResources.HasPodLevel(before.Spec) || PodResources.HasPodLevel(pod.Spec))
             ? "pods with pod-level resources cannot be resized"
         : null;
-
-    private static bool HasOwnResources(Pod pod) =>
-        pod.Spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 };
 
     /// <summary>Kubelets that support resizing report the resources of running containers.</summary>
     private static bool IsSupported(Pod pod) =>

@@ -84,7 +84,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         }
         else if (PodResize.ChangesCounts(pod.Spec, after.Spec))
         {
-            (after.Metadata, after.Spec) = (pod.Metadata, pod.Spec);
+            (after.Metadata, after.Spec, after.Status) = (pod.Metadata, pod.Spec, pod.Status);
         }
         else
         {

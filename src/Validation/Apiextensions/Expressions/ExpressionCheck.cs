@@ -51,8 +51,17 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
         return [.. ratcheted.All.Select(static error => $"{error.Field}: {error.Message}")];
     }
 
-    public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field) =>
-        Visit(new ValueLocation(value, before, view, field));
+    public bool CheckDefault(DocumentNode value, DocumentNode? before, SchemaView view, FieldPath field)
+    {
+        if (view is { HasType: false, Schema.Rules.Count: > 0 } && !value.IsNull)
+        {
+            errors.Invalid(
+                field, view.TypeName,
+                "rule compiler initialization error: failed to convert to declType for CEL validation rules");
+        }
+
+        return Visit(new ValueLocation(value, before, view, field));
+    }
 
     private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults errors)
     {

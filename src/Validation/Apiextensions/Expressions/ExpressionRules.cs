@@ -33,23 +33,19 @@ internal sealed class ExpressionRules
     private ExpressionRules(FieldFaults errors) => _errors = errors;
 
     /// <param name="field">Where it stands in the definition.</param>
-    /// <param name="isSound">Nothing else is wrong with the schema; only then are its rules compiled.</param>
-    public static void Check(Schema root, FieldPath field, bool isSound, FieldFaults errors)
+    /// <param name="sound">Only there are rules compiled.</param>
+    public static void Check(Schema root, FieldPath field, SoundParts sound, FieldFaults errors)
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
-        if (isSound)
-        {
-            CheckDefaults(top, new CelBudget(CelBudget.ForRules), errors);
-        }
-
-        isSound &= errors.Count == start;
+        CheckDefaults(top, sound, new CelBudget(CelBudget.ForRules), errors);
+        bool hasValidDefaults = sound.HasValidDefaults && errors.Count == start;
         List<RuleLocation> wellFormed = [];
         CheckWellFormed(top, wellFormed, errors);
-        if (isSound)
+        if (hasValidDefaults)
         {
             var rules = new ExpressionRules(errors);
-            wellFormed.ForEach(rules.Compile);
+            wellFormed.FindAll(location => sound.Contains(location.Field)).ForEach(rules.Compile);
             rules.CheckTotal(field);
         }
     }
@@ -69,9 +65,9 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(RuleLocation location, CelBudget budget, FieldFaults errors)
+    private static void CheckDefaults(RuleLocation location, SoundParts sound, CelBudget budget, FieldFaults errors)
     {
-        if (location.View.Schema.Default is { } value)
+        if (location.View.Schema.Default is { } value && sound.Contains(location.Field))
         {
             int start = errors.Count;
             var check = new ExpressionCheck(budget, errors);
@@ -86,7 +82,7 @@ internal sealed class ExpressionRules
         {
             if (!budget.IsExceeded)
             {
-                CheckDefaults(below, budget, errors);
+                CheckDefaults(below, sound, budget, errors);
             }
         }
     }
