@@ -58,10 +58,11 @@ fuzz: ## Fuzz the parsers, continuing from the last run
 	@eng/fuzz.sh "$(or $(SECONDS),60)" "$(TARGET)" "$(SEED)"
 
 compare: ## Compare with kube-apiserver under random requests
-## SECONDS=60 SEED=n ONLY=pods,custom CASES=file KUBE_APISERVER=path
+## SECONDS=60 SEED=n ONLY=pods,custom SHRINK=300 CASES=file KUBE_APISERVER=path
 ## SWEEP=1 (each field in turn instead; takes ten minutes)
 ## RELEASE=path (an earlier program instead: what is refused after an upgrade)
 	@eng/compare.sh --seconds "$(or $(SECONDS),60)" --only "$(ONLY)" --cases "$(CASES)" \
+		--shrink "$(or $(SHRINK),300)" \
 		$(if $(SEED),--seed "$(SEED)") $(if $(SWEEP),--sweep)
 
 simulate: ## Simulate clusters in virtual time, continuing from the last run

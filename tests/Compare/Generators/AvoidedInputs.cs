@@ -19,7 +19,8 @@ internal static partial class AvoidedInputs
         foreach ((JsonNode node, ValueShape own) in shape.Walk(value).Reverse())
         {
             if (own.IsDisabled || (own.IsAlwaysWritten && node is JsonArray { Count: 0 }) || IsDropped(node)
-                || IsEmptyPodResources(node) || IsRefusedAlthoughEmpty(node) || IsIgnoredSchema(node))
+                || IsEmptyPodResources(node) || IsRefusedAlthoughEmpty(node) || IsIgnoredSchema(node)
+                || IsUntypedFields(node))
             {
                 node.Detach();
             }
@@ -43,6 +44,10 @@ internal static partial class AvoidedInputs
         node is JsonObject { Parent: JsonObject spec } && spec.ContainsKey("containers")
         && node.GetPropertyName() == "resources" && !node.Tree().OfType<JsonValue>().Any();
 
+    /// <summary>In the managers of a template, these make Kubernetes forget those of the object.</summary>
+    private static bool IsUntypedFields(JsonNode node) =>
+        node is not JsonObject and { Parent: JsonObject } && node.GetPropertyName() == "fieldsV1";
+
     private static bool IsRefusedAlthoughEmpty(JsonNode node) =>
         node is JsonArray { Count: 0 } or JsonObject { Count: 0 } && RefusedWhenEmpty().IsMatch(node.Pointer());
 
@@ -52,7 +57,7 @@ internal static partial class AvoidedInputs
 
     [GeneratedRegex(
         @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy)$|Schema.*/dependencies$"
-        + "|Schema/x-kubernetes-list-map-keys$")]
+        + "|Schema/(x-kubernetes-list-map-keys|enum|allOf|anyOf|oneOf|definitions|patternProperties)$")]
     private static partial Regex RefusedWhenEmpty();
 
     [GeneratedRegex("openAPIV3Schema.*/(items|dependencies/[^/]*)$")]

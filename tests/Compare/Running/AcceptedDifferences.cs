@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Keelson.Compare.Cases;
@@ -13,13 +14,12 @@ internal static partial class AcceptedDifferences
     /// <summary>Marks a refusal of an object that was invalid before the request, too.</summary>
     public const string StoredErrors = "storedErrors";
 
-    private const string Managers = "body.metadata.managedFields";
-
     /// <summary>Whether kube-apiserver shows a defect that Keelson does not copy. The case ends there.</summary>
     public static bool IsDefect(Step step, JsonNode expected, JsonNode actual) => (int)expected["code"]! switch
     {
         422 when expected[StoredErrors] is not null && actual[StoredErrors] is null => true,
-        200 or 422 when ResizesOtherResources(expected, actual) => true,
+        // It does not notice other resources than CPU and memory in a container that had none.
+        200 or 422 when HasOnly(actual, expected, "only cpu and memory resources") => true,
         // It confuses the name and the namespace of a webhook's service.
         422 when NamesWebhookService(expected) && NamesWebhookService(actual) => true,
         422 when (int)actual["code"]! == 422 && PassesSecondNone(expected, actual) => true,
@@ -27,23 +27,42 @@ internal static partial class AcceptedDifferences
         400 when (int)actual["code"]! == 400 && expected.TextAt("body.message").StartsWith(
             "no kind is registered for the type v1.Scale", StringComparison.Ordinal) => true,
         // It takes an empty map for a change of an immutable object that has none.
-        422 when (int)actual["code"]! == 200 && EmptyData().IsMatch(step.Body.Text())
-            && expected.TextAt("body.message").EndsWith("when `immutable` is set", StringComparison.Ordinal) => true,
+        422 when RefusesEmptyData(step, expected, actual) => true,
+        422 when RefusesHiddenPolicy(step, expected, actual) => true,
+        // It lets an apply give a custom object's metadata a time that is none.
+        _ when step is { IsCustom: true, ContentType: Step.Apply } && step.Body.Text().Contains("Timestamp\":")
+            && HasOnly(actual, expected, "failed to convert new object") => true,
         // It panics on a bad request, and resets the stream.
         0 => expected.TextAt("body.message").Contains("INTERNAL_ERROR") && (int)actual["code"]! >= 400,
         // It calls a bad request an internal error, or fails on what it has stored itself.
         500 => (int)actual["code"]! is 400 or 409 or 422 || Failures().IsMatch(expected.TextAt("body.message"))
             || (step.IsCustom && step.Resource.EndsWith("/scale", StringComparison.Ordinal)
                 && expected.TextAt("body.message").StartsWith("failed to convert new", StringComparison.Ordinal)),
-        < 300 when ForgetsManagers(step, expected, actual) && DiffersOnlyInManagers(step, expected, actual) => true,
-        200 when SplitsManager(expected) && DiffersOnlyInManagers(step, expected, actual) => true,
-        200 when StoresUnchanged(step, expected, actual) => true,
+        < 300 when ManagerDefects.IsShown(step, expected, actual) => true,
+        // It lets the creator of a pod choose its QoS class.
+        201 when step.Body.TextAt("status.qosClass") is { Length: > 0 } chosen
+            && chosen == expected.TextAt("body.status.qosClass")
+            && actual.TextAt("body.status.qosClass") is { Length: > 0 } own && own != chosen => true,
         200 when EndsPageOtherwise(step, expected, actual) => true,
         // Without an apiVersion, it decodes a patch's result as an internal type, which knows none of the fields.
         400 or 422 when step.Method == "PATCH" && !step.IsCustom && step.Body.Text().Contains("apiVersion")
             && NothingDecoded().IsMatch(expected.TextAt("body.message")) => true,
-        _ => step is { IsCustom: true, ContentType: Step.Apply } && LosesEmptied(step, expected, actual),
+        // An apply without metadata takes the stored name away with the last label.
+        400 when step.ContentType == Step.Apply && (int)actual["code"]! is 200 or 409 or 422
+            && expected.TextAt("body.message").Contains("was undeterminable") => true,
+        404 or 409 or 429 when EvictsBeforeRefusal(step, actual) => true,
+        422 when EvictsBeforeRefusal(step, actual) && expected["warnings"].Children().Any() => true,
+        // It takes a list for a custom resource's string that has a format.
+        _ when HasOnly(actual, expected, "in body must be of type string: \"array\"") => true,
+        // It lets an update choose this SELinux policy in place of another, although the feature is off.
+        _ when step.Method != "POST" && HasOnly(actual, expected, "Unsupported value: \"MountOption\"") => true,
+        _ => step.ContentType == Step.Apply && ManagerDefects.LosesEmptied(step, expected, actual),
     };
+
+    /// <summary>It marks a pod as evicted before it checks the options of the deletion.</summary>
+    public static bool EvictsBeforeRefusal(Step step, JsonNode actual) =>
+        step.Resource.EndsWith("/eviction", StringComparison.Ordinal)
+        && actual.TextAt("body.details.kind") == "DeleteOptions";
 
     /// <summary>Takes the others out of a response.</summary>
     public static void Remove(Step step, JsonNode response)
@@ -77,6 +96,7 @@ internal static partial class AcceptedDifferences
         }
 
         RemoveEchoes(step, response);
+        response[ManagerDefects.EmptiesApplied].Detach();
 
         // Only the status subresource shows this field of an ExternalName.
         if (step.Resource.EndsWith("/status", StringComparison.Ordinal)
@@ -85,10 +105,16 @@ internal static partial class AcceptedDifferences
             response.At("body.spec.internalTrafficPolicy").Detach();
         }
 
-        // Here, admin access is checked only in a claim that is otherwise valid.
         if (response.At("body.details.causes") is JsonArray { Count: > 1 } causes)
         {
-            causes.RemoveAll(static cause => cause.TextAt("message").Contains("admin access to devices requires"));
+            string message = response.TextAt("body.message");
+            causes.RemoveAll(cause => IsSecondary($"{cause.TextAt("field")}: {cause.TextAt("message")}", message));
+        }
+
+        // It warns about the owners of a Scale, which are never stored.
+        if (step.Resource.EndsWith("/scale", StringComparison.Ordinal))
+        {
+            (response["warnings"] as JsonArray)?.RemoveAll(static text => text!.ToString().Contains("dedups owner"));
         }
 
         // It warns about the template that an update replaces.
@@ -101,8 +127,17 @@ internal static partial class AcceptedDifferences
     /// <summary>Where Kubernetes shows its Go types and storage keys, Keelson speaks of what the client sent.</summary>
     public static string WithoutInternals(string error) =>
         UnknownFields().Replace(
-            MapKeys().Replace(Internals().Replace(error, ""), ".$1"),
+            MapKeys().Replace(FloatKeys().Replace(Internals().Replace(error, ""), WithoutExponent), ".$1"),
             static fields => string.Join(", ", fields.Value.Split(", ").Order(StringComparer.Ordinal)));
+
+    /// <summary>Errors that only one of the servers adds to those of an object that is invalid anyway.</summary>
+    private static bool IsSecondary(string error, string all) =>
+        error.Contains("admin access to devices requires")
+        || (error.Contains(".default") && error.Contains("must be of type") && all.Contains("values: \"array\""))
+        || (error.EndsWith("must be a valid path", StringComparison.Ordinal) && UnsupportedKeyword().IsMatch(all));
+
+    private static string WithoutExponent(Match number) =>
+        double.Parse(number.Value, CultureInfo.InvariantCulture).ToString("F0", CultureInfo.InvariantCulture);
 
     /// <summary>Kubernetes adds the annotations of a conversion to whole objects only.</summary>
     private static void RemoveConverted(JsonObject annotations)
@@ -129,58 +164,6 @@ internal static partial class AcceptedDifferences
         }
     }
 
-    /// <summary>
-    /// It stores an update that changes nothing if it has not stored the defaults yet, and counts it as a generation or
-    /// as a change of the field's manager if an empty list, an empty map or a null is dropped.
-    /// </summary>
-    private static bool StoresUnchanged(Step step, JsonNode expected, JsonNode actual)
-    {
-        bool hasEmpty = ((string[])["[]", ":{}", ":null"]).Any(step.Body.Text().Contains);
-        string[] counters = hasEmpty ? ["resourceVersion", "generation"] : ["resourceVersion"];
-        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
-        Remove(step, expected);
-        Remove(step, actual);
-        bool isRaised = false;
-        foreach (string path in counters.Select(static name => $"body.metadata.{name}"))
-        {
-            if (long.TryParse(expected.TextAt(path), out long theirs)
-                && long.TryParse(actual.TextAt(path), out long own) && theirs > own)
-            {
-                isRaised = true;
-                expected.At(path).Detach();
-                actual.At(path).Detach();
-            }
-        }
-
-        if (hasEmpty)
-        {
-            expected.At(Managers).Detach();
-            actual.At(Managers).Detach();
-        }
-
-        return isRaised && step.Method is "PUT" or "PATCH" && JsonNode.DeepEquals(expected, actual);
-    }
-
-    /// <summary>It forgets all managers of an object when a list's element lacks its key.</summary>
-    private static bool ForgetsManagers(Step step, JsonNode expected, JsonNode actual) =>
-        actual.At(Managers) is { } managers
-        && (managers.Text().Contains("\"k:{}\"") || (expected.At(Managers) is null
-            && (LacksKey().IsMatch(step.Body.Text())
-                || (step.IsCustom && step.Resource.EndsWith("/status", StringComparison.Ordinal)))));
-
-    /// <summary>A change of managers is stored, so it is one of the resource version too.</summary>
-    private static bool DiffersOnlyInManagers(Step step, JsonNode expected, JsonNode actual)
-    {
-        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
-        foreach (JsonNode response in (JsonNode[])[expected, actual])
-        {
-            response.At(Managers).Detach();
-            response.At("body.metadata.resourceVersion").Detach();
-        }
-
-        return Mismatch.Find(step, expected, actual).Count == 0;
-    }
-
     /// <summary>It lets "None" pass as a second cluster IP if it was the first, and then stumbles over it.</summary>
     private static bool PassesSecondNone(JsonNode expected, JsonNode actual) =>
         actual.TextAt("body.message").Contains("spec.clusterIPs[1]: Invalid value: \"None\"")
@@ -193,13 +176,21 @@ internal static partial class AcceptedDifferences
             .Select(JsonTrees.Text),
     ];
 
+    private static bool RefusesEmptyData(Step step, JsonNode expected, JsonNode actual) =>
+        EmptyData().Matches(step.Body.Text()).Any(
+            field => HasOnly(expected, actual, $"{field}: Forbidden: field is immutable when `immutable` is set"));
+
+    /// <summary>It validates the traffic policy of an ExternalName, which an update drops here.</summary>
+    private static bool RefusesHiddenPolicy(Step step, JsonNode expected, JsonNode actual) =>
+        step.Method != "POST" && HasOnly(expected, actual, "spec.internalTrafficPolicy: Unsupported")
+        && $"{step.Body.Text()}{actual.Text()}".Contains("xternalName");
+
+    /// <summary>Whether the first response has an error that the other lacks.</summary>
+    private static bool HasOnly(JsonNode response, JsonNode other, string error) =>
+        response.TextAt("body.message").Contains(error) && !other.TextAt("body.message").Contains(error);
+
     private static bool NamesWebhookService(JsonNode response) =>
         response.TextAt("body.message").Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>It does not notice other resources than CPU and memory in a container that had none.</summary>
-    private static bool ResizesOtherResources(JsonNode expected, JsonNode actual) =>
-        actual.TextAt("body.message").Contains("only cpu and memory resources")
-        && !expected.TextAt("body.message").Contains("only cpu and memory resources");
 
     /// <summary>With a selector, a full page may have a token although the next one is empty.</summary>
     private static bool EndsPageOtherwise(Step step, JsonNode expected, JsonNode actual) =>
@@ -210,30 +201,14 @@ internal static partial class AcceptedDifferences
     private static IEnumerable<string> NamesIn(JsonNode page) => page.Tree().OfType<JsonObject>()
         .Select(static node => node.TextAt("metadata.name")).Where(static name => name.Length > 0);
 
-    /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
-    private static bool SplitsManager(JsonNode expected) => expected.At(Managers).Children()
-        .GroupBy(static each => $"{each["manager"]} {each["operation"]} {each["apiVersion"]} {each["subresource"]}")
-        .Any(static entries => entries.Count() > 1);
-
-    /// <summary>Server-side apply turns an object or a list into null when it takes the last field out.</summary>
-    private static bool LosesEmptied(Step step, JsonNode expected, JsonNode actual)
-    {
-        if (expected.TextAt("body.message").Contains("Invalid value: \"null\""))
-        {
-            return !step.Body.Text().Contains("null") || expected.TextAt("body.message").Contains("object: \"null\"")
-                || expected.TextAt("body.message").Contains("array: \"null\"");
-        }
-
-        HashSet<string> kept = [.. expected.Tree().Select(JsonTrees.Pointer)];
-        return (int)expected["code"]! == 200 && actual.At("body.spec").Tree().Concat(actual.At("body.status").Tree())
-            .Any(node => node.Text() is "{}" or "[]" && !kept.Contains(node.Pointer()));
-    }
-
     [GeneratedRegex(@"^(deprecated\.daemonset\.template\.generation|autoscaling\.alpha\.kubernetes\.io/.*)$")]
     private static partial Regex ConvertedNames();
 
-    [GeneratedRegex("""[dD]ata":\{\}""")]
+    [GeneratedRegex("""(?<=")(data|binaryData)(?=":\{\})""")]
     private static partial Regex EmptyData();
+
+    [GeneratedRegex(@"Forbidden: (\S+ is not supported|items must be a schema)")]
+    private static partial Regex UnsupportedKeyword();
 
     /// <summary>The table cell of a paramRef that has no selector.</summary>
     [GeneratedRegex("^(<unset>|[^=&]*/[^=&]*)$")]
@@ -243,9 +218,9 @@ internal static partial class AcceptedDifferences
     [GeneratedRegex("""(?<=unknown field "[^"]*)\[([^\]]*)\](?=[^"]*metadata\.)""")]
     private static partial Regex MapKeys();
 
-    /// <summary>An empty element, a condition without a type, or the managers of a template.</summary>
-    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type")|"fieldsV1":\[""")]
-    private static partial Regex LacksKey();
+    /// <summary>In a path, Kubernetes prints a large integer that identifies an element as a float.</summary>
+    [GeneratedRegex(@"(?<=[\[,]\w*=)-?\d(\.\d+)?e\+\d+")]
+    private static partial Regex FloatKeys();
 
     /// <summary>After a JSON patch, their order is that of a Go map.</summary>
     [GeneratedRegex("""unknown field "[^"]*"(, unknown field "[^"]*")+""")]
@@ -262,6 +237,7 @@ internal static partial class AcceptedDifferences
         """
         (?<=value:\ )(\[?\{.*\}\]?|"\{.*\}"|"map\[.*\]"|\[\]|null)(?=:\ |\ \(Field)  # a structure
         | (?<=distinguisherMethod\.type:\ Unsupported\ value:\ )"[^"]*"
+        | (?<=supported\ values:\ )"MountOption",\x20
         # A dry run has an allocator of its own, with other words.
         | (?<=failed\ to\ allocate\ IP\ \S+\ the\ provided\ ).*(?=\ \(Field)
         | \n.*(?=\ \(Field)                                                         # the diff of two

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Web;
 using Keelson.Compare.Cases;
 
 namespace Keelson.Compare.Running;
@@ -8,6 +9,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
 {
     private readonly Aliases _aliases = new();
     private readonly SortedSet<string> _objects = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Resource, string? Manager), JsonNode?> _applied = [];
     private string? _definition;
     private long? _firstVersion;
     private bool _hasBegun;
@@ -35,12 +37,18 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
         _hasBegun = true;
         step = Step.Parse(_aliases.Resolve(step.ToString()));
         JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
-        if (step.Method is "PUT" or "PATCH" && (int)response["code"]! == 422 && await HasStoredErrorsAsync(step))
+        if ((int)response["code"]! == 422 && await HasStoredErrorsAsync(step))
         {
             response[AcceptedDifferences.StoredErrors] = true;
         }
 
-        return _aliases.Normalize(response, isStored: !step.IsDryRun && (int)response["code"]! < 300);
+        bool isStored = !step.IsDryRun && (int)response["code"]! < 300;
+        if (step.ContentType == Step.Apply && EmptiesApplied(step, isStored))
+        {
+            response[ManagerDefects.EmptiesApplied] = true;
+        }
+
+        return _aliases.Normalize(response, isStored);
     }
 
     public async ValueTask DisposeAsync()
@@ -59,11 +67,27 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
     private static string WithoutStatus(string path) =>
         path.EndsWith("/status", StringComparison.Ordinal) ? path[..path.LastIndexOf('/')] : path;
 
+    private bool EmptiesApplied(Step step, bool isStored)
+    {
+        var key = (step.Resource, HttpUtility.ParseQueryString(step.Path[step.Resource.Length..])["fieldManager"]);
+        HashSet<string> filled =
+            [.. _applied.GetValueOrDefault(key).Tree().Skip(1).Select(static node => node.Parent!.Pointer())];
+        if (isStored)
+        {
+            _applied[key] = step.Body;
+        }
+
+        return step.Body.Tree().Exists(node => node is JsonObject { Count: 0 } && filled.Contains(node.Pointer()));
+    }
+
     /// <summary>Whether even an update that changes nothing is refused.</summary>
     private async Task<bool> HasStoredErrorsAsync(Step step)
     {
-        var probe = new Step("PATCH", $"{step.Resource}?dryRun=All", new JsonObject());
-        return (int)(await server.SendAsync(probe with { ContentType = Step.MergePatch }))["code"]! == 422;
+        // An eviction updates the status.
+        string updated = step.Resource.Replace("/eviction", "/status", StringComparison.Ordinal);
+        var probe = new Step("PATCH", $"{updated}?dryRun=All", new JsonObject()) { ContentType = Step.MergePatch };
+        return (step.Method is "PUT" or "PATCH" || updated != step.Resource)
+            && (int)(await server.SendAsync(probe))["code"]! == 422;
     }
 
     private async Task<JsonNode> TrackAsync(Step step)
@@ -123,6 +147,22 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
             : mark;
     }
 
+    /// <summary>A write of the status can store what every other update is refused for.</summary>
+    private async Task<JsonNode> RemoveFinalizersAsync(string path)
+    {
+        Task<JsonNode> PatchAsync(string target, string patch) =>
+            server.SendAsync(new Step("PATCH", target, JsonNode.Parse(patch)) { ContentType = Step.MergePatch });
+        const string Patch = """{"metadata":{"finalizers":null,"generateName":null}}""";
+        JsonNode response = await PatchAsync(path, Patch);
+        if ((int)response["code"]! != 422)
+        {
+            return response;
+        }
+
+        await PatchAsync($"{path}/status", """{"status":null}""");
+        return await PatchAsync(path, Patch);
+    }
+
     private async Task RemoveObjectsAsync()
     {
         foreach (string path in _objects)
@@ -131,9 +171,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
             JsonNode left = await server.SendAsync(delete);
             if (left.At("body.metadata.finalizers") is not null)
             {
-                // A write of the status can store a generateName that every later update is refused for.
-                var patch = JsonNode.Parse("""{"metadata":{"finalizers":null,"generateName":null}}""");
-                left = await server.SendAsync(new Step("PATCH", path, patch) { ContentType = Step.MergePatch });
+                left = await RemoveFinalizersAsync(path);
             }
 
             if (left.TextAt("body.kind") == "Namespace")

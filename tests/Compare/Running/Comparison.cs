@@ -63,7 +63,8 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
             findings.Successes += succeeded[0] ? 1 : 0;
             bool differs = mismatches.Count > 0 || succeeded[0] != succeeded[1]
                 || AcceptedDifferences.IsDefect(step, responses[0], responses[1]);
-            if (differs && succeeded.Contains(true) && !step.IsDryRun)
+            if (((differs && succeeded.Contains(true)) || AcceptedDifferences.EvictsBeforeRefusal(step, responses[1]))
+                && !step.IsDryRun)
             {
                 // The servers may hold different objects now.
                 break;

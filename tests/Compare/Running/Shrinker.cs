@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Keelson.Compare.Cases;
 
 namespace Keelson.Compare.Running;
@@ -51,7 +52,9 @@ internal sealed class Shrinker(IReadOnlyList<Step> original, Func<IReadOnlyList<
     {
         for (int place = 1; tries > 0 && _steps[index].Body?.DeepClone().Tree() is { } nodes && place < nodes.Count;)
         {
-            bool isEssential = Essential.Contains(nodes[place].Pointer());
+            // An empty list would often show a defect of kube-apiserver in place of the difference.
+            bool isEssential =
+                Essential.Contains(nodes[place].Pointer()) || nodes[place].Parent is JsonArray { Count: 1 };
             nodes[place].Detach();
             place += !isEssential && await TryAsync(index, _steps[index] with { Body = nodes[0] }) ? 0 : 1;
         }
