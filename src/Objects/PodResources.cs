@@ -8,10 +8,6 @@ public static class PodResources
 {
     private const long AmountMax = 1L << 53;
 
-    /// <summary>Whether a pod has requests or limits of its own, beside those of its containers.</summary>
-    internal static bool HasPodLevel(PodSpec spec) =>
-        spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 };
-
     /// <summary>
     /// An amount as an integer to compare and add: CPU in thousandths, all others in units. Amounts larger than any
     /// node has are capped at 2^53, so that the sum for a node's pods cannot overflow.

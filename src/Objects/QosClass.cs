@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Defaults;
 
 namespace Keelson.Objects;
 
@@ -15,7 +16,7 @@ public static class QosClass
     public static string Of(PodSpec pod)
     {
         // Resources of the whole pod take precedence over those of its containers.
-        List<ResourceRequirements> all = PodResources.HasPodLevel(pod)
+        List<ResourceRequirements> all = PodRequests.HasPodLevel(pod)
             ? [pod.Resources!]
             : [.. (pod.InitContainers ?? []).Concat(pod.Containers ?? []).Select(container => container.Resources)];
         if (!all.Exists(IsAnyNamed))

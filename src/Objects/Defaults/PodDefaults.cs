@@ -22,7 +22,7 @@ internal static class PodDefaults
 
         Complete(spec.InitContainers, spec.HostNetwork);
         Complete(spec.Containers, spec.HostNetwork);
-        if (PodResources.HasPodLevel(spec))
+        if (PodRequests.HasPodLevel(spec))
         {
             CompleteHugePages(spec.Resources!, PodRequests.Sum(spec, static own => own.Limits));
         }

@@ -8,6 +8,9 @@ namespace Keelson.Objects.Defaults;
 /// </summary>
 internal static class PodRequests
 {
+    /// <summary>Whether a pod has requests or limits of its own, beside those of its containers.</summary>
+    public static bool HasPodLevel(PodSpec spec) => spec.Resources is { Requests.Count: > 0 } or { Limits.Count: > 0 };
+
     /// <summary>
     /// Returns the highest demand at any time. First the init containers run one after another, each beside the
     /// sidecars that were started before it. Then all containers run together with the sidecars. For example, an init

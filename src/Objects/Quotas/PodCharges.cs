@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Defaults;
 
 namespace Keelson.Objects.Quotas;
 
@@ -30,7 +31,7 @@ internal static class PodCharges
     public static IEnumerable<string> FindUnbounded(PodSpec spec, IEnumerable<string> resources) =>
         from resource in resources.Order(StringComparer.Ordinal)
         where (After(Requests, resource) ?? After(Limits, resource) ?? resource) is "cpu" or "memory"
-        where !PodResources.HasPodLevel(spec)
+        where !PodRequests.HasPodLevel(spec)
         let names = (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
             .Where(container =>
                 Name(container.Resources.Requests, container.Resources.Limits).All(part => part.Resource != resource))

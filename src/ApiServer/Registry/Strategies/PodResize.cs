@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Defaults;
 using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Registry.Strategies;
@@ -77,7 +78,7 @@ internal static class PodResize
         PodStrategy.IsStatic(before) ? "static pods cannot be resized"
         : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
         : version < KubernetesVersion.V136
-            && (PodResources.HasPodLevel(before.Spec) || PodResources.HasPodLevel(pod.Spec))
+            && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
             ? "pods with pod-level resources cannot be resized"
         : null;
 
