@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Keelson.Objects;
 
 /// <summary>
@@ -24,7 +26,13 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
     public bool IsLinkLocalMulticast => IsVersion6 ? (Value >> 112 & 0xff0f) == 0xff02 : Value >> 8 == 0xe00000;
 
     /// <summary>The one form that newer fields accept. A text that is no address stays as it is.</summary>
-    public static string Canonicalize(string text) => TryParse(text, out NetworkAddress own) ? own.ToString() : text;
+    public static string Canonicalize(string text)
+    {
+        // Controllers ask for each pod at each sync, so the usual case allocates nothing.
+        return (text.Contains(':') || HasLeadingZero(text)) && TryParse(text, out NetworkAddress own)
+            ? own.ToString()
+            : text;
+    }
 
     public static bool TryParse(ReadOnlySpan<char> text, out NetworkAddress address)
     {
@@ -49,35 +57,57 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
     /// <summary>The canonical form (RFC 5952, section 4).</summary>
     public override string ToString()
     {
-        UInt128 value = Value;
         if (!IsVersion6)
         {
-            return string.Join('.', Enumerable.Range(0, 4).Select(index => (int)(value >> 24 - index * 8 & 0xff)));
+            uint bits = (uint)Value;
+            return string.Create(
+                CultureInfo.InvariantCulture, $"{bits >> 24}.{bits >> 16 & 0xff}.{bits >> 8 & 0xff}.{bits & 0xff}");
         }
 
-        string[] groups =
-        [
-            .. Enumerable.Range(1, GroupCount)
-                .Select(index => (ushort)(value >> (GroupCount - index) * GroupBits & ushort.MaxValue))
-                .Select(static group => group.ToString("x", CultureInfo.InvariantCulture)),
-        ];
-        (int start, int length) = LongestGap(groups);
+        (int start, int length) = LongestGap();
         return length < 2
-            ? string.Join(':', groups)
-            : $"{string.Join(':', groups[..start])}::{string.Join(':', groups[(start + length)..])}";
+            ? JoinGroups(0, GroupCount)
+            : $"{JoinGroups(0, start)}::{JoinGroups(start + length, GroupCount)}";
+    }
+
+    private ushort GroupAt(int index) => (ushort)(Value >> (GroupCount - 1 - index) * GroupBits & ushort.MaxValue);
+
+    private string JoinGroups(int start, int end)
+    {
+        var text = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[40]);
+        for (int index = start; index < end; index++)
+        {
+            text.AppendLiteral(index > start ? ":" : "");
+            text.AppendFormatted(GroupAt(index), "x");
+        }
+
+        return text.ToStringAndClear();
     }
 
     /// <summary>The first of the longest runs of zeros, which is written as two colons.</summary>
-    private static (int Start, int Length) LongestGap(string[] groups)
+    private (int Start, int Length) LongestGap()
     {
         (int Start, int Length) best = default;
-        for (int start = 0; start < groups.Length; start++)
+        for (int index = 0, length = 0; index < GroupCount; index++)
         {
-            int length = groups.Skip(start).TakeWhile(static group => group == "0").Count();
-            best = length > best.Length ? (start, length) : best;
+            length = GroupAt(index) == 0 ? length + 1 : 0;
+            best = length > best.Length ? (index + 1 - length, length) : best;
         }
 
         return best;
+    }
+
+    private static bool HasLeadingZero(ReadOnlySpan<char> text)
+    {
+        foreach (Range part in text.Split('.'))
+        {
+            if (text[part] is ['0', _, ..])
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static bool TryParse4(ReadOnlySpan<char> text, out uint value)
