@@ -14,6 +14,9 @@ namespace Keelson.Objects.Schemas;
 /// </remarks>
 internal sealed class Schema
 {
+    /// <summary>Tells a built-in kind's quantity from other values that are a number or a string.</summary>
+    public const string QuantityFormat = "quantity";
+
     /// <summary>Any value, kept as it is.</summary>
     public static readonly Schema Anything = new() { PreservesUnknown = true, IsNullable = true };
 

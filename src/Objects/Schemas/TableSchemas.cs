@@ -84,7 +84,7 @@ internal static class TableSchemas
         FieldType.Double => new Schema { Type = SchemaType.Number, Format = "double" },
         FieldType.Bytes => new Schema { Type = SchemaType.String, Format = "byte" },
         FieldType.Time or FieldType.MicroTime => new Schema { Type = SchemaType.String, Format = "date-time" },
-        FieldType.Quantity => new Schema { Type = SchemaType.IntOrString, Format = "quantity" },
+        FieldType.Quantity => new Schema { Type = SchemaType.IntOrString, Format = Schema.QuantityFormat },
         FieldType.IntOrString => new Schema { Type = SchemaType.IntOrString },
         FieldType.Strings => new Schema { Type = SchemaType.Array, Items = Text },
         _ => Json,

@@ -54,7 +54,7 @@ internal static class SchemaRules
             DefaultRules.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
         }
 
-        bool hasValidDefaults = errors.Count == start;
+        bool isValidSoFar = errors.Count == start;
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
         if (!isSupported && errors.Count == start)
         {
@@ -64,8 +64,8 @@ internal static class SchemaRules
         var sound = new SoundParts(errors.All.Skip(start))
         {
             // Errors that were cut off could be anywhere.
-            IsStructural = compiled is not null && !errors.IsFull,
-            HasValidDefaults = hasValidDefaults,
+            IsEmpty = compiled is null || errors.IsFull,
+            HasValidStructureAndDefaults = isValidSoFar,
         };
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);
     }

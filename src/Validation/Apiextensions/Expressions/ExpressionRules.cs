@@ -39,7 +39,7 @@ internal sealed class ExpressionRules
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
         CheckDefaults(top, sound, new CelBudget(CelBudget.ForRules), errors);
-        bool hasValidDefaults = sound.HasValidDefaults && errors.Count == start;
+        bool hasValidDefaults = sound.HasValidStructureAndDefaults && errors.Count == start;
         List<RuleLocation> wellFormed = [];
         CheckWellFormed(top, wellFormed, errors);
         if (hasValidDefaults)

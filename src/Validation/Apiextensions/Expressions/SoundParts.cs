@@ -8,12 +8,13 @@ internal sealed class SoundParts(IEnumerable<FieldFault> errors)
 {
     private readonly string[] _fields = [.. errors.Select(static error => error.Field).Order(StringComparer.Ordinal)];
 
-    /// <summary>Otherwise no part is sound.</summary>
-    public required bool IsStructural { get; init; }
+    /// <summary>The schema is not structural, or has more errors than were kept.</summary>
+    public required bool IsEmpty { get; init; }
 
-    public required bool HasValidDefaults { get; init; }
+    /// <summary>Otherwise defaults may still be checked against rules, but no rule is reported.</summary>
+    public required bool HasValidStructureAndDefaults { get; init; }
 
-    public bool Contains(FieldPath field) => IsStructural && (_fields.Length == 0 || !HasErrorAt(field.ToString()));
+    public bool Contains(FieldPath field) => !IsEmpty && (_fields.Length == 0 || !HasErrorAt(field.ToString()));
 
     private bool HasErrorAt(string field) => Array.BinarySearch(_fields, field, StringComparer.Ordinal) is var index
         && (index >= 0 || (~index < _fields.Length && _fields[~index].StartsWith(field, StringComparison.Ordinal)));
