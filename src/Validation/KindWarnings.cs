@@ -52,7 +52,7 @@ public static class KindWarnings
         PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
             when value.Metadata.Generation == before.Metadata.Generation => [],
         DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
-        DiscoveryV1.EndpointSlice { AddressType: "FQDN" } => [],
+        DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
         ApiextensionsV1.CustomResourceDefinition => Of(value).Except(Of(before)),
         _ => Of(value),
     };

@@ -85,7 +85,7 @@ internal sealed class AutoscalerV2Rules : RulesOf<HorizontalPodAutoscaler>
 
         if (rules.Tolerance is { } tolerance && tolerance < default(Quantity))
         {
-            errors.Invalid(field.Child("tolerance"), tolerance, "must be greater or equal to zero");
+            errors.Invalid(field.Child("tolerance"), tolerance, "must be greater than or equal to 0");
         }
     }
 

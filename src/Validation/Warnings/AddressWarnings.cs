@@ -41,7 +41,8 @@ internal static class AddressWarnings
 
         if (!address.IsVersion6 && $"{address}/{range.Length}" != text)
         {
-            yield return $"{field}: non-standard CIDR value {GoStrings.Quote(text)} is invalid: use {canonical}";
+            yield return $"{field}: non-standard CIDR value {GoStrings.Quote(text)} will be considered invalid in a "
+                + $"future Kubernetes release: use {canonical}";
         }
         else if (!isAmbiguous)
         {

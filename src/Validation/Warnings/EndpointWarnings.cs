@@ -18,8 +18,12 @@ internal static class EndpointWarnings
                         Of(subset.NotReadyAddresses, FieldPath.Of("subsets").At(index).Child("notReadyAddresses"))));
 
     public static IEnumerable<string> Of(EndpointSlice value) =>
-        value.AddressType == "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"]
-        : value.Metadata.Labels?.GetValueOrDefault("endpointslice.kubernetes.io/managed-by")
+        value.AddressType == "FQDN"
+            ? OfAddresses(value).Prepend("spec.addressType: FQDN endpoints are deprecated")
+            : OfAddresses(value);
+
+    public static IEnumerable<string> OfAddresses(EndpointSlice value) =>
+        value.Metadata.Labels?.GetValueOrDefault("endpointslice.kubernetes.io/managed-by")
             is "endpointslice-controller.k8s.io" or "endpointslicemirroring-controller.k8s.io" ? []
         : (value.Endpoints ?? []).SelectMany(static (endpoint, index) =>
             AddressWarnings.Of(endpoint.Addresses, FieldPath.Of("endpoints").At(index).Child("addresses")));

@@ -40,7 +40,7 @@ internal sealed class RoleAdmission(RbacCache rbac, Authorizer authorizer) : IAd
                     || (before is ClusterRole old && RoleSet.IsAggregated(old));
                 StatusError? error = await CheckRoleAsync(role, isAggregated ? Everything : role.Rules ?? [], request);
                 return isAggregated && error is not null
-                    ? Refuse(role, "must have cluster-admin privileges to use an aggregationRule")
+                    ? Refuse(role, "must have cluster-admin privileges to use the aggregationRule")
                     : error;
             case Role role:
                 return await CheckRoleAsync(role, role.Rules ?? [], request);
