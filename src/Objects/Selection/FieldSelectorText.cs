@@ -13,39 +13,40 @@ public static class FieldSelectorText
     public static IReadOnlyList<FieldRequirement> Parse(string text)
     {
         List<FieldRequirement> requirements = [];
-        int start = 0;
-        for (int index = 0; index <= text.Length; index++)
+        for (int start = 0, end; start < text.Length; start = end + 1)
         {
-            if (index == text.Length || text[index] == ',')
+            end = EndOfTerm(text, start);
+            if (end > start)
             {
-                if (index > start)
-                {
-                    requirements.Add(ParseOne(text[start..index]));
-                }
-
-                start = index + 1;
-            }
-            else if (text[index] == '\\')
-            {
-                index++;
+                requirements.Add(ParseOne(text[start..end], text));
             }
         }
 
         return requirements;
     }
 
-    private static FieldRequirement ParseOne(string text)
+    private static int EndOfTerm(string text, int index)
     {
-        int sign = text.IndexOf('=', StringComparison.Ordinal);
-        if (sign <= 0)
+        while (index < text.Length && text[index] != ',')
         {
-            throw new FormatException($"invalid selector: '{text}'; can't understand '{text}'");
+            index += text[index] == '\\' ? 2 : 1;
         }
 
-        bool isEqual = text[sign - 1] != '!';
-        bool isDoubled = text.AsSpan(sign + 1).StartsWith("=");
-        return new FieldRequirement(
-            text[..(isEqual ? sign : sign - 1)], Unescape(text[(sign + (isDoubled ? 2 : 1))..]), isEqual);
+        return Math.Min(index, text.Length);
+    }
+
+    private static FieldRequirement ParseOne(string term, string selector)
+    {
+        int sign = term.IndexOf('=', StringComparison.Ordinal);
+        if (sign < 0)
+        {
+            throw new FormatException($"invalid selector: '{selector}'; can't understand '{term}'");
+        }
+
+        return term.AsSpan(0, sign) is [.. var field, '!']
+            ? new FieldRequirement(field.ToString(), Unescape(term[(sign + 1)..]), IsEqual: false)
+            : new FieldRequirement(
+                term[..sign], Unescape(term[(sign + (term.AsSpan(sign) is ['=', '=', ..] ? 2 : 1))..]), IsEqual: true);
     }
 
     private static string Unescape(string value)
@@ -53,14 +54,18 @@ public static class FieldSelectorText
         var text = new StringBuilder(value.Length);
         for (int index = 0; index < value.Length; index++)
         {
-            if (value[index] == '\\' && ++index == value.Length)
+            text.Append(value.AsSpan(index) switch
             {
-                throw new FormatException($"invalid field selector: ends with \\: {value}");
-            }
-
-            text.Append(value[index]);
+                ['\\', '\\' or ',' or '=', ..] => value[++index],
+                ['\\', var other, ..] => throw Error($"invalid escape sequence: \\{other}"),
+                ['\\'] => throw Error("invalid escape sequence: \\"),
+                ['=', ..] => throw Error($"unescaped character in value: {(int)'='}"),
+                _ => value[index],
+            });
         }
 
         return text.ToString();
     }
+
+    private static FormatException Error(string why) => new($"invalid field selector: {why}");
 }
