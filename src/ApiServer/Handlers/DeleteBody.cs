@@ -39,16 +39,19 @@ internal static class DeleteBody
     /// <exception cref="FormatException">A parameter's value is invalid.</exception>
     private static DeleteOptions Read(ApiCall call)
     {
-        string period = call.Query("gracePeriodSeconds");
-        string policy = call.Query("propagationPolicy");
-        string orphans = call.Query("orphanDependents");
+        string? Optional(string name) => call.Http.Request.Query.ContainsKey(name) ? call.Query(name) : null;
+        string? Filled(string name) => call.Query(name) is { Length: > 0 } value ? value : null;
+        string? period = Optional("gracePeriodSeconds");
+        // For a collection, the parameter says how fresh its list must be.
+        (string? uid, string? version) = (Filled("uid"), call.Info.IsCollection ? null : Filled("resourceVersion"));
         return new DeleteOptions
         {
-            GracePeriodSeconds = period.Length == 0 ? null
+            GracePeriodSeconds = period is null ? null
                 : long.TryParse(period, CultureInfo.InvariantCulture, out long seconds) ? seconds
                 : throw new FormatException($"gracePeriodSeconds is not an integer: \"{period}\""),
-            PropagationPolicy = policy.Length == 0 ? null : policy,
-            OrphanDependents = orphans.Length == 0 ? null : call.IsTrue("orphanDependents"),
+            Preconditions = (uid ?? version) is null ? null : new() { Uid = uid, ResourceVersion = version },
+            PropagationPolicy = Optional("propagationPolicy"),
+            OrphanDependents = Optional("orphanDependents") is null ? null : call.IsTrue("orphanDependents"),
             DryRun = [.. call.Http.Request.Query["dryRun"].OfType<string>().Where(value => value.Length > 0)],
         };
     }
@@ -57,9 +60,21 @@ internal static class DeleteBody
     {
         if (ObjectProtobuf.IsProtobuf(body))
         {
-            return DeleteOptions.ReadMessage(new ProtoObjectReader(ObjectProtobuf.Open(body, out _)));
+            ReadOnlySpan<byte> message = ObjectProtobuf.Open(body, out TypeMeta type);
+            CheckKind(type);
+            return DeleteOptions.ReadMessage(new ProtoObjectReader(message));
         }
 
+        CheckKind(TypeMeta.Read(body));
         return (DeleteOptions)ObjectJson.Read(DeleteOptions.Definition, body);
+    }
+
+    /// <summary>Any other object would pass as options without preconditions.</summary>
+    private static void CheckKind(TypeMeta type)
+    {
+        if (type.Kind is not ("" or nameof(DeleteOptions)))
+        {
+            throw new FormatException($"expected the kind {nameof(DeleteOptions)}, found {type.Kind}");
+        }
     }
 }

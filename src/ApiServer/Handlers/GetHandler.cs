@@ -14,6 +14,11 @@ internal sealed class GetHandler(ObjectStorage storage, Cacher cacher) : IResour
 {
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
+        if (call.IsTrue("export"))
+        {
+            return StatusErrors.BadRequest("the export parameter, deprecated since v1.14, is no longer supported");
+        }
+
         if (call.ReadVersion(out Revision wanted) is { } error)
         {
             return error;

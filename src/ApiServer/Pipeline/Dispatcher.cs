@@ -180,7 +180,9 @@ internal sealed class Dispatcher
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),
             _ => discovery.Find(call.Http) ?? await openApi.FindAsync(call.Http, Aggregator.Versions, call.Cancellation)
-                ?? (discovery.IsBelowVersion(call.Info.Path) ? StatusErrors.NoSuchPath : UnservedPaths.NoPage),
+                ?? (discovery.IsBelowVersion(call.Info.Path) || UnservedPaths.IsInBuiltInGroup(call.Info.Path)
+                    ? StatusErrors.NoSuchPath
+                    : UnservedPaths.NoPage),
         };
     }
 

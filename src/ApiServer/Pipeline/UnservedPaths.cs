@@ -15,9 +15,7 @@ internal static class UnservedPaths
     /// <summary>Clients evaluate code and reason, so these are the same as for any unknown path.</summary>
     public static Response Explain(RequestInfo info)
     {
-        // The groups of custom and external metrics exist only where an adapter serves them.
-        if (!Scheme.Kinds.Any(kind => kind.Group == info.Group)
-            || info.Group.EndsWith(".metrics.k8s.io", StringComparison.Ordinal))
+        if (!IsBuiltIn(info.Group))
         {
             return NoPage;
         }
@@ -33,6 +31,17 @@ internal static class UnservedPaths
                 + $"{(info.Subresource.Length == 0 ? "" : $"/{info.Subresource}")} yet",
         };
     }
+
+    public static bool IsInBuiltInGroup(string path) => path.Split('/', 4) switch
+    {
+        ["", "api", _, ..] => true,
+        ["", "apis", { Length: > 0 } group, _] => IsBuiltIn(group),
+        _ => false,
+    };
+
+    /// <summary>The groups of custom and external metrics exist only where an adapter serves them.</summary>
+    private static bool IsBuiltIn(string group) => Scheme.Kinds.Any(kind => kind.Group == group)
+        && !group.EndsWith(".metrics.k8s.io", StringComparison.Ordinal);
 
     private static string NameOf(string group, string plural) => group.Length == 0 ? plural : $"{plural}.{group}";
 }

@@ -182,6 +182,9 @@ public sealed class DeletionTests
         Assert.That(((string?)deleted["kind"], deleted["items"]!.AsArray().Count), Is.EqualTo(("SecretList", 2)));
         Assert.That(await NamesAsync(Secrets), Is.EqualTo(new[] { "a3", "b1" }));
         Assert.That((string?)deleted["metadata"]!["continue"], Is.Not.Empty);
+        // A last term that ends with a backslash must not be taken for no term.
+        await ExpectAsync(400, HttpMethod.Delete, $"{Secrets}?fieldSelector=metadata.name%3Db1%5C");
+        await ExpectAsync(400, HttpMethod.Delete, Secrets, """{"kind":"Secret","metadata":{"name":"b1"}}""");
         await ExpectAsync(200, HttpMethod.Delete, $"{Secrets}?fieldSelector=metadata.name%3Db1");
         Assert.That(await NamesAsync(Secrets), Is.EqualTo(new[] { "a3" }));
         await ExpectAsync(200, HttpMethod.Delete, Secrets);

@@ -61,6 +61,11 @@ internal sealed class ReviewDispatcher(
             return StatusErrors.MethodNotAllowed;
         }
 
+        if (RequestOptions.Check(call, [.. call.Http.Request.Query["dryRun"].OfType<string>()]) is { } invalid)
+        {
+            return invalid;
+        }
+
         ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
         if (body.IsOK)
         {
