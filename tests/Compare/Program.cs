@@ -93,6 +93,7 @@ internal static class Program
             }
         }
 
+        findings.ReportDefects();
         Console.WriteLine($"{findings}, {abandoned} cases abandoned");
         Console.Write(findings.Count > 0 ? $"to run them again: make compare CASES={path}\n" : "");
         return findings.Count > 0 ? 1 : abandoned > 0 ? 2 : 0;

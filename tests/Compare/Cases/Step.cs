@@ -43,5 +43,16 @@ internal sealed record Step(string Method, string Path, JsonNode? Body = null)
         Path = $"{Path}{(Path == Resource ? '?' : '&')}{parameter}={Uri.EscapeDataString(value)}",
     };
 
+    /// <summary>Where it leaves an empty list or map. A JSON patch may remove the only element.</summary>
+    public IEnumerable<string> EmptiedPointers()
+    {
+        static IEnumerable<string> Within(JsonNode? value) => value.Tree()
+            .Where(static node => node is JsonObject { Count: 0 } or JsonArray { Count: 0 })
+            .Select(node => node.Pointer()[value!.Pointer().Length..]);
+        return ContentType != JsonPatch ? Within(Body) : Body.Children().SelectMany(
+            static edit => (edit.TextAt("op") == "remove" ? [""] : Within(edit.At("value")))
+                .Select(inner => edit.TextAt("path") + inner));
+    }
+
     public override string ToString() => $"{Method} {Path} {ContentType} {Accept} {Body.Text()}";
 }

@@ -12,6 +12,7 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
 
     private readonly RandomValues _values = new(random);
     private readonly RandomPatches _patches = new(random);
+    private readonly RandomQueries _queries = new(random);
     private JsonObject _created = kind.Sample;
     private JsonObject? _current;
     private string _token = "";
@@ -210,11 +211,10 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
         {
             string field = random.Pick<string>(["metadata.name", "spec.a", .. kind.SelectableFields]);
             string value = _current.At(field) is JsonValue found ? found.ToString() : "";
-            step = step.With("fieldSelector", $"{field}{random.Pick("=", "!=")}{value}");
+            step = step.With("fieldSelector", $"{field}{random.Pick("=", "!=")}{value}{_queries.FieldSuffix()}");
         }
 
-        return random.Percent(60) ? step
-            : step.With("labelSelector", random.Pick("a", "!a", "a=b", "a in (a,b)", "a b"));
+        return random.Percent(60) ? step : step.With("labelSelector", _queries.LabelSelector());
     }
 
     private Step AddOptions(Step step)
@@ -237,6 +237,7 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
         }
 
         bool isDryRun = kind.IsConfiguration || (step.Method != "DELETE" && random.Percent(4));
-        return isDryRun && step is { IsDryRun: false, Method: not "GET" } ? step.With("dryRun", "All") : step;
+        step = isDryRun && step is { IsDryRun: false, Method: not "GET" } ? step.With("dryRun", "All") : step;
+        return random.Percent(step.Method is "GET" or "DELETE" ? 10 : 1) ? _queries.AddParameter(step) : step;
     }
 }

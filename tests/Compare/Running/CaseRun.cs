@@ -39,7 +39,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
         JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
         if ((int)response["code"]! == 422 && await HasStoredErrorsAsync(step))
         {
-            response[AcceptedDifferences.StoredErrors] = true;
+            response[UpstreamDefects.StoredErrors] = true;
         }
 
         bool isStored = !step.IsDryRun && (int)response["code"]! < 300;
@@ -72,12 +72,16 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
         var key = (step.Resource, HttpUtility.ParseQueryString(step.Path[step.Resource.Length..])["fieldManager"]);
         HashSet<string> filled =
             [.. _applied.GetValueOrDefault(key).Tree().Skip(1).Select(static node => node.Parent!.Pointer())];
+        // Nobody manages the conditions of a CSR's status, so they leave it empty.
+        bool staysEmpty = step.Resource.Contains("certificatesigningrequests")
+            && _applied.GetValueOrDefault(key).At("status") is JsonObject { Count: 0 };
         if (isStored)
         {
             _applied[key] = step.Body;
         }
 
-        return step.Body.Tree().Exists(node => node is JsonObject { Count: 0 } && filled.Contains(node.Pointer()));
+        return staysEmpty
+            || step.Body.Tree().Exists(node => node is JsonObject { Count: 0 } && filled.Contains(node.Pointer()));
     }
 
     /// <summary>Whether even an update that changes nothing is refused.</summary>

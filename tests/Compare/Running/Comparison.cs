@@ -61,9 +61,11 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
             found.AddRange(mismatches.Select(each => (each, new RecordedCase([.. history, step], responses[0]))));
             bool[] succeeded = [.. responses.Select(IsSuccess)];
             findings.Successes += succeeded[0] ? 1 : 0;
-            bool differs = mismatches.Count > 0 || succeeded[0] != succeeded[1]
-                || AcceptedDifferences.IsDefect(step, responses[0], responses[1]);
-            if (((differs && succeeded.Contains(true)) || AcceptedDifferences.EvictsBeforeRefusal(step, responses[1]))
+            var exchange = new Exchange(step, responses[0], responses[1]);
+            string? defect = UpstreamDefects.Find(exchange);
+            findings.AddDefect(defect);
+            bool differs = mismatches.Count > 0 || succeeded[0] != succeeded[1] || defect is not null;
+            if (((differs && succeeded.Contains(true)) || UpstreamDefects.DivergesUnseen(exchange))
                 && !step.IsDryRun)
             {
                 // The servers may hold different objects now.

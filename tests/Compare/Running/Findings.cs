@@ -10,6 +10,7 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     private const int ShownMax = 600;
 
     private readonly HashSet<(string Origin, string Signature)> _signatures = [];
+    private readonly Dictionary<string, int> _defects = [];
     private int _repeated;
     private int _unstable;
 
@@ -44,6 +45,24 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     {
         _unstable++;
         log.WriteLine($"# {origin}: not repeatable: {signature}");
+    }
+
+    /// <param name="name">That of one of <see cref="UpstreamDefects"/>; null for none.</param>
+    public void AddDefect(string? name)
+    {
+        if (name is not null)
+        {
+            _defects[name] = _defects.GetValueOrDefault(name) + 1;
+        }
+    }
+
+    /// <summary>A defect that explains many responses may hide a difference.</summary>
+    public void ReportDefects()
+    {
+        foreach ((string name, int count) in _defects.OrderByDescending(static each => each.Value))
+        {
+            log.WriteLine($"accepted {count,6:N0} times: kube-apiserver {name}");
+        }
     }
 
     public override string ToString() => $"{Requests:N0} requests ({Successes:N0} successful), "

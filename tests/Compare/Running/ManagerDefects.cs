@@ -5,7 +5,7 @@ using Keelson.Compare.Cases;
 namespace Keelson.Compare.Running;
 
 /// <summary>
-/// The defects among <see cref="AcceptedDifferences"/> that concern field managers and writes that change nothing.
+/// The defects among <see cref="UpstreamDefects"/> that concern field managers and writes that change nothing.
 /// </summary>
 internal static partial class ManagerDefects
 {
@@ -14,22 +14,16 @@ internal static partial class ManagerDefects
 
     private const string Managers = "body.metadata.managedFields";
 
-    /// <summary>Whether one of them explains all that differs between two responses to a successful request.</summary>
-    public static bool IsShown(Step step, JsonNode expected, JsonNode actual) =>
-        StoresUnchanged(step, expected, actual)
-        || ((ForgetsManagers(step, expected, actual) || SplitsManager(expected) || CountsEmptyAsChange(step)
-                || RemovesHiddenPolicy(expected, actual))
-            && DiffersOnlyInManagers(step, expected, actual));
-
     /// <summary>
     /// Server-side apply turns an object or a list into null when it takes the last field out, even one that the
     /// request states as empty.
     /// </summary>
-    public static bool LosesEmptied(Step step, JsonNode expected, JsonNode actual)
+    public static bool LosesEmptied(Exchange exchange)
     {
-        if (!step.IsCustom)
+        (Step step, JsonNode expected, JsonNode actual) = exchange;
+        if (step is not { IsCustom: true, ContentType: Step.Apply })
         {
-            return expected[EmptiesApplied] is not null && !JsonNode.DeepEquals(expected, actual);
+            return expected[EmptiesApplied] is not null;
         }
 
         if (expected.TextAt("body.message").Contains("Invalid value: \"null\""))
@@ -38,15 +32,29 @@ internal static partial class ManagerDefects
                 || expected.TextAt("body.message").Contains("array: \"null\"");
         }
 
-        if ((int)expected["code"]! != 200)
+        if (exchange.ExpectedCode != 200)
         {
-            return false;
+            return exchange is { ExpectedCode: 422, ActualCode: 200 or 422 } && DiffersOnlyAtEmptied(exchange);
         }
 
         HashSet<string> kept = [.. expected.Tree().Select(JsonTrees.Pointer)];
         return Contents(actual).Any(node => node.Text() is "{}" or "[]" && !kept.Contains(node.Pointer()))
             || step.Body.Tree().Any(node => node.Text() == "[]" && (int)actual["code"]! == 422
                 && !kept.Contains($"/body{node.Pointer()}"));
+    }
+
+    /// <summary>The errors that differ are all those of an empty value of the request, or of a parent.</summary>
+    private static bool DiffersOnlyAtEmptied(Exchange x)
+    {
+        static IEnumerable<(string Field, string Message)> Causes(JsonNode response) => response
+            .At("body.details.causes").Children().Select(static each => (each.TextAt("field"), each.TextAt("message")));
+        HashSet<(string Field, string Message)> disputed = [.. Causes(x.Expected)];
+        disputed.SymmetricExceptWith(Causes(x.Actual));
+        disputed.RemoveWhere(static cause => cause.Field == "<nil>");
+        string[] emptied = [.. x.Step.EmptiedPointers()];
+        return disputed.Count > 0 && disputed
+            .Select(static cause => $"/{cause.Field.Replace("]", "").Replace('[', '/').Replace('.', '/')}")
+            .All(field => emptied.Any(pointer => pointer.StartsWith(field, StringComparison.Ordinal)));
     }
 
     private static IEnumerable<JsonNode> Contents(JsonNode response) =>
@@ -57,8 +65,14 @@ internal static partial class ManagerDefects
     /// is new. It counts that as a generation or as a change of the field's manager if an empty list, an empty map or a
     /// null is dropped.
     /// </summary>
-    private static bool StoresUnchanged(Step step, JsonNode expected, JsonNode actual)
+    public static bool StoresUnchanged(Exchange exchange)
     {
+        (Step step, JsonNode expected, JsonNode actual) = exchange;
+        if (exchange.ExpectedCode >= 300 || step.Method is not ("PUT" or "PATCH" or "DELETE"))
+        {
+            return false;
+        }
+
         bool hasEmpty = ((string[])["[]", ":{}", ":null"]).Any(step.Body.Text().Contains);
         string[] counters = hasEmpty ? ["resourceVersion", "generation"] : ["resourceVersion"];
         (expected, actual) = (expected.DeepClone(), actual.DeepClone());
@@ -81,60 +95,76 @@ internal static partial class ManagerDefects
             (hasEmpty ? response.At(Managers) : null).Detach();
         }
 
-        return isRaised && step.Method is "PUT" or "PATCH" or "DELETE" && JsonNode.DeepEquals(expected, actual);
+        return isRaised && JsonNode.DeepEquals(expected, actual);
     }
 
     /// <summary>
     /// It forgets all managers of an object when a list's element lacks its key, or when a part that it then discards
     /// has the wrong type.
     /// </summary>
-    private static bool ForgetsManagers(Step step, JsonNode expected, JsonNode actual) =>
-        actual.At(Managers) is { } managers
-        && (managers.Text().Contains("\"k:{}\"") || (expected.At(Managers) is null
-            && (LacksKey().IsMatch(step.Body.Text())
-                || (step.IsCustom && $"{step.Resource}{step.Body.Text()}".Contains("status")))));
+    public static bool ForgetsManagers(Exchange x) =>
+        x.Actual.At(Managers) is { } managers
+        && (managers.Text().Contains("\"k:{}\"") || (x.Expected.At(Managers) is null
+            && (LacksKey().IsMatch(x.RequestText)
+                || (x.Step.IsCustom && $"{x.Step.Resource}{x.RequestText}".Contains("status")))))
+        && DiffersOnlyInManagers(x);
 
     /// <summary>Within an atomic value, Go tells an empty list or map from the missing one that it stores.</summary>
-    private static bool CountsEmptyAsChange(Step step) =>
-        step is { IsCustom: false, Method: "PUT" or "PATCH", ContentType: not Step.Apply }
-        && LeavesEmpty().IsMatch(step.Body.Text());
-
-    /// <summary>It stores the traffic policy of an ExternalName unseen, so the next update removes that.</summary>
-    private static bool RemovesHiddenPolicy(JsonNode expected, JsonNode actual) =>
-        actual.TextAt("body.spec.type") == "ExternalName"
-        && actual.At(Managers).Text().Contains("f:internalTrafficPolicy")
-        && !expected.At(Managers).Text().Contains("f:internalTrafficPolicy");
-
-    /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
-    private static bool SplitsManager(JsonNode expected) => expected.At(Managers).Children()
-        .GroupBy(static each => $"{each["manager"]} {each["operation"]} {each["apiVersion"]} {each["subresource"]}")
-        .Any(static entries => entries.Count() > 1);
-
-    /// <summary>A change of managers is stored, so it is one of the resource version too.</summary>
-    private static bool DiffersOnlyInManagers(Step step, JsonNode expected, JsonNode actual)
+    public static bool CountsEmptyAsChange(Exchange x)
     {
-        if (JsonNode.DeepEquals(expected.At(Managers), actual.At(Managers)))
+        if (x.Step is not { IsCustom: false, Method: "PUT" or "PATCH", ContentType: not Step.Apply })
         {
             return false;
         }
 
-        (expected, actual) = (expected.DeepClone(), actual.DeepClone());
+        HashSet<string> holders = [.. x.Step.EmptiedPointers().SelectMany(static pointer => pointer.Split('/'))];
+        HashSet<(string Manager, string Pointer)> disputed = OwnedLeaves(x.Expected);
+        disputed.SymmetricExceptWith(OwnedLeaves(x.Actual));
+        return holders.Count > 0
+            && disputed.All(leaf => holders.Contains(leaf.Pointer.Split("/f:")[^1].Split('/')[0]))
+            && DiffersOnlyInManagers(x);
+    }
+
+    /// <summary>It stores the traffic policy of an ExternalName unseen, so the next update removes that.</summary>
+    public static bool RemovesHiddenPolicy(Exchange x) =>
+        x.Actual.TextAt("body.spec.type") == "ExternalName"
+        && x.Actual.At(Managers).Text().Contains("f:internalTrafficPolicy")
+        && !x.Expected.At(Managers).Text().Contains("f:internalTrafficPolicy") && DiffersOnlyInManagers(x);
+
+    /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
+    public static bool SplitsManager(Exchange x) =>
+        x.Expected.At(Managers).Children().GroupBy(NameOf).Any(static entries => entries.Count() > 1)
+        && DiffersOnlyInManagers(x);
+
+    private static string NameOf(JsonNode entry) =>
+        $"{entry["manager"]} {entry["operation"]} {entry["apiVersion"]} {entry["subresource"]}";
+
+    private static HashSet<(string Manager, string Pointer)> OwnedLeaves(JsonNode response) =>
+    [
+        .. response.At(Managers).Children().SelectMany(static entry => entry["fieldsV1"].Tree()
+            .Where(static node => node is JsonObject { Count: 0 })
+            .Select(leaf => (NameOf(entry), leaf.Pointer().Split("/fieldsV1", 2)[1]))),
+    ];
+
+    /// <summary>A change of managers is stored, so it is one of the resource version too.</summary>
+    private static bool DiffersOnlyInManagers(Exchange x)
+    {
+        if (x.ExpectedCode >= 300 || JsonNode.DeepEquals(x.Expected.At(Managers), x.Actual.At(Managers)))
+        {
+            return false;
+        }
+
+        (JsonNode expected, JsonNode actual) = (x.Expected.DeepClone(), x.Actual.DeepClone());
         foreach (JsonNode response in (JsonNode[])[expected, actual])
         {
             response.At(Managers).Detach();
             response.At("body.metadata.resourceVersion").Detach();
         }
 
-        return Mismatch.Find(step, expected, actual).Count == 0;
+        return Mismatch.Find(x.Step, expected, actual).Count == 0;
     }
 
     /// <summary>An empty element, or a condition without a type.</summary>
     [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type")""")]
     private static partial Regex LacksKey();
-
-    /// <summary>An empty list, the removal of a first element, or an empty map.</summary>
-    [GeneratedRegex(
-        @":\[\]|""remove"",""path"":""[^""]*/0"""
-        + @"|([lL]abels|annotations|[aA]ttributes|capacity|counters|properties|requests)"":\{\}")]
-    private static partial Regex LeavesEmpty();
 }

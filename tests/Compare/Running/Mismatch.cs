@@ -14,7 +14,7 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
     /// <param name="actual">That of Keelson.</param>
     public static List<Mismatch> Find(Step step, JsonNode expected, JsonNode actual)
     {
-        if (JsonNode.DeepEquals(expected, actual) || AcceptedDifferences.IsDefect(step, expected, actual))
+        if (JsonNode.DeepEquals(expected, actual) || UpstreamDefects.Find(new(step, expected, actual)) is not null)
         {
             return [];
         }

@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Keelson.Compare.Cases;
+
+namespace Keelson.Compare.Running;
+
+/// <summary>
+/// Defects of kube-apiserver that Keelson does not copy, and that explain a whole response. All are listed in
+/// docs/operations/compatibility.md.
+/// </summary>
+internal static partial class UpstreamDefects
+{
+    /// <summary>Marks a refusal of an object that was invalid before the request, too.</summary>
+    public const string StoredErrors = "storedErrors";
+
+    private static readonly (string Name, Func<Exchange, bool> IsShown)[] All =
+    [
+        ("refuses what it has stored", static x => x.Expected[StoredErrors] is not null
+            && x.Actual[StoredErrors] is null),
+        ("lets a resize add other resources", static x => x.ExpectedCode is 200 or 422
+            && x.IsExtra("only cpu and memory resources")),
+        ("confuses a webhook service's name and namespace", static x => x.ExpectedCode == 422
+            && NamesWebhookService(x.ExpectedMessage) && NamesWebhookService(x.ActualMessage)),
+        ("stumbles over None as a second cluster IP", PassesSecondNone),
+        ("blames its scheme for a custom Scale", static x => x is { ExpectedCode: 400, ActualCode: 400 }
+            && x.ExpectedMessage.StartsWith("no kind is registered for the type v1.Scale", StringComparison.Ordinal)),
+        ("takes empty data for a change of an immutable object", RefusesEmptyData),
+        ("validates the hidden traffic policy of an ExternalName", RefusesHiddenPolicy),
+        ("takes any value for a time in custom metadata", static x => x.Step.IsCustom
+            && x.Step.ContentType == Step.Apply && x.RequestText.Contains("Timestamp\":")
+            && x.IsExtra("failed to convert new object")),
+        ("panics on a bad request", static x => x is { ExpectedCode: 0, ActualCode: >= 400 }
+            && x.ExpectedMessage.Contains("INTERNAL_ERROR")),
+        ("calls a bad request an internal error", static x => x.ExpectedCode == 500
+            && (x.ActualCode is 400 or 409 or 422 || FailsOnCustomScale(x))),
+        ("fails on what it has stored", static x => x.ExpectedCode == 500 && Failures().IsMatch(x.ExpectedMessage)),
+        ("stores a write that changes nothing", ManagerDefects.StoresUnchanged),
+        ("forgets all managers", ManagerDefects.ForgetsManagers),
+        ("splits a manager", ManagerDefects.SplitsManager),
+        ("gives a manager an empty value for a missing one", ManagerDefects.CountsEmptyAsChange),
+        ("removes the manager of a hidden traffic policy", ManagerDefects.RemovesHiddenPolicy),
+        ("drops what an apply states as empty", ManagerDefects.LosesEmptied),
+        ("lets a pod's creator choose the QoS class", KeepsChosenClass),
+        ("ends a page with a selector otherwise", EndsPageOtherwise),
+        ("knows no field after a patch of apiVersion", static x => x.ExpectedCode is 400 or 422
+            && x.Step is { Method: "PATCH", IsCustom: false } && x.RequestText.Contains("apiVersion")
+            && NothingDecoded().IsMatch(x.ExpectedMessage)),
+        ("loses the name with the last label", static x => x is { ExpectedCode: 400, ActualCode: 200 or 409 or 422 }
+            && x.Step.ContentType == Step.Apply && x.ExpectedMessage.Contains("was undeterminable")),
+        ("evicts before it checks the options", static x => MarksBeforeRefusal(x)
+            && (x.ExpectedCode is 404 or 409 or 429 || x.Expected["warnings"].Children().Any())),
+        ("takes a list for a string with a format", static x => x.IsExtra("in body must be of type string: \"array\"")),
+        ("takes an unknown null for any other field in CEL", static x => x.RequestText.Contains(":null")
+            && x.IsExtra("failed rule: self == oldSelf")),
+        ("lets an update choose MountOption", static x => x.Step.Method != "POST"
+            && x.IsExtra("Unsupported value: \"MountOption\"")),
+    ];
+
+    /// <summary>The name of the first that explains why the responses differ; null if none does.</summary>
+    public static string? Find(Exchange exchange) => JsonNode.DeepEquals(exchange.Expected, exchange.Actual)
+        ? null
+        : Array.Find(All, defect => defect.IsShown(exchange)).Name;
+
+    /// <summary>
+    /// Whether the servers may hold different objects after equal responses. A custom resource's scale gets no manager
+    /// from a patch that removes its apiVersion.
+    /// </summary>
+    public static bool DivergesUnseen(Exchange x) => MarksBeforeRefusal(x)
+        || (x.Step is { IsCustom: true, Method: "PATCH", ContentType: not Step.Apply }
+            && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal) && x.RequestText.Contains("apiVersion"));
+
+    /// <summary>It marks a pod as evicted although it then refuses the options of the deletion.</summary>
+    private static bool MarksBeforeRefusal(Exchange x) =>
+        x.Step.Resource.EndsWith("/eviction", StringComparison.Ordinal)
+        && x.Actual.TextAt("body.details.kind") == "DeleteOptions";
+
+    private static bool FailsOnCustomScale(Exchange x) =>
+        x.Step.IsCustom && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal)
+        && x.ExpectedMessage.StartsWith("failed to convert new", StringComparison.Ordinal);
+
+    private static bool KeepsChosenClass(Exchange x) =>
+        x.ExpectedCode == 201 && x.Step.Body.TextAt("status.qosClass") is { Length: > 0 } chosen
+        && chosen == x.Expected.TextAt("body.status.qosClass")
+        && x.Actual.TextAt("body.status.qosClass") is { Length: > 0 } own && own != chosen;
+
+    /// <summary>It lets "None" pass as a second cluster IP if it was the first.</summary>
+    private static bool PassesSecondNone(Exchange x) =>
+        x is { ExpectedCode: 422, ActualCode: 422 }
+        && x.ActualMessage.Contains("spec.clusterIPs[1]: Invalid value: \"None\"")
+        && OtherCauses(x.Expected).SetEquals(OtherCauses(x.Actual));
+
+    private static HashSet<string> OtherCauses(JsonNode response) =>
+    [
+        .. response.At("body.details.causes").Children()
+            .Where(static cause => !cause.TextAt("field").StartsWith("spec.clusterIPs", StringComparison.Ordinal))
+            .Select(JsonTrees.Text),
+    ];
+
+    private static bool RefusesEmptyData(Exchange x) => x.Step.EmptiedPointers().Any(pointer =>
+        pointer is "/data" or "/binaryData"
+        && x.IsMissing($"{pointer[1..]}: Forbidden: field is immutable when `immutable` is set"));
+
+    /// <summary>An update drops that policy here.</summary>
+    private static bool RefusesHiddenPolicy(Exchange x) =>
+        x.Step.Method != "POST" && x.IsMissing("spec.internalTrafficPolicy: Unsupported")
+        && $"{x.RequestText}{x.Actual.Text()}".Contains("xternalName");
+
+    private static bool NamesWebhookService(string message) =>
+        message.Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>With a selector, a full page may have a token although the next one is empty.</summary>
+    private static bool EndsPageOtherwise(Exchange x) =>
+        x.ExpectedCode == 200 && x.Step.Path.Contains("Selector=")
+        && (x.Expected.TextAt("body.metadata.continue") is "") != (x.Actual.TextAt("body.metadata.continue") is "")
+        && NamesIn(x.Expected).SequenceEqual(NamesIn(x.Actual));
+
+    private static IEnumerable<string> NamesIn(JsonNode page) => page.Tree().OfType<JsonObject>()
+        .Select(static node => node.TextAt("metadata.name")).Where(static name => name.Length > 0);
+
+    /// <summary>Without an apiVersion, it decodes a patch's result as an internal type.</summary>
+    [GeneratedRegex("was undeterminable|unknown field \"metadata\"")]
+    private static partial Regex NothingDecoded();
+
+    [GeneratedRegex(
+        "^failed to create (manager for existing fields|typed live object)|^strconv|^invalid resource name|panic")]
+    private static partial Regex Failures();
+}
