@@ -16,7 +16,7 @@ internal static class PodColumns
     {
         var summary = PodSummary.Of(pod);
         string count = summary.Restarts.ToString(CultureInfo.InvariantCulture);
-        return summary is { Restarts: > 0, LastRestart: { } last }
+        return summary is { Restarts: not 0, LastRestart: { } last }
             ? $"{count} ({HumanDuration.Since(last, now)} ago)"
             : count;
     }

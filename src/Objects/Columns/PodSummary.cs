@@ -13,7 +13,7 @@ namespace Keelson.Objects.Columns;
 internal struct PodSummary
 {
     private readonly Pod _pod;
-    private int _sidecarRestarts;
+    private long _sidecarRestarts;
     private DateTimeOffset? _lastSidecarRestart;
 
     private PodSummary(Pod pod)
@@ -41,7 +41,7 @@ internal struct PodSummary
 
     public int Ready { get; private set; }
 
-    public int Restarts { get; private set; }
+    public long Restarts { get; private set; }
 
     public DateTimeOffset? LastRestart { get; private set; }
 
@@ -147,7 +147,9 @@ internal struct PodSummary
         if (Status == "Completed")
         {
             // At least one container has completed; the others may still run.
-            Status = isRunning && HasCondition(_pod, "Ready") ? "Running"
+            bool isReady = _pod.Status.Conditions?.Exists(
+                static condition => condition is { Type: "Ready", Status: "True" }) == true;
+            Status = isRunning && isReady ? "Running"
                 : failure.Length > 0 ? failure
                 : isRunning ? "NotReady"
                 : Status;
