@@ -178,7 +178,6 @@ public static class KindRules
     {
         var errors = new FieldFaults { Version = version };
         CheckMetadata(value, before, errors);
-        ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
         PodRules.CheckEphemeralContainers(value, before, errors);
         return errors.All;
     }

@@ -38,8 +38,7 @@ internal static class PathRules
         }
 
         CheckDescending(path, field, errors);
-        if (path.StartsWith("..", StringComparison.Ordinal) && path != ".."
-            && !path.StartsWith("../", StringComparison.Ordinal))
+        if (path.StartsWith("..", StringComparison.Ordinal) && !path.StartsWith("../", StringComparison.Ordinal))
         {
             errors.Invalid(field, path, "must not start with '..'");
         }

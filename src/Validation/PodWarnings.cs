@@ -20,7 +20,9 @@ public static class PodWarnings
 
     public static IEnumerable<string> Of(Pod pod) =>
     [
-        .. OfAnnotations(pod.Spec, pod.Metadata.Annotations ?? [], FieldPath.Of("metadata", "annotations")),
+        .. OfAnnotations(pod.Spec, pod.Metadata.Annotations ?? [], FieldPath.Of("metadata", "annotations"))
+            .Where(text => pod.Spec.Os?.Name != "windows"
+                || !text.Contains(ProfileAnnotationRules.AppArmor, StringComparison.Ordinal)),
         .. Of(pod.Spec, FieldPath.Of("spec")),
     ];
 

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Objects.CoreV1;
 
@@ -134,7 +135,7 @@ internal static partial class VolumeSourceRules
 
     /// <summary>The kubelet combines both to an initiator name, which has a maximum length.</summary>
     public static string? ValidatePortal(string volumeName, string portal) =>
-        volumeName.Length + 1 + portal.Length <= PortalLengthMax ? null
+        Encoding.UTF8.GetByteCount($"{volumeName}:{portal}") <= PortalLengthMax ? null
         : "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is "
             + "specified.";
 
@@ -146,16 +147,12 @@ internal static partial class VolumeSourceRules
             errors.Required(field);
         }
 
-        if (driver.Length > DriverNameLengthMax)
-        {
-            errors.TooLong(field, DriverNameLengthMax);
-        }
-
+        errors.LimitLength(field, driver, DriverNameLengthMax);
         errors.InvalidIf(field, driver, Names.FaultsOfSubdomain(driver.ToLowerInvariant()));
     }
 
     [GeneratedRegex(
-        @"^(iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\s]+|eui.[A-Za-z0-9]{16}|naa.[A-Za-z0-9]{32})$",
+        @"^(iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\t\n\f\r ]+|eui.[A-Za-z0-9]{16}|naa.[A-Za-z0-9]{32})\z",
         RegexOptions.CultureInvariant)]
     private static partial Regex QualifiedName();
 }

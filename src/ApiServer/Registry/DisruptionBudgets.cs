@@ -52,6 +52,7 @@ internal sealed class DisruptionBudgets(
         var write = new WriteRequest(kind, budget.Metadata.Namespace, budget.Metadata.Name)
         {
             Subresource = "status",
+            Manager = "kube-apiserver",
             User = request.User,
             IsDryRun = request.IsDryRun,
             Cancellation = request.Cancellation,

@@ -101,6 +101,7 @@ internal sealed class SelectionPredicate
     {
         "metadata.name" => NameIndex,
         "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
+        "spec.host" when kind == Objects.CoreV1.Pod.Definition => IndexOf(kind, "spec.nodeName"),
         _ => Array.FindIndex(kind.SelectableFields, known => known.Name == field) is >= 0 and var index
             ? index
             : throw new FormatException(kind == Objects.BatchV1.Job.Definition

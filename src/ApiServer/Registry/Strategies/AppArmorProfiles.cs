@@ -17,7 +17,6 @@ internal static class AppArmorProfiles
         }
 
         AppArmorProfile? whole = pod.Spec.SecurityContext?.AppArmorProfile;
-        List<Container> containers = [.. pod.Spec.InitContainers ?? [], .. pod.Spec.Containers ?? []];
         foreach ((string key, string text) in ProfileAnnotationRules.FindOld(pod.Spec, annotations))
         {
             // Unlike other warnings, these also come with a refusal.
@@ -27,15 +26,27 @@ internal static class AppArmorProfiles
             }
         }
 
-        foreach (Container container in containers.Where(
-            static container => container.SecurityContext?.AppArmorProfile is null))
+        foreach (Container container in (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []))
         {
-            if (annotations.TryGetValue(ProfileAnnotationRules.AppArmor + container.Name, out string? text)
-                && ProfileAnnotationRules.ReadAppArmor(text) is { } profile
+            container.SecurityContext = Complete(container.SecurityContext, container.Name);
+        }
+
+        foreach (EphemeralContainer container in pod.Spec.EphemeralContainers ?? [])
+        {
+            container.SecurityContext = Complete(container.SecurityContext, container.Name);
+        }
+
+        SecurityContext? Complete(SecurityContext? context, string name)
+        {
+            if (context?.AppArmorProfile is null
+                && annotations.TryGetValue(ProfileAnnotationRules.AppArmor + name, out string? annotation)
+                && ProfileAnnotationRules.ReadAppArmor(annotation) is { } profile
                 && !AppArmorProfile.AreEqual(profile, whole))
             {
-                (container.SecurityContext ??= new SecurityContext()).AppArmorProfile = profile;
+                (context ??= new SecurityContext()).AppArmorProfile = profile;
             }
+
+            return context;
         }
     }
 }

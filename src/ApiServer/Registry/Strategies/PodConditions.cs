@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Registry.Strategies;
 internal static class PodConditions
 {
     public static bool IsReady(Pod pod) =>
-        pod.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
+        pod.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.Status == "True";
 
     /// <summary>Adds a condition, or replaces the one of the same type.</summary>
     public static void Set(PodStatus status, PodCondition condition, DateTimeOffset now)

@@ -75,11 +75,10 @@ internal static class PodResize
     }
 
     private static string? Validate(Pod pod, Pod before, KubernetesVersion version) =>
-        PodStrategy.IsStatic(before) ? "static pods cannot be resized"
-        : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
-        : version < KubernetesVersion.V136
-            && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
+        version < KubernetesVersion.V136 && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
             ? "pods with pod-level resources cannot be resized"
+        : PodStrategy.IsStatic(before) ? "static pods cannot be resized"
+        : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
         : null;
 
     /// <summary>Kubelets that support resizing report the resources of running containers.</summary>

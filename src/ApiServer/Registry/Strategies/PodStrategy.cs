@@ -129,11 +129,16 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     {
         status.ObservedGeneration =
             status.ObservedGeneration == 0 ? before.ObservedGeneration : status.ObservedGeneration;
-        foreach (PodCondition condition in (status.Conditions ?? [])
-            .Where(static condition => condition.ObservedGeneration == 0))
+        // Conditions of the same type are paired in their order.
+        List<PodCondition> unpaired = [.. before.Conditions ?? []];
+        foreach (PodCondition condition in status.Conditions ?? [])
         {
-            condition.ObservedGeneration =
-                before.Conditions?.Find(old => old.Type == condition.Type)?.ObservedGeneration ?? 0;
+            if (unpaired.Find(other => other.Type == condition.Type) is { } old)
+            {
+                unpaired.Remove(old);
+                condition.ObservedGeneration =
+                    condition.ObservedGeneration == 0 ? old.ObservedGeneration : condition.ObservedGeneration;
+            }
         }
     }
 }
