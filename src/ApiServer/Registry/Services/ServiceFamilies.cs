@@ -20,7 +20,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static readonly FieldPath Families = FieldPath.Of("spec", "ipFamilies");
     private static readonly FieldPath Addresses = FieldPath.Of("spec", "clusterIPs");
 
-    /// <summary>A headless service that gets a selector keeps its families, as it did in Keelson 0.3.</summary>
+    /// <summary>A headless service keeps its families if it omits them or gets a selector, as in 0.3.</summary>
     public bool IsLenient { get; init; }
 
     /// <param name="spec">Of a type that has addresses.</param>
@@ -64,8 +64,12 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
         && (IsLenient || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
-        && (spec.IpFamilies is not { Count: > 0 } || ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies))
+        && (ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies) || InheritsFamilies(spec))
         && (spec.IpFamilyPolicy ?? before.IpFamilyPolicy) == before.IpFamilyPolicy;
+
+    /// <summary>Without addresses that fix them, omitted families get the default again.</summary>
+    private bool InheritsFamilies(ServiceSpec spec) =>
+        spec.IpFamilies is not { Count: > 0 } && (IsLenient || spec.ClusterIP != "None");
 
     private static void CheckForm(ServiceSpec spec, FieldFaults errors)
     {

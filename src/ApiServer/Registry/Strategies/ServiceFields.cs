@@ -17,7 +17,7 @@ internal static class ServiceFields
     /// </summary>
     public static void Align(ServiceSpec spec, ServiceSpec before)
     {
-        if (HasAddress(before) && HasAddress(spec))
+        if (spec.ClusterIP == before.ClusterIP || (HasAddress(before) && HasAddress(spec)))
         {
             spec.ClusterIP = spec.ClusterIP.Length > 0 ? spec.ClusterIP : before.ClusterIP;
             spec.ClusterIPs = spec.ClusterIPs is { Count: > 0 } ? spec.ClusterIPs : before.ClusterIPs;
@@ -76,7 +76,7 @@ internal static class ServiceFields
 
     /// <summary>The service is reachable from outside the cluster.</summary>
     private static bool IsExternal(ServiceSpec spec) =>
-        HasNodePorts(spec) || (HasAddress(spec) && spec.ExternalIPs is { Count: > 0 });
+        HasNodePorts(spec) || spec is { Type: "ClusterIP", ExternalIPs.Count: > 0 };
 
     public static bool HasHealthPort(ServiceSpec spec) =>
         spec is { Type: LoadBalancerType, ExternalTrafficPolicy: "Local" };
