@@ -38,6 +38,7 @@ public static class KindWarnings
             selector.Keys.Select(NodeLabelWarnings.Find).OfType<string>()
                 .Select(text => $"scheduling.nodeSelector: {text}"),
         StorageClass type => Of(type),
+        CSIStorageCapacity { NodeTopology: { } nodes } => NodeLabelWarnings.Of(nodes, FieldPath.Of("nodeTopology")),
         Node node => Of(node.Spec),
         Endpoints endpoints => EndpointWarnings.Of(endpoints),
         DiscoveryV1.EndpointSlice slice => EndpointWarnings.Of(slice),

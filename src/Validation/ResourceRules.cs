@@ -79,7 +79,8 @@ internal static class ResourceRules
     {
         if (amount < default(Quantity))
         {
-            errors.Invalid(field, amount.Value, "must be a valid resource quantity");
+            // The message rounds away from zero.
+            errors.Invalid(field, -(default(Quantity) - amount).Value, "must be a valid resource quantity");
         }
     }
 

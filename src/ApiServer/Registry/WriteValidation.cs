@@ -56,6 +56,7 @@ internal static class WriteValidation
             : value is CustomObject
                 ? DefinitionWarnings.OfFinalizers(
                     (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
-            : KindWarnings.OfUpdate(value, before).Concat(strategy.Warn(value, request.Version));
+            : KindWarnings.OfUpdate(value, before).Concat(strategy.WarnOnUpdate(value, before))
+                .Concat(strategy.Warn(value, request.Version));
     }
 }

@@ -18,7 +18,7 @@ internal static class EventColumns
     public static string FirstSeen(DateTimeOffset? firstTimestamp, DateTimeOffset? eventTime, DateTimeOffset now) =>
         HumanDuration.Since(firstTimestamp ?? eventTime, now);
 
-    public static long Count(int? inSeries, int count) => inSeries ?? Math.Max(count, 1);
+    public static long Count(int? inSeries, int count) => inSeries ?? (count == 0 ? 1 : count);
 
     public static string Target(ObjectReference target)
     {

@@ -51,7 +51,7 @@ internal static class EventTextRules
 
     private static void CheckLength(string text, string name, int lengthMax, FieldFaults errors)
     {
-        if (text.Length > lengthMax)
+        if (System.Text.Encoding.UTF8.GetByteCount(text) > lengthMax)
         {
             errors.Invalid(FieldPath.Of(name), "", $"can have at most {lengthMax} characters");
         }

@@ -136,19 +136,21 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
             errors.Invalid(field, ratio, $"ratio {ratio} is less than 1");
         }
 
-        if (Find(limit.Min, name) is { } min && Find(limit.Max, name) is { } max && !min.IsZero)
+        if (Find(limit.Min, name) is { } min && Find(limit.Max, name) is { } max)
         {
-            double highest = max.ToDouble() / min.ToDouble();
-            if (ratio.ToDouble() > highest)
+            double highest = InMilli(max) / InMilli(min);
+            if (InMilli(ratio) / 1000 > highest)
             {
-                errors.Invalid(
-                    field,
-                    ratio,
-                    string.Create(
-                        CultureInfo.InvariantCulture, $"ratio {ratio} is greater than max/min = {highest:F6}"));
+                string shown = double.IsInfinity(highest)
+                    ? "-Inf"
+                    : highest.ToString("F6", CultureInfo.InvariantCulture);
+                errors.Invalid(field, ratio, $"ratio {ratio} is greater than max/min = {shown}");
             }
         }
     }
+
+    /// <summary>Whole numbers divide exactly: 0.3 / 0.1 is less than 3, but 300 / 100 is not.</summary>
+    private static double InMilli(Quantity amount) => Math.Round(amount.ToDouble() * 1000);
 
     private static Quantity? Find(Dictionary<string, Quantity>? amounts, string name) =>
         amounts?.TryGetValue(name, out Quantity amount) == true ? amount : null;

@@ -106,7 +106,11 @@ internal sealed class NodeRules : RulesOf<Node>
             Taint taint = taints[index];
             FieldPath field = list.At(index);
             errors.InvalidIf(field.Child("key"), taint.Key, Names.FaultsOfQualifiedName(taint.Key));
-            errors.InvalidIf(field.Child("value"), taint.Value, Names.FaultsOfLabelValue(taint.Value));
+            if (Names.FaultsOfLabelValue(taint.Value) is { Count: > 0 } found)
+            {
+                errors.Invalid(field.Child("value"), taint.Value, string.Join(';', found));
+            }
+
             if (taint.Effect.Length == 0)
             {
                 errors.Required(field.Child("effect"));

@@ -123,7 +123,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
         string? name = OldClassOf(value);
         string? old = OldClassOf(before);
         bool isMoved = name is null && before.Spec.StorageClassName is null && value.Spec.StorageClassName == old;
-        if (name != old && !isMoved)
+        if ((name ?? "") != (old ?? "") && !isMoved)
         {
             errors.Immutable(FieldPath.Of("metadata", "annotations").Child(WellKnown.BetaClassAnnotation), name ?? "");
         }

@@ -38,8 +38,9 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         }
 
         AccessModeRules.Check(spec.AccessModes, field, errors);
-        PersistentSourceRules.Check(spec, "", field, errors);
         PersistentVolumeSpec rest = PersistentSourceRules.OnlySource(spec);
+        PersistentSourceRules.Check(rest, "", field, errors);
+        CheckRecycling(spec, field, errors);
         rest.AccessModes = spec.AccessModes;
         errors.Overlap(start, () => rest.CheckFields(field, errors));
     }
@@ -64,13 +65,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         }
 
         PersistentSourceRules.Check(spec, value.Metadata.Name, Spec, errors);
-        if (spec is { HostPath: { } directory, PersistentVolumeReclaimPolicy: "Recycle" }
-            && directory.Path.StartsWith('/') && directory.Path.AsSpan().Trim("/.").IsEmpty)
-        {
-            errors.Forbidden(
-                Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
-        }
-
+        CheckRecycling(spec, Spec, errors);
         CheckClasses(spec, errors);
         if (value.Metadata.Annotations?.ContainsKey(MountOptions) == true && !SupportsMountOptions(spec))
         {
@@ -103,7 +98,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
             errors.Immutable(FieldPath.Of("volumeMode"), value.Spec.VolumeMode);
         }
 
-        if (before.Spec.NodeAffinity is { } affinity && value.Spec.NodeAffinity?.DeepEquals(affinity) != true)
+        if (before.Spec.NodeAffinity is { } affinity && !IsSameOrRenamed(value.Spec.NodeAffinity, affinity))
         {
             errors.Invalid(
                 FieldPath.Of("nodeAffinity"),
@@ -113,6 +108,48 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
         CheckAttributes(value.Spec.VolumeAttributesClassName, before.Spec.VolumeAttributesClassName, errors);
     }
+
+    /// <summary>A beta label may be replaced by its successor, so that a volume outlives the label on nodes.</summary>
+    private static bool IsSameOrRenamed(VolumeNodeAffinity? value, VolumeNodeAffinity before)
+    {
+        VolumeNodeAffinity renamed = before.Clone();
+        foreach ((NodeSelectorRequirement old, NodeSelectorRequirement next) in LabelsOf(renamed).Zip(LabelsOf(value)))
+        {
+            old.Key = next.Key == SuccessorOf(old.Key) ? next.Key : old.Key;
+        }
+
+        return value?.DeepEquals(renamed) == true;
+    }
+
+    private static IEnumerable<NodeSelectorRequirement> LabelsOf(VolumeNodeAffinity? affinity) =>
+        (affinity?.Required?.NodeSelectorTerms ?? []).SelectMany(static term => term.MatchExpressions ?? []);
+
+    private static string? SuccessorOf(string label) => label switch
+    {
+        WellKnown.BetaZoneLabel => WellKnown.ZoneLabel,
+        WellKnown.BetaRegionLabel => WellKnown.RegionLabel,
+        WellKnown.BetaOSLabel => WellKnown.OSLabel,
+        WellKnown.BetaArchLabel => WellKnown.ArchLabel,
+        "beta.kubernetes.io/instance-type" => "node.kubernetes.io/instance-type",
+        _ => null,
+    };
+
+    private static void CheckRecycling(PersistentVolumeSpec spec, FieldPath field, FieldFaults errors)
+    {
+        if (spec is { HostPath: { } directory, PersistentVolumeReclaimPolicy: "Recycle" } && IsRoot(directory.Path))
+        {
+            errors.Forbidden(
+                field.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
+        }
+    }
+
+    private static bool IsRoot(string path) =>
+        path.StartsWith('/') && path.Split('/').Aggregate(0, static (depth, part) => part switch
+        {
+            "" or "." => depth,
+            ".." => Math.Max(depth - 1, 0),
+            _ => depth + 1,
+        }) == 0;
 
     private static void CheckAttributes(string? name, string? before, FieldFaults errors)
     {

@@ -134,7 +134,7 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
     {
         if (type == "FQDN")
         {
-            errors.InvalidIf(field.At(index), address, Names.FaultsOfFullDomain(address));
+            CheckDomain(address, field.At(index), errors);
         }
         else if (type is "IPv4" or "IPv6")
         {
@@ -149,6 +149,16 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
 
             // Also for another form, about which an upgraded cluster only warns.
             NetworkRules.CheckReachable(address, field.At(index), errors);
+        }
+    }
+
+    /// <summary>The error about a label that is too long shows only that label.</summary>
+    private static void CheckDomain(string name, FieldPath field, FieldFaults errors)
+    {
+        if (errors.Require(field, name) && Names.FaultsOfFullDomain(name) is { Count: > 0 } found)
+        {
+            string? label = Array.Find(name.Split('.'), part => Names.FaultsOfDnsLabel(part).SequenceEqual(found));
+            errors.InvalidIf(field, label ?? name, found);
         }
     }
 

@@ -13,11 +13,7 @@ internal sealed class IngressClassRules : RulesOf<IngressClass>
     protected override void Check(IngressClass value, FieldFaults errors)
     {
         string controller = value.Spec.Controller;
-        if (controller.Length > ControllerLengthMax)
-        {
-            errors.TooLong(Controller, ControllerLengthMax);
-        }
-
+        errors.LimitLength(Controller, controller, ControllerLengthMax);
         errors.RequireDomainPath(Controller, controller);
 
         if (value.Spec.Parameters is { } parameters)

@@ -6,6 +6,7 @@ namespace Keelson.Validation.Storage;
 internal sealed class CSIDriverRules : RulesOf<CSIDriver>
 {
     private const int TokenSecondsMin = 600;
+    private const long TokenSecondsMax = 1L << 32;
     private const int UpdateSecondsMin = 10;
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
@@ -43,6 +44,13 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
                     field.Child("expirationSeconds"),
                     tokens[index].ExpirationSeconds,
                     "may not specify a duration less than 10 minutes");
+            }
+            else if (tokens[index].ExpirationSeconds > TokenSecondsMax)
+            {
+                errors.Invalid(
+                    field.Child("expirationSeconds"),
+                    tokens[index].ExpirationSeconds,
+                    "may not specify a duration larger than 2^32 seconds");
             }
         }
     }

@@ -59,7 +59,7 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
         {
             errors.Required(field.Child("nodeID"));
         }
-        else if (driver.NodeID.Length > NodeIDLengthMax)
+        else if (System.Text.Encoding.UTF8.GetByteCount(driver.NodeID) > NodeIDLengthMax)
         {
             errors.Invalid(field.Child("nodeID"), driver.NodeID, $"must be {NodeIDLengthMax} characters or less");
         }

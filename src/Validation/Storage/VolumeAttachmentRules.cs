@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.Objects.StorageV1;
 
 namespace Keelson.Validation.Storage;
@@ -7,6 +8,9 @@ namespace Keelson.Validation.Storage;
 /// </summary>
 internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
 {
+    private const int MetadataBytesMax = 256 * 1024;
+    private const int MessageBytesMax = 1024;
+
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
     protected override void Check(VolumeAttachment value, FieldFaults errors)
@@ -57,6 +61,28 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
         if (!value.Spec.DeepEquals(before.Spec))
         {
             errors.Immutable(Spec, FieldValue.Of(value.Spec, VolumeAttachmentSpec.WriteJson));
+        }
+    }
+
+    protected override void CheckStatusChange(VolumeAttachment value, VolumeAttachment before, FieldFaults errors)
+    {
+        int bytes = (value.Status.AttachmentMetadata ?? [])
+            .Sum(static entry => Encoding.UTF8.GetByteCount(entry.Key) + Encoding.UTF8.GetByteCount(entry.Value));
+        if (bytes > MetadataBytesMax)
+        {
+            errors.TooLong(FieldPath.Of("status", "attachmentMetadata"), MetadataBytesMax);
+        }
+
+        CheckError(value.Status.AttachError, FieldPath.Of("status", "attachError"), errors);
+        CheckError(value.Status.DetachError, FieldPath.Of("status", "detachError"), errors);
+    }
+
+    private static void CheckError(VolumeError? error, FieldPath field, FieldFaults errors)
+    {
+        if (error is not null && Encoding.UTF8.GetByteCount(error.Message) > MessageBytesMax)
+        {
+            // Upstream's message names the other limit.
+            errors.TooLong(field.Child("message"), MetadataBytesMax);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.Validation.Warnings;
 
@@ -23,6 +24,25 @@ internal static class NodeLabelWarnings
 
     /// <summary>The warning for a label; null if it is not deprecated.</summary>
     public static string? Find(string label) => Old.GetValueOrDefault(label);
+
+    public static IEnumerable<string> Of(LabelSelector selector, FieldPath field)
+    {
+        foreach ((int index, LabelSelectorRequirement expression) in (selector.MatchExpressions ?? []).Index())
+        {
+            if (Find(expression.Key) is { } text)
+            {
+                yield return $"{field.Child("matchExpressions").At(index).Child("key")}: {expression.Key} is {text}";
+            }
+        }
+
+        foreach ((string label, _) in selector.MatchLabels ?? [])
+        {
+            if (Find(label) is { } text)
+            {
+                yield return $"{field.Child("matchLabels").Child(label)}: {text}";
+            }
+        }
+    }
 
     /// <param name="term">Selects nodes.</param>
     /// <param name="checksValues">Whether to check the values too.</param>

@@ -125,6 +125,9 @@ internal class ObjectStrategy
             : [$"metadata.name: this is used in {NameUse}, which can result in surprising behavior; a DNS label is "
                 + $"recommended: [{string.Join(", ", errors)}]"];
 
+    /// <summary>Warnings for the user who updated this object.</summary>
+    public virtual IEnumerable<string> WarnOnUpdate(KubernetesObject value, KubernetesObject before) => [];
+
     /// <summary>Warnings about a deletion's options.</summary>
     public virtual IEnumerable<string> WarnOnDelete(Objects.MetaV1.DeleteOptions options) => [];
 

@@ -16,6 +16,8 @@ internal sealed class NodeStrategy() : StatusStrategy<Node>(static (to, from) =>
         node.Status.Config = null;
     }
 
+    public override void Complete(KubernetesObject value) => FillAllocatable(((Node)value).Status);
+
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
@@ -25,6 +27,16 @@ internal sealed class NodeStrategy() : StatusStrategy<Node>(static (to, from) =>
     public override KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before)
     {
         ((Node)value).Status.Config = null;
+        FillAllocatable(((Node)value).Status);
         return base.PrepareStatus(value, before);
+    }
+
+    /// <summary>An empty map is stored as a missing one, so it gets the same default, but no field manager.</summary>
+    private static void FillAllocatable(NodeStatus status)
+    {
+        if (status is { Allocatable.Count: 0, Capacity: { } capacity })
+        {
+            status.Allocatable = new Dictionary<string, Quantity>(capacity);
+        }
     }
 }

@@ -25,6 +25,9 @@ internal sealed class ServiceAccountStrategy : ObjectStrategy
                 + "access to mounted secrets"]
             : [];
 
+    public override IEnumerable<string> WarnOnUpdate(KubernetesObject value, KubernetesObject before) =>
+        WarnOnCreate(value).Except(WarnOnCreate(before));
+
     /// <summary>Keeps only the names: the other fields of the references have no meaning.</summary>
     private static void KeepNames(ServiceAccount account) =>
         account.Secrets = account.Secrets?.ConvertAll(static secret => new ObjectReference { Name = secret.Name });
