@@ -32,7 +32,10 @@ internal static class ScaleTargetRules
         CheckName(name, field.Child("name"), errors);
     }
 
-    /// <summary>A scale target needs an API group; an object that only provides a metric does not.</summary>
+    /// <summary>A scale target needs an API group, unless it is the one kind with a scale in the core group.</summary>
+    public static void CheckTarget(string kind, string version, FieldPath field, FieldFaults errors) =>
+        CheckVersion(version, needsGroup: kind != "ReplicationController", field, errors);
+
     public static void CheckVersion(string version, bool needsGroup, FieldPath field, FieldFaults errors)
     {
         string[] parts = version.Split('/');

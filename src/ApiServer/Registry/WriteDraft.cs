@@ -26,6 +26,12 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
 
         KubernetesObject value = asked.Value;
         ObjectDefaults.Apply(value, request.Version);
+        if (value is Objects.AutoscalingV2.HorizontalPodAutoscaler)
+        {
+            // Only version 1 has these; a manifest that was exported from it may still carry them.
+            value.Metadata.Annotations = AutoscalerAnnotations.Clear(value.Metadata.Annotations);
+        }
+
         if (shown is null)
         {
             ObjectLifecycle.Wipe(value.Metadata);

@@ -14,18 +14,19 @@ internal sealed class AutoscalerV1Rules : RulesOf<HorizontalPodAutoscaler>
         HorizontalPodAutoscaler value, HorizontalPodAutoscaler before, FieldFaults errors)
     {
         int start = errors.Count;
-        CheckSpec(value.Spec, before.Spec.ScaleTargetRef.ApiVersion, errors);
+        CheckSpec(value.Spec, before.Spec.ScaleTargetRef, errors);
         CheckRest(value, start, errors);
     }
 
-    private static void CheckSpec(HorizontalPodAutoscalerSpec spec, string? versionBefore, FieldFaults errors)
+    private static void CheckSpec(
+        HorizontalPodAutoscalerSpec spec, CrossVersionObjectReference? before, FieldFaults errors)
     {
         FieldPath target = FieldPath.Of("spec", "scaleTargetRef");
         ScaleTargetRules.CheckBounds(spec.MinReplicas, spec.MaxReplicas, errors);
         ScaleTargetRules.CheckReference(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.Name, target, errors);
-        if (spec.ScaleTargetRef.ApiVersion != versionBefore)
+        if (spec.ScaleTargetRef.ApiVersion != before?.ApiVersion || spec.ScaleTargetRef.Kind != before?.Kind)
         {
-            ScaleTargetRules.CheckVersion(spec.ScaleTargetRef.ApiVersion, true, target, errors);
+            ScaleTargetRules.CheckTarget(spec.ScaleTargetRef.Kind, spec.ScaleTargetRef.ApiVersion, target, errors);
         }
 
         if (spec.TargetCPUUtilizationPercentage < 1)

@@ -75,7 +75,8 @@ public sealed class VersionTests
             JsonNode.Parse((string)annotations[$"{Prefix}metrics"]!), JsonNode.Parse($"[{annotated}]")),
             () => annotations.ToJsonString());
         Assert.That(
-            (string?)annotations[$"{Prefix}behavior"], Does.Contain(""" "ScaleDown":{"SelectPolicy":"Min","""[1..]));
+            (string?)annotations[$"{Prefix}behavior"],
+            Does.Contain(""" "ScaleDown":{"StabilizationWindowSeconds":null,"SelectPolicy":"Min","""[1..]));
 
         first["spec"]!["maxReplicas"] = 6;
         await ExpectAsync(200, HttpMethod.Put, $"{First}/{name}", first);

@@ -28,6 +28,9 @@ internal abstract class ObjectView
     /// <summary>Whether objects sent in this form are validated by the rules of this form.</summary>
     public virtual bool HasRules => false;
 
+    /// <summary>Whether tables show the cells of the stored form, which has the same columns and more fields.</summary>
+    public virtual bool HasStoredColumns => false;
+
     /// <summary>Converts a stored object, with its version, to this form.</summary>
     public abstract KubernetesObject FromStored(KubernetesObject value);
 

@@ -192,9 +192,10 @@ internal class StorageCodec
     /// <summary>Decodes what table columns show of a stored object; the rest may be missing.</summary>
     /// <inheritdoc cref="Decode" path="/exception"/>
     public KubernetesObject DecodeForTable(ReadOnlySpan<byte> stored, Revision revision) =>
-        _view?.Stored is null && _kind.Custom is null && IsOwn(stored)
+        _view is { HasStoredColumns: true, Stored: { } source } ? source.Codec.DecodeForTable(stored, revision)
+        : _view?.Stored is null && _kind.Custom is null && IsOwn(stored)
             ? (KubernetesObject)ObjectJson.ReadForTable(_kind, Verify(stored))
-            : Decode(stored, revision);
+        : Decode(stored, revision);
 
     /// <summary>Writes a stored object as clients receive it.</summary>
     /// <param name="revision">Of the object's last change.</param>

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.Objects.AutoscalingV2;
@@ -18,22 +19,32 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
     private const string BehaviorName = $"{Prefix}behavior";
 
     private static readonly string[] Own = [Metrics, CurrentMetrics, Conditions, BehaviorName];
+    private static readonly string[] Directions = ["ScaleUp", "ScaleDown"];
+    private static readonly string[] RuleFields =
+        ["StabilizationWindowSeconds", "SelectPolicy", "Policies", "Tolerance"];
+
+    private static readonly JsonSerializerOptions Relaxed =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Null if there are none.</summary>
     public Dictionary<string, string>? All => all.Count == 0 ? null : all;
 
-    /// <summary>Scaling behavior. This annotation uses the fields' Go names.</summary>
+    /// <summary>Scaling behavior. This annotation uses the fields' Go names, and null for missing ones.</summary>
     public HorizontalPodAutoscalerBehavior? Behavior
     {
         get => Try(BehaviorName, static text => Rename(JsonNode.Parse(text), char.ToLowerInvariant) is { } written
-            ? Read(written, HorizontalPodAutoscalerBehavior.ReadJson)
-            : null);
+            && Read(written, HorizontalPodAutoscalerBehavior.ReadJson) is { } read
+            && (read.ScaleUp ?? read.ScaleDown) is not null
+                ? read
+                : null);
         set
         {
             if (value is not null)
             {
                 JsonNode written = Write(value, HorizontalPodAutoscalerBehavior.WriteJson);
-                all[BehaviorName] = Rename(written, char.ToUpperInvariant)!.ToJsonString();
+                JsonNode named = Rename(written, char.ToUpperInvariant)!;
+                all[BehaviorName] = TextOf(new JsonObject(
+                    Directions.Select(direction => KeyValuePair.Create(direction, WithNulls(named[direction])))));
             }
         }
     }
@@ -55,7 +66,7 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
         if (values is { Count: > 0 })
         {
             JsonNode?[] nodes = [.. values.Select(value => convert(Write(value, write).AsObject()))];
-            all[name] = new JsonArray(nodes).ToJsonString();
+            all[name] = TextOf(new JsonArray(nodes));
         }
     }
 
@@ -64,8 +75,16 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
     /// </summary>
     public List<T>? Read<T>(string name, JsonValueReader<T> read, Func<JsonObject, JsonObject> convert) =>
         Try(name, text => JsonNode.Parse(text) is JsonArray values
-            ? values.Select(value => Read(convert(value!.AsObject()), read)).ToList()
+            ? values.Select(value => Read(convert(value?.AsObject() ?? new JsonObject()), read)).ToList()
             : null);
+
+    private static JsonNode? WithNulls(JsonNode? rules) => rules is null
+        ? null
+        : new JsonObject(RuleFields.Select(name => KeyValuePair.Create(name, rules[name]?.DeepClone())));
+
+    /// <summary>Escaped as Go does it: to clients an annotation is a string, which they compare as such.</summary>
+    private static string TextOf(JsonNode value) => new StringBuilder(value.ToJsonString(Relaxed))
+        .Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026").ToString();
 
     private static JsonNode Write<T>(T value, JsonValueWriter<T> write)
     {
@@ -85,8 +104,9 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
     private static JsonNode? Rename(JsonNode? value, Func<char, char> change) => value switch
     {
         null => null,
-        JsonObject found => new JsonObject(found.Select(
-            field => KeyValuePair.Create(change(field.Key[0]) + field.Key[1..], Rename(field.Value, change)))),
+        JsonObject found => new JsonObject(found
+            .Where(static field => field is { Key: not "", Value: not null })
+            .Select(field => KeyValuePair.Create(change(field.Key[0]) + field.Key[1..], Rename(field.Value, change)))),
         JsonArray found => new JsonArray([.. found.Select(element => Rename(element, change))]),
         _ => value.DeepClone(),
     };
@@ -99,7 +119,7 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
             return all.TryGetValue(name, out string? text) ? read(text) : null;
         }
         catch (Exception exception)
-            when (exception is JsonException or ObjectFormatException or InvalidOperationException)
+            when (exception is JsonException or ObjectFormatException or InvalidOperationException or ArgumentException)
         {
             return null;
         }

@@ -15,6 +15,8 @@ internal sealed class AutoscalerView(ServedKind stored)
     /// <summary>Target utilization in percent of an autoscaler without metrics.</summary>
     private const int DefaultUtilization = 80;
 
+    public override bool HasStoredColumns => true;
+
     public override KubernetesObject FromStored(KubernetesObject value)
     {
         var scaler = (HorizontalPodAutoscaler)value.Clone();
@@ -119,7 +121,7 @@ internal sealed class AutoscalerView(ServedKind stored)
         LastScaleTime = status.LastScaleTime,
         CurrentReplicas = status.CurrentReplicas,
         DesiredReplicas = status.DesiredReplicas,
-        CurrentCPUUtilizationPercentage = status.CurrentMetrics?.Find(
+        CurrentCPUUtilizationPercentage = status.CurrentMetrics?.FindLast(
             static metric =>
                 metric is { Type: "Resource", Resource: { Name: "cpu", Current.AverageUtilization: not null } })
                 ?.Resource!.Current.AverageUtilization,

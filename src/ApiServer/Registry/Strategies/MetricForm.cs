@@ -43,6 +43,28 @@ internal sealed class MetricForm(string value)
 
     private static string NameOfSelector(string source) => source == "external" ? "metricSelector" : "selector";
 
+    /// <summary>In the order in which Kubernetes writes them.</summary>
+    private string[] FieldsOf(string source) => source switch
+    {
+        "object" => ["target", "metricName", $"{value}Value", "selector", "averageValue"],
+        "pods" => ["metricName", $"{value}AverageValue", "selector"],
+        "resource" => ["name", $"{value}AverageUtilization", $"{value}AverageValue"],
+        "containerResource" => ["name", $"{value}AverageUtilization", $"{value}AverageValue", "container"],
+        _ => ["metricName", "metricSelector", $"{value}Value", $"{value}AverageValue"],
+    };
+
+    /// <summary>Keeps the fields that version 1 has for this source, and adds the amount that it requires.</summary>
+    private JsonObject Normalize(string source, JsonObject flat)
+    {
+        var result = new JsonObject();
+        foreach (string name in FieldsOf(source))
+        {
+            Copy(flat[name] ?? (name == RequiredAmount(source) ? JsonValue.Create("0") : null), result, name);
+        }
+
+        return result;
+    }
+
     /// <summary>Fields that version 1 always has.</summary>
     private string? RequiredAmount(string source) => source switch
     {
@@ -67,19 +89,15 @@ internal sealed class MetricForm(string value)
         Copy(amounts?["value"], flat, $"{value}Value");
         Copy(amounts?["averageUtilization"], flat, $"{value}AverageUtilization");
         Copy(amounts?["averageValue"], flat, NameOfAverage(source));
-        if (RequiredAmount(source) is { } required)
-        {
-            flat[required] ??= "0";
-        }
-
-        return flat;
+        return Normalize(source, flat);
     }
 
-    private JsonObject NestSource(string source, JsonObject flat)
+    private JsonObject NestSource(string source, JsonObject sent)
     {
+        JsonObject flat = Normalize(source, sent);
         var nested = new JsonObject();
         var amounts = new JsonObject();
-        Copy(source == "object" ? flat["target"] : null, nested, "describedObject");
+        Copy(flat["target"], nested, "describedObject");
         Copy(flat["name"], nested, "name");
         Copy(flat["container"], nested, "container");
         Copy(flat[$"{value}Value"], amounts, "value");
