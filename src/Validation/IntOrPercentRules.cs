@@ -34,7 +34,7 @@ internal static class IntOrPercentRules
     public static long ValueOf(IntOrString? share) =>
         share?.Text is not { } text ? share?.Number ?? 0
         : !IsPercent(text)
-            ? int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int plain) ? plain : 0
+            ? long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long all) ? all : 0
         : long.TryParse(text.AsSpan()[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value
         : long.MaxValue;
 

@@ -27,7 +27,7 @@ public static class KindWarnings
         DaemonSet set => PodWarnings.Of(set.Spec.Template, Template),
         Deployment deployment => PodWarnings.Of(deployment.Spec.Template, Template),
         ReplicaSet set => PodWarnings.Of(set.Spec.Template, Template),
-        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec)],
+        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, false)],
         Job job => Of(job.Spec, Spec),
         CronJob job => Of(job.Spec.JobTemplate.Spec, Spec.Child("jobTemplate").Child("spec")),
         Service service => ServiceWarnings.Of(service),
@@ -49,7 +49,8 @@ public static class KindWarnings
     /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
     internal static IEnumerable<string> OfUpdate(KubernetesObject value, KubernetesObject before) => value switch
     {
-        StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec),
+        StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec, true),
+        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, true)],
         PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
             when value.Metadata.Generation == before.Metadata.Generation => [],
         DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
@@ -80,13 +81,15 @@ public static class KindWarnings
         .. AddressWarnings.OfRanges(spec.PodCIDRs, Spec.Child("podCIDRs")),
     ];
 
-    private static IEnumerable<string> BesidesPods(StatefulSetSpec spec)
+    private static IEnumerable<string> BesidesPods(StatefulSetSpec spec, bool isUpdate)
     {
         List<PersistentVolumeClaim> claims = spec.VolumeClaimTemplates ?? [];
+        FieldPath field = Spec.Child("volumeClaimTemplates");
         return
         [
+            // On an update, upstream's path has the name of the Go field.
             .. claims.SelectMany((claim, index) =>
-                VolumeWarnings.Of(claim.Spec, Spec.Child("volumeClaimTemplates").At(index))),
+                VolumeWarnings.Of(claim.Spec, isUpdate ? field.At(index).Child("Spec") : field.At(index))),
             .. spec.RevisionHistoryLimit < 0
                 ? ["spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is "
                     + "recommended"]

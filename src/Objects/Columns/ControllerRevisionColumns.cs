@@ -11,7 +11,7 @@ internal static class ControllerRevisionColumns
             return CellText.None;
         }
 
-        string group = owner.ApiVersion.Contains('/', StringComparison.Ordinal)
+        string group = owner.ApiVersion.IndexOf('/', StringComparison.Ordinal) > 0
             ? $".{owner.ApiVersion.Split('/')[0]}"
             : "";
         return CellText.Path($"{owner.Kind}{group}".ToLowerInvariant(), owner.Name);

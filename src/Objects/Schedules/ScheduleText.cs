@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Keelson.Objects.Schedules;
 
 /// <summary>
@@ -25,8 +23,6 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
 
     private static readonly FieldBounds[] Bounds =
         [new(0, 59, []), new(0, 23, []), new(1, 31, []), new(1, 12, Months), new(0, 6, Days)];
-
-    private static readonly SearchValues<char> Decimals = SearchValues.Create("0123456789.");
 
     /// <summary>Null if it is a schedule.</summary>
     public static string? Validate(string schedule)
@@ -54,10 +50,9 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
 
         if (text.StartsWith(Every, StringComparison.Ordinal))
         {
-            string duration = text[Every.Length..];
-            double seconds = SecondsOf(duration) ?? throw new FormatException(
-                $"failed to parse duration {text}: time: invalid duration {GoStrings.Quote(duration)}");
-            return new ScheduleText([], (long)Math.Clamp(seconds, 1, int.MaxValue), zone);
+            return GoDuration.FaultOf(text[Every.Length..], out TimeSpan interval) is { } error
+                ? throw new FormatException($"failed to parse duration {text}: time: {error}")
+                : new ScheduleText([], (long)Math.Clamp(interval.TotalSeconds, 1, int.MaxValue), zone);
         }
 
         string[] fields = Expand(text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -76,45 +71,6 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         "@hourly" => "0 * * * *",
         ['@', ..] => throw new FormatException($"unrecognized descriptor: {text}"),
         _ => text,
-    };
-
-    /// <summary>Of a Go duration, <c>1h30m</c>; null if it is none.</summary>
-    private static double? SecondsOf(ReadOnlySpan<char> text)
-    {
-        int sign = text is ['-', ..] ? -1 : 1;
-        text = text is ['-' or '+', ..] ? text[1..] : text;
-        if (text is "" or "0")
-        {
-            return text.IsEmpty ? null : 0;
-        }
-
-        double? sum = 0;
-        while (!text.IsEmpty)
-        {
-            int digits = text.IndexOfAnyExcept(Decimals);
-            if (digits <= 0 || !double.TryParse(text[..digits], CultureInfo.InvariantCulture, out double number))
-            {
-                return null;
-            }
-
-            text = text[digits..];
-            int letters = text.IndexOfAny(Decimals) is >= 0 and int next ? next : text.Length;
-            sum += number * SecondsIn(text[..letters]);
-            text = text[letters..];
-        }
-
-        return sign * sum;
-    }
-
-    private static double? SecondsIn(ReadOnlySpan<char> unit) => unit switch
-    {
-        "h" => 3600,
-        "m" => 60,
-        "s" => 1,
-        "ms" => 1e-3,
-        "us" or "µs" or "μs" => 1e-6,
-        "ns" => 1e-9,
-        _ => null,
     };
 
     private static ulong ReadField(string field, FieldBounds bounds) => field

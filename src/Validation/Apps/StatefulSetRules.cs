@@ -131,6 +131,11 @@ internal sealed class StatefulSetRules : RulesOf<StatefulSet>
     private static void CheckStrategy(StatefulSetUpdateStrategy strategy, FieldPath field, FieldFaults errors)
     {
         FieldPath rolling = field.Child("rollingUpdate");
+        if (strategy.Type != "RollingUpdate")
+        {
+            errors.Skip(rolling);
+        }
+
         if (strategy is { Type: "OnDelete", RollingUpdate: not null })
         {
             errors.Invalid(

@@ -89,9 +89,12 @@ internal static class IndexRules
         return ends.Length == 2 && first >= last ? $"non-increasing order, previous: {first}, current: {last}" : null;
     }
 
-    private static string? ValidateIndex(string text, int completions, out int index) =>
-        !int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out index)
-            ? $"cannot convert string to integer for index: {GoStrings.Quote(text)}"
-        : index >= completions ? $"too large index: {GoStrings.Quote(text)}"
-        : null;
+    private static string? ValidateIndex(string text, int completions, out int index)
+    {
+        bool isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long read);
+        index = int.CreateSaturating(read);
+        return !isNumber ? $"cannot convert string to integer for index: {GoStrings.Quote(text)}"
+            : index >= completions ? $"too large index: {GoStrings.Quote(text)}"
+            : null;
+    }
 }

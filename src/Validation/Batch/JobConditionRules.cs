@@ -11,17 +11,20 @@ internal static class JobConditionRules
     public static bool Is(JobStatus status, string type, string expected = "True") =>
         status.Conditions?.Exists(condition => condition.Type == type && condition.Status == expected) == true;
 
-    public static void Check(Job value, FieldPath field, FieldFaults errors)
+    public static void Check(Job value, JobStatus before, FieldPath field, FieldFaults errors)
     {
         bool isComplete = Is(value.Status, "Complete");
         bool isFailed = Is(value.Status, "Failed");
         bool willFail = Is(value.Status, "FailureTarget");
         bool isCriteriaMet = Is(value.Status, "SuccessCriteriaMet");
+        // Upstream looks at the failed indexes here, not at the other condition.
+        bool isFailureNew = !Is(before, "Failed") || value.Status.FailedIndexes != before.FailedIndexes;
         InvalidIf(
             [
                 (isComplete && isFailed, "cannot set Complete=True and Failed=true conditions"),
                 (isComplete && willFail, "cannot set Complete=True and FailureTarget=true conditions"),
-                (isFailed && !willFail, "cannot set Failed=True condition without the FailureTarget=true condition"),
+                (isFailed && !willFail && isFailureNew,
+                    "cannot set Failed=True condition without the FailureTarget=true condition"),
                 (isComplete && !isCriteriaMet,
                     "cannot set Complete=True condition without the SuccessCriteriaMet=true condition"),
                 (isCriteriaMet && isFailed, "cannot set SuccessCriteriaMet=True and Failed=true conditions"),

@@ -27,10 +27,7 @@ internal static class JobSpecRules
         if (spec.ManagedBy is { } manager)
         {
             errors.RequireDomainPath(field.Child("managedBy"), manager);
-            if (manager.Length > ManagerLengthMax)
-            {
-                errors.TooLong(field.Child("managedBy"), ManagerLengthMax);
-            }
+            errors.LimitLength(field.Child("managedBy"), manager, ManagerLengthMax);
         }
 
         if (spec.CompletionMode == "Indexed")

@@ -24,7 +24,7 @@ internal static class JobStatusRules
             ],
             errors);
         CheckUncounted(status.UncountedTerminatedPods, Status.Child("uncountedTerminatedPods"), errors);
-        JobConditionRules.Check(value, Status.Child("conditions"), errors);
+        JobConditionRules.Check(value, before.Status, Status.Child("conditions"), errors);
         CheckTimes(status, errors);
         if (IsFinished(status))
         {

@@ -123,7 +123,7 @@ internal class ObjectStrategy
         NameUse is null || Names.FaultsOfDnsLabel(value.Metadata.Name) is not { Count: > 0 } errors
             ? []
             : [$"metadata.name: this is used in {NameUse}, which can result in surprising behavior; a DNS label is "
-                + $"recommended: [{string.Join(", ", errors)}]"];
+                + $"recommended: [{string.Join(' ', errors)}]"];
 
     /// <summary>Warnings for the user who updated this object.</summary>
     public virtual IEnumerable<string> WarnOnUpdate(KubernetesObject value, KubernetesObject before) => [];
