@@ -98,7 +98,6 @@ internal static class NetworkRules
     public static string? ValidateInterfaceAddress(string text) =>
         !NetworkRange.TryParse(text, out NetworkRange range)
             || !NetworkAddress.TryParse(text.Split('/')[0], out var own)
-            || (!own.IsVersion6 && $"{own}/{range.Length}" != text)
             ? "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"
             : $"{own}/{range.Length}" == text ? null : $"must be in canonical form (\"{own}/{range.Length}\")";
 }

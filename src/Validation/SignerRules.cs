@@ -3,7 +3,8 @@ namespace Keelson.Validation;
 /// <summary>Signer names: <c>example.com/signer</c> (kubernetes, pkg/apis/core/validation/names.go).</summary>
 internal static class SignerRules
 {
-    private const int LengthMax = 253 + 1 + 253 + 63 + 1;
+    private const int DomainLengthMax = 253;
+    private const int LengthMax = DomainLengthMax + 1 + 253 + 63 + 1;
 
     public static void Check(string signer, FieldPath field, FieldFaults errors)
     {
@@ -20,6 +21,7 @@ internal static class SignerRules
             return;
         }
 
+        errors.LimitLength(field, parts[0], DomainLengthMax);
         CheckLabels(parts[0], Names.FaultsOfDnsLabel, field, errors);
         if (!parts[0].Contains('.', StringComparison.Ordinal))
         {
@@ -36,7 +38,8 @@ internal static class SignerRules
     private static void CheckLabels(
         string part, Func<string, IReadOnlyList<string>> errorsOf, FieldPath field, FieldFaults errors)
     {
-        foreach (string label in part.Split('.'))
+        // Only the first wrong label is reported.
+        if (Array.Find(part.Split('.'), each => errorsOf(each).Count > 0) is { } label)
         {
             errors.InvalidIf(
                 field, part, [.. errorsOf(label).Select(error => $"validating label \"{label}\": {error}")]);

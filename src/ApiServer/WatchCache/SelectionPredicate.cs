@@ -99,6 +99,8 @@ internal sealed class SelectionPredicate
 
     private static int IndexOf(KindDescription kind, string field) => field switch
     {
+        // Kinds without fields of their own accept it even if they have no namespace.
+        "metadata.namespace" when kind is { SelectableFields.Length: 0, Custom: null } => NamespaceIndex,
         "metadata.name" => NameIndex,
         "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
         "spec.host" when kind == Objects.CoreV1.Pod.Definition => IndexOf(kind, "spec.nodeName"),
@@ -106,6 +108,8 @@ internal sealed class SelectionPredicate
             ? index
             : throw new FormatException(kind == Objects.BatchV1.Job.Definition
                 ? $"field label \"{field}\" not supported for Job"
+                : kind is { Name: "ResourceSlice", Custom: null }
+                ? $"field label not supported for {kind.ApiVersion}, Kind={kind.Name}: {field}"
                 : kind.SelectableFields.Length > 0 || kind.Custom is not null
                 ? $"field label not supported: {field}"
                 : $"\"{field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""),

@@ -48,7 +48,7 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
         };
         return wanted is null
             ? new(source, program)
-            : new(source, null, $"must evaluate to {wanted} but got {type}");
+            : new(source, null, $"must evaluate to {wanted} but got {NameOf(type)}");
     }
 
     /// <summary>Compiles a variable, which the expressions after it may use.</summary>
@@ -59,6 +59,17 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
         _variables[name] = Plain(compiled.Program?.OutputType ?? CelType.Dyn);
         return compiled;
     }
+
+    /// <summary>Errors about a result name some types differently than those of the type checker.</summary>
+    public static string NameOf(CelType type) => type.Kind switch
+    {
+        CelKind.Null => "null_type",
+        CelKind.Duration => "google.protobuf.Duration",
+        CelKind.Timestamp => "google.protobuf.Timestamp",
+        CelKind.List => $"list({NameOf(type.Parameters[0])})",
+        CelKind.Map => $"map({NameOf(type.Parameters[0])}, {NameOf(type.Parameters[1])})",
+        _ => $"{type}",
+    };
 
     /// <summary>Variables keep only the types that JSON has, and times.</summary>
     private static CelType Plain(CelType type) => type.Kind switch

@@ -33,7 +33,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
                 .. (old.Variables ?? []).Select(static variable => variable.Expression),
                 .. (old.Validations ?? [])
                 .SelectMany(static validation => new[] { validation.Expression, validation.MessageExpression }),
-                .. (old.AuditAnnotations ?? []).Select(static annotation => annotation.ValueExpression),
+                .. (old.AuditAnnotations ?? []).Select(static annotation => annotation.ValueExpression.Trim()),
             ],
             errors);
         CheckRest(value, start, errors);
@@ -109,14 +109,14 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         {
             Refuse("apiVersion", kind.ApiVersion, [$"unexpected GroupVersion string: {kind.ApiVersion}"]);
         }
-        else if (IsGiven(kind.ApiVersion, field.Child("apiVersion"), "", errors))
+        else if (errors.Require(field.Child("apiVersion"), kind.ApiVersion))
         {
             Refuse("apiVersion", parts[0], parts is [not "", _] ? Names.FaultsOfSubdomain(parts[0]) : []);
             Refuse("apiVersion", kind.ApiVersion, parts[^1].Length == 0 ? ["version must be specified"] : []);
             Refuse("apiVersion", parts[^1], parts[^1].Length == 0 ? [] : Names.FaultsOfDns1035Label(parts[^1]));
         }
 
-        if (IsGiven(kind.Kind, field.Child("kind"), "", errors))
+        if (errors.Require(field.Child("kind"), kind.Kind))
         {
             IReadOnlyList<string> found = Names.FaultsOfDns1035Label(kind.Kind.ToLowerInvariant());
             Refuse("kind", kind.Kind, found, "may have mixed case, but should otherwise match: ");
@@ -189,7 +189,9 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         FieldPath field = Spec.Child("auditAnnotations");
         if (all.Count > AnnotationsMax)
         {
-            errors.Invalid(field, all.Count, $"must not have more than {AnnotationsMax} auditAnnotations");
+            var shown = FieldValue.Of(all, static (json, list) =>
+                Objects.Codecs.ListCodec.WriteJson(json, list, AuditAnnotation.WriteJson));
+            errors.Invalid(field, shown, $"must not have more than {AnnotationsMax} auditAnnotations");
         }
 
         HashSet<string> keys = new(StringComparer.Ordinal);
@@ -197,14 +199,24 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
         {
             (FieldPath key, FieldPath value) = (field.At(index).Child("key"), field.At(index).Child("valueExpression"));
             string name = $"{policy}/{annotation.Key}";
-            errors.InvalidIf(key, name, Names.FaultsOfQualifiedName(name));
+            if (policy.Length == 0)
+            {
+                errors.Invalid(key, annotation.Key, "requires metadata.name be non-empty");
+            }
+            else
+            {
+                errors.InvalidIf(key, name, Names.FaultsOfQualifiedName(name));
+            }
+
             if (Encoding.UTF8.GetByteCount(annotation.ValueExpression.Trim()) > AnnotationBytesMax)
             {
                 errors.Required(value, $"must not exceed {AnnotationBytesMax} bytes in length");
             }
             else if (IsGiven(annotation.ValueExpression, value, "valueExpression is not specified", errors))
             {
-                compiler.Compile(annotation.ValueExpression, ExpressionUse.Annotation).Report(value, errors);
+                AdmissionExpression compiled =
+                    compiler.Compile(annotation.ValueExpression.Trim(), ExpressionUse.Annotation);
+                (compiled with { Source = annotation.ValueExpression }).Report(value, errors);
             }
 
             if (!keys.Add(annotation.Key))

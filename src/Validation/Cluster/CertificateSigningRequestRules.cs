@@ -156,6 +156,12 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         string? error = "must contain at least one CERTIFICATE PEM block";
         for (; PemEncoding.TryFind(text, out PemFields block); text = text[block.Location.End..])
         {
+            // Go's clients see no block in a text that has lost its line breaks.
+            if (!text[block.Location].Contains('\n'))
+            {
+                continue;
+            }
+
             if (text[block.Label] is not "CERTIFICATE")
             {
                 return $"only CERTIFICATE PEM blocks are allowed, found \"{text[block.Label]}\"";

@@ -157,5 +157,7 @@ internal static class DeviceClaimRules
     }
 
     /// <summary>The names by which a claim's requests and their alternatives are referred to.</summary>
-    public static HashSet<string> NamesOf(DeviceClaim claim) => [.. (claim.Requests ?? []).SelectMany(NamesOf)];
+    /// <remarks>Of requests with the same name, the last one counts.</remarks>
+    public static HashSet<string> NamesOf(DeviceClaim claim) =>
+        [.. (claim.Requests ?? []).GroupBy(static request => request.Name).SelectMany(same => NamesOf(same.Last()))];
 }

@@ -54,11 +54,7 @@ internal static class DeviceRules
             return;
         }
 
-        if (pool.Length > PoolLengthMax)
-        {
-            errors.TooLong(field, PoolLengthMax);
-        }
-
+        errors.LimitLength(field, pool, PoolLengthMax);
         foreach (string part in pool.Split('/'))
         {
             errors.InvalidIf(field, part, Names.FaultsOfSubdomain(part));
@@ -107,7 +103,7 @@ internal static class DeviceRules
             {
                 errors.Required(path.Child("cel"));
             }
-            else if (selector.Cel.Expression.Length > ExpressionLengthMax)
+            else if (System.Text.Encoding.UTF8.GetByteCount(selector.Cel.Expression) > ExpressionLengthMax)
             {
                 errors.TooLong(expression, ExpressionLengthMax);
             }
@@ -176,11 +172,7 @@ internal static class DeviceRules
 
     private static void CheckIdentifier(string name, FieldPath field, FieldFaults errors)
     {
-        if (name.Length > IdentifierLengthMax)
-        {
-            errors.TooLong(field, IdentifierLengthMax);
-        }
-
+        errors.LimitLength(field, name, IdentifierLengthMax);
         if (char.IsAsciiDigit(name[0]) || !name.All(static character =>
             char.IsAsciiLetterOrDigit(character) || character == '_'))
         {

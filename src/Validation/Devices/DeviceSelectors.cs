@@ -25,7 +25,8 @@ internal static class DeviceSelectors
         }
         else if (program.OutputType.Kind is not (CelKind.Bool or CelKind.Dyn))
         {
-            errors.Invalid(field, expression, $"must evaluate to bool or the unknown type, not {program.OutputType}");
+            string found = Admissionregistration.AdmissionCompiler.NameOf(program.OutputType);
+            errors.Invalid(field, expression, $"must evaluate to bool or the unknown type, not {found}");
         }
         else if (program.EstimateCost(SizeAt).Max > CelProgram.CostMax)
         {

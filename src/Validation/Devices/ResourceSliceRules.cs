@@ -178,11 +178,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
 
     private static void CheckAttribute(DeviceAttribute attribute, FieldPath field, FieldFaults errors)
     {
-        if (attribute.String?.Length > TextLengthMax)
-        {
-            errors.TooLong(field.Child("string"), TextLengthMax);
-        }
-
+        errors.LimitLength(field.Child("string"), attribute.String ?? "", TextLengthMax);
         if (attribute.Version is { } version)
         {
             if (!SemanticVersion().IsMatch(version))
@@ -191,10 +187,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
                     field.Child("version"), version, "must be a string compatible with semver.org spec 2.0.0");
             }
 
-            if (version.Length > TextLengthMax)
-            {
-                errors.TooLong(field.Child("version"), TextLengthMax);
-            }
+            errors.LimitLength(field.Child("version"), version, TextLengthMax);
         }
 
         object?[] values = [attribute.Bool, attribute.Int, attribute.String, attribute.Version];

@@ -36,7 +36,7 @@ internal sealed class PodPriority(ObjectStorage storage, TimeProvider time)
 
         ApiResult<PriorityClass> found = await ReadDefaultAsync(request.Write.Cancellation);
         return !found.IsOK ? found.Error
-            : found.Value.GlobalDefault && found.Value.Metadata.Name != value.Metadata.Name
+            : found.Value.GlobalDefault && (request.Before is null || found.Value.Metadata.Name != value.Metadata.Name)
                 ? StatusErrors.Forbidden(
                     value.Kind.Group,
                     value.Kind.Plural,

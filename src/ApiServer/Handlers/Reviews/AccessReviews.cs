@@ -53,7 +53,7 @@ internal static class AccessReviews
         if (review.Spec.ResourceAttributes is { } resource && resource.Namespace != ns)
         {
             errors.Add(Error(
-                $"{ResourceField}.namespace", "must match metadata.namespace", $"\"{resource.Namespace}\""));
+                $"{ResourceField}.namespace", "must match metadata.namespace", GoStrings.Quote(resource.Namespace)));
         }
 
         if (review.Spec.NonResourceAttributes is not null)
