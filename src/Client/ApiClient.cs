@@ -5,6 +5,7 @@ using Keelson.Objects.ApidiscoveryV2;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.AutoscalingV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Client;
 
@@ -154,7 +155,7 @@ public sealed class ApiClient(IApiConnection connection)
 
             var changes = new ListOptions
             {
-                FieldSelector = $"metadata.name={stored.Metadata.Name}",
+                FieldSelector = FieldSelectorText.OfName(stored.Metadata.Name),
                 ResourceVersion = stored.Metadata.ResourceVersion,
             };
             await foreach (WatchEvent<CustomResourceDefinition> next in WatchAsync<CustomResourceDefinition>(

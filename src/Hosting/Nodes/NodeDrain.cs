@@ -6,6 +6,7 @@ using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.PolicyV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Hosting.Nodes;
 
@@ -27,7 +28,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
     public static async Task WaitForRemovalAsync(
         ApiClient own, string name, TimeProvider time, CancellationToken cancellation, Action<Node>? seen = null)
     {
-        var selection = new ListOptions { FieldSelector = $"metadata.name={name}" };
+        var selection = new ListOptions { FieldSelector = FieldSelectorText.OfName(name) };
         while (true)
         {
             try

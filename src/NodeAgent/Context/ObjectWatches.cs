@@ -1,5 +1,6 @@
 using Keelson.Client;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.NodeAgent.Context;
 
@@ -85,7 +86,7 @@ internal sealed class ObjectWatches(ApiClient client, TimeProvider time) : IAsyn
         // Without a resource version, the first event is the current state.
         var options = new ListOptions
         {
-            FieldSelector = $"metadata.name={key.Name}",
+            FieldSelector = FieldSelectorText.OfName(key.Name),
             TimeoutSeconds = (long)watch.Lifetime.TotalSeconds,
         };
         try

@@ -25,6 +25,10 @@ public static class FieldSelectorText
         return requirements;
     }
 
+    /// <summary>Selects one object. The names of some kinds can have the characters that a selector uses.</summary>
+    internal static string OfName(string name) =>
+        $"metadata.name={name.Replace(@"\", @"\\").Replace(",", @"\,").Replace("=", @"\=")}";
+
     private static int EndOfTerm(string text, int index)
     {
         while (index < text.Length && text[index] != ',')
