@@ -40,9 +40,11 @@ internal static class NewerRules
         ("APIService", "status.conditions", ""),
         ("CertificateSigningRequest", "spec.request", "asn1:"),
         ("CertificateSigningRequest", "spec.request", "verification"),
+        ("CertificateSigningRequest", "spec.signerName", "253 bytes"),
         ("CertificateSigningRequest", "status.certificate", "<certificate data>"),
         ("CertificateSigningRequest", "status.conditions", "Required value"),
         ("CertificateSigningRequest", "status.conditions.status", "\"Unknown\""),
+        ("CSIDriver", "tokenRequests.expirationSeconds", "2^32"),
         ("CustomResourceDefinition", "metadata.generateName", "spec.names.plural"),
         ("CustomResourceDefinition", "openAPIV3Schema.default.", ""),
         ("CustomResourceDefinition", "spec.preserveUnknownFields", "defaults"),
@@ -55,6 +57,7 @@ internal static class NewerRules
         ("FlowSchema", "subjects.serviceAccount.name", ""),
         ("Ingress", "metadata.generateName", ""),
         ("Job", "rules.succeededCount", "greater than or equal to 0"),
+        ("LimitRange", "maxLimitRequestRatio", "-Inf"),
         ("Namespace", "spec.finalizers[", ""),
         ("Node", "metadata.annotations", "scheduler.alpha.kubernetes.io/taints"),
         ("Node", "annotations.scheduler.alpha.kubernetes.io/taints", ""),
@@ -72,6 +75,7 @@ internal static class NewerRules
         ("Service", "loadBalancer.ingress.ipMode", "Unsupported value"),
         ("ValidatingAdmissionPolicy", "expressionWarnings.fieldRef", "JSONPath"),
         ("VolumeAttachment", "inlineVolumeSpec", ""),
+        ("VolumeAttachment", "status.", "Too long"),
     ];
 
     public static bool Contains(string kind, FieldFault error)

@@ -99,19 +99,23 @@ internal sealed class SelectionPredicate
 
     private static int IndexOf(KindDescription kind, string field) => field switch
     {
-        // Kinds without fields of their own accept it even if they have no namespace.
-        "metadata.namespace" when kind is { SelectableFields.Length: 0, Custom: null } => NamespaceIndex,
         "metadata.name" => NameIndex,
-        "metadata.namespace" when kind.IsNamespaced => NamespaceIndex,
+        // Kinds without fields of their own accept it even if they have no namespace.
+        "metadata.namespace" when kind is { IsNamespaced: true } or { SelectableFields.Length: 0, Custom: null } =>
+            NamespaceIndex,
         "spec.host" when kind == Objects.CoreV1.Pod.Definition => IndexOf(kind, "spec.nodeName"),
         _ => Array.FindIndex(kind.SelectableFields, known => known.Name == field) is >= 0 and var index
             ? index
-            : throw new FormatException(kind == Objects.BatchV1.Job.Definition
-                ? $"field label \"{field}\" not supported for Job"
-                : kind is { Name: "ResourceSlice", Custom: null }
-                ? $"field label not supported for {kind.ApiVersion}, Kind={kind.Name}: {field}"
-                : kind.SelectableFields.Length > 0 || kind.Custom is not null
-                ? $"field label not supported: {field}"
-                : $"\"{field}\" is not a known field selector: only \"metadata.name\", \"metadata.namespace\""),
+            : throw new FormatException(DescribeUnknown(kind, field)),
+    };
+
+    private static string DescribeUnknown(KindDescription kind, string field) => kind switch
+    {
+        { Name: "Job", Custom: null } => $"field label {GoStrings.Quote(field)} not supported for Job",
+        { Name: "ResourceSlice", Custom: null } =>
+            $"field label not supported for {kind.ApiVersion}, Kind={kind.Name}: {field}",
+        { SelectableFields.Length: 0, Custom: null } =>
+            $"{GoStrings.Quote(field)} is not a known field selector: only \"metadata.name\", \"metadata.namespace\"",
+        _ => $"field label not supported: {field}",
     };
 }

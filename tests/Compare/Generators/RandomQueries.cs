@@ -33,8 +33,15 @@ internal sealed class RandomQueries(Random random)
     /// <summary>Text to append to a valid field selector.</summary>
     public string FieldSuffix() => random.Percent(85) ? "" : Join(FieldTokens);
 
+    /// <summary>Spares requests that may fail anyway: which of two mistakes is reported is not compared.</summary>
     public Step AddParameter(Step step)
     {
+        if (step.Path.Contains("Selector=", StringComparison.Ordinal)
+            || step.Resource.EndsWith("/scale", StringComparison.Ordinal))
+        {
+            return step;
+        }
+
         string[] pair = random.Pick(step.Method switch { "GET" => OfReads, "DELETE" => OfDeletions, _ => OfWrites })
             .Split('=');
         return step.Path.Contains($"{pair[0]}=", StringComparison.Ordinal) ? step : step.With(pair[0], pair[1]);
