@@ -50,8 +50,8 @@ internal static partial class AcceptedDifferences
         RemoveEchoes(step, response);
         response[ManagerDefects.EmptiesApplied].Detach();
 
-        // Only the status subresource shows this field of an ExternalName.
-        if (step.Resource.EndsWith("/status", StringComparison.Ordinal)
+        // Only the status subresource and a deletion show this field of an ExternalName.
+        if ((step.Method == "DELETE" || step.Resource.EndsWith("/status", StringComparison.Ordinal))
             && response.TextAt("body.spec.type") == "ExternalName")
         {
             response.At("body.spec.internalTrafficPolicy").Detach();

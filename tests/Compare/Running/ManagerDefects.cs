@@ -90,12 +90,11 @@ internal static partial class ManagerDefects
 
         foreach (JsonNode response in (JsonNode[])[expected, actual])
         {
-            AcceptedDifferences.Remove(step, response);
             response.At(Managers).Children().ToList().ForEach(static manager => manager["time"].Detach());
             (hasEmpty ? response.At(Managers) : null).Detach();
         }
 
-        return isRaised && JsonNode.DeepEquals(expected, actual);
+        return isRaised && Mismatch.Find(step, expected, actual).Count == 0;
     }
 
     /// <summary>
@@ -165,6 +164,6 @@ internal static partial class ManagerDefects
     }
 
     /// <summary>An empty element, or a condition without a type.</summary>
-    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type")""")]
+    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type":"[^"])""")]
     private static partial Regex LacksKey();
 }
