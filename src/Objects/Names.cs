@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Keelson.Objects;
 
@@ -87,7 +88,7 @@ public static partial class Names
         }
 
         List<string> errors = [.. ofPrefix.Select(static error => $"prefix part {error}")];
-        if (last.Length is 0 or > LabelLengthMax)
+        if (Encoding.UTF8.GetByteCount(last) is 0 or > LabelLengthMax)
         {
             errors.Add(last.Length == 0 ? "name part must be non-empty" : $"name part {TooLong(LabelLengthMax)}");
         }
@@ -254,7 +255,7 @@ public static partial class Names
         faultsOfName(beginning.Length > 1 && beginning[^1] == '-' ? $"{beginning[..^1]}a" : beginning);
 
     private static string[] ValidateLength(string name, int lengthMax) =>
-        name.Length > lengthMax ? [TooLong(lengthMax)] : NoErrors;
+        Encoding.UTF8.GetByteCount(name) > lengthMax ? [TooLong(lengthMax)] : NoErrors;
 
     private static string TooLong(int lengthMax) => $"must be no more than {lengthMax} characters";
 

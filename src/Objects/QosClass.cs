@@ -24,16 +24,19 @@ public static class QosClass
             return "BestEffort";
         }
 
-        return all.TrueForAll(IsGuaranteed) ? "Guaranteed" : "Burstable";
+        return Resources.All(name => IsGuaranteed(all, name)) ? "Guaranteed" : "Burstable";
     }
 
     private static bool IsAnyNamed(ResourceRequirements resources) =>
         Resources.Any(name => IsNamed(resources.Requests, name) || IsNamed(resources.Limits, name));
 
-    /// <summary>Requests and limits are equal.</summary>
-    private static bool IsGuaranteed(ResourceRequirements resources) => Resources.All(name =>
-        IsNamed(resources.Limits, name) && IsNamed(resources.Requests, name)
-        && resources.Limits![name] == resources.Requests![name]);
+    /// <summary>Each has a limit, and the sums of requests and limits are equal.</summary>
+    private static bool IsGuaranteed(List<ResourceRequirements> all, string name) =>
+        all.TrueForAll(own => IsNamed(own.Limits, name))
+        && Sum(all.Select(static own => own.Requests), name) == Sum(all.Select(static own => own.Limits), name);
+
+    private static Quantity Sum(IEnumerable<Dictionary<string, Quantity>?> all, string name) =>
+        all.Aggregate(default(Quantity), (sum, amounts) => IsNamed(amounts, name) ? sum + amounts![name] : sum);
 
     private static bool IsNamed(Dictionary<string, Quantity>? amounts, string name) =>
         amounts?.TryGetValue(name, out Quantity amount) == true && amount > default(Quantity);

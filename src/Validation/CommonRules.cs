@@ -7,6 +7,9 @@ namespace Keelson.Validation;
 /// <summary>Rules for strings that many kinds have.</summary>
 internal static class CommonRules
 {
+    /// <summary>Of taints and tolerations. In annotations, Go reads them in any case.</summary>
+    private static readonly string[] Keys = ["\"key\":", "\"operator\":", "\"value\":", "\"effect\":"];
+
     /// <summary>False if it is empty.</summary>
     public static bool Require(this FieldFaults errors, FieldPath field, string value, string detail = "")
     {
@@ -68,7 +71,7 @@ internal static class CommonRules
     {
         try
         {
-            return all?.GetValueOrDefault(key) is { Length: > 0 } text ? ReadList(text, read) : [];
+            return all?.GetValueOrDefault(key) is { Length: > 0 } text ? ReadList(WithKnownKeys(text), read) : [];
         }
         catch (ObjectFormatException exception)
         {
@@ -76,6 +79,9 @@ internal static class CommonRules
             return [];
         }
     }
+
+    private static string WithKnownKeys(string json) =>
+        Keys.Aggregate(json, static (text, key) => text.Replace(key, key, StringComparison.OrdinalIgnoreCase));
 
     private static List<T> ReadList<T>(string text, JsonValueReader<T> read) => JsonDocumentReader.Read(
         Encoding.UTF8.GetBytes(text), (ref JsonObjectReader json) => ListCodec.ReadJson(ref json, read), null);

@@ -98,6 +98,7 @@ public static class KindRules
         KubernetesVersion version)
     {
         var errors = new FieldFaults { Version = version };
+        faultsOfName = MetadataProfiles.HasAllowedDots(value) ? ObjectMetaRules.FaultsOfSegmentPrefix : faultsOfName;
         bool isLast = before is null && MetadataProfiles.IsCheckedLast(value);
         if (before is not null)
         {

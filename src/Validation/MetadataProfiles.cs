@@ -10,6 +10,11 @@ internal static class MetadataProfiles
     public static bool IsCheckedLast(KubernetesObject value) =>
         value is Objects.CoreV1.Event or Objects.PolicyV1.PodDisruptionBudget;
 
+    /// <summary>Kinds without a rule of their own for names allow dots as generateName, unlike those of RBAC.</summary>
+    public static bool HasAllowedDots(KubernetesObject value) =>
+        value.Metadata is { GenerateName: "." or "..", Name: not ("." or "..") }
+        && (IsCheckedLast(value) || value is Objects.CertificatesV1.CertificateSigningRequest);
+
     public static bool NeedsQualifiedFinalizers(KubernetesObject value) => !IsCheckedLast(value)
         && value.Kind.Group is not ("admissionregistration.k8s.io" or "apiextensions.k8s.io" or "apiregistration.k8s.io"
             or "coordination.k8s.io" or "node.k8s.io");

@@ -50,7 +50,7 @@ public static class ObjectMetaRules
             CheckNoNewFinalizers(metadata.Finalizers ?? [], before.Finalizers ?? [], faults);
         }
 
-        CheckPrefix(metadata, before, Names.FaultsOfPathSegment, faults);
+        CheckPrefix(metadata, before, FaultsOfSegmentPrefix, faults);
         CheckSame("name", metadata.Name, before.Name, faults);
         CheckSame("namespace", metadata.Namespace, before.Namespace, faults);
         CheckSame("uid", metadata.Uid, before.Uid, faults);
@@ -120,6 +120,10 @@ public static class ObjectMetaRules
             errors.InvalidIf(Metadata.Child("generateName"), prefix, Names.FaultsOfBeginning(prefix, errorsOfName));
         }
     }
+
+    /// <summary>Dots alone are fine, because a suffix follows.</summary>
+    internal static IReadOnlyList<string> FaultsOfSegmentPrefix(string prefix) =>
+        prefix is "." or ".." ? [] : Names.FaultsOfPathSegment(prefix);
 
     internal static void CheckStandardFinalizer(string finalizer, FieldPath field, FieldFaults errors)
     {

@@ -120,14 +120,17 @@ internal static partial class VolumeSourceRules
         FieldFaults errors,
         string unknown = "must be valid format starting with iqn, eui, or naa")
     {
-        bool isKnown = name.StartsWith("iqn", StringComparison.Ordinal)
+        // Upstream's pattern for these may begin anywhere.
+        bool isIqn = name.StartsWith("iqn", StringComparison.Ordinal);
+        int start = isIqn ? Math.Max(0, name.LastIndexOf("iqn.", StringComparison.Ordinal)) : 0;
+        bool isKnown = isIqn
             || name.StartsWith("eui", StringComparison.Ordinal)
             || name.StartsWith("naa", StringComparison.Ordinal);
         if (!isKnown)
         {
             errors.Invalid(field, name, unknown);
         }
-        else if (!QualifiedName().IsMatch(name))
+        else if (!QualifiedName().IsMatch(name) && !QualifiedName().IsMatch(name.AsSpan(start)))
         {
             errors.Invalid(field, name, "must be valid format");
         }

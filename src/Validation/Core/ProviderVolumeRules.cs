@@ -34,7 +34,7 @@ internal static class ProviderVolumeRules
         {
             errors.Required(field.Child("registry"), Pairs);
         }
-        else if (source.Tenant.Length > TenantLengthMax)
+        else if (System.Text.Encoding.UTF8.GetByteCount(source.Tenant) > TenantLengthMax)
         {
             errors.Required(
                 field.Child("tenant"), $"must be a UUID and may not exceed a length of {TenantLengthMax} characters");

@@ -68,7 +68,7 @@ internal sealed class StorageClassRules : RulesOf<StorageClass>
         '\n',
         (term.MatchLabelExpressions ?? [])
             .GroupBy(static requirement => requirement.Key, static (key, all) =>
-                string.Join('\t', (all.Last().Values ?? []).Distinct().Order(StringComparer.Ordinal).Prepend(key)))
+                GoStrings.QuoteAll([key, .. (all.Last().Values ?? []).Distinct().Order(StringComparer.Ordinal)]))
             .Order(StringComparer.Ordinal));
 
     private static void CheckTerm(List<TopologySelectorLabelRequirement> terms, FieldPath field, FieldFaults errors)
