@@ -137,7 +137,8 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
             return TryReadGroups(text, out value, out int all) && all == GroupCount;
         }
 
-        if (!TryReadGroups(text[..gap], out UInt128 high, out int before)
+        if (text[..gap].Contains('.')
+            || !TryReadGroups(text[..gap], out UInt128 high, out int before)
             || !TryReadGroups(text[(gap + 2)..], out UInt128 low, out int after)
             || before + after >= GroupCount)
         {

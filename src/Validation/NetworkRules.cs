@@ -24,10 +24,10 @@ internal static class NetworkRules
     /// </summary>
     public static string? CheckCanonicalAddress(string text) =>
         !NetworkAddress.TryParse(text, out NetworkAddress address) ? ValidateAddress(text)
-        : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
         : address.ToString() == text ? null
-        : address.IsVersion6 ? $"must be in canonical form ({GoStrings.Quote(address.ToString())})"
-        : "must not have leading 0s";
+        : HasLeadingZeros(text) ? "must not have leading 0s"
+        : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
+        : $"must be in canonical form ({GoStrings.Quote(address.ToString())})";
 
     /// <inheritdoc cref="CheckCanonicalAddress"/>
     public static string? ValidateCanonicalRange(string text)
@@ -40,8 +40,8 @@ internal static class NetworkRules
         string first = text[..text.IndexOf('/', StringComparison.Ordinal)];
         _ = NetworkAddress.TryParse(first, out NetworkAddress address);
         string whole = $"{address}/{range.Length}";
-        return IsMapped(first, address) ? "must not have an IPv4-mapped IPv6 address"
-            : !address.IsVersion6 && whole != text ? "must not have leading 0s in IP or prefix length"
+        return HasLeadingZeros(text) ? "must not have leading 0s in IP or prefix length"
+            : IsMapped(first, address) ? "must not have an IPv4-mapped IPv6 address"
             : address != range.First ? "must not have bits set beyond the prefix length"
             : whole == text ? null
             : $"must be in canonical form ({GoStrings.Quote(whole)})";
@@ -89,6 +89,10 @@ internal static class NetworkRules
     /// <summary>An IPv4 address in IPv6 notation, which some programs read as IPv4 and others as IPv6.</summary>
     public static bool IsMapped(string text, NetworkAddress address) =>
         !address.IsVersion6 && text.Contains(':', StringComparison.Ordinal);
+
+    /// <summary>In the decimal numbers of an address or a network, which some programs then read as octal.</summary>
+    public static bool HasLeadingZeros(string text) => text[(text.LastIndexOf(':') + 1)..].Split('.', '/')
+        .Skip(text.Contains('.', StringComparison.Ordinal) ? 0 : 1).Any(static number => number is ['0', _, ..]);
 
     /// <summary>For an address or a network.</summary>
     public static bool IsVersion6(string text) =>

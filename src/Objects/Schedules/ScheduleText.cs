@@ -82,11 +82,11 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         string[] steps = range.Split('/');
         string[] ends = steps[0].Split('-');
         bool isAll = ends[0] is "*" or "?";
-        int first = isAll ? bounds.Lowest : ReadNumber(ends[0], bounds);
-        int last = isAll || (ends.Length == 1 && steps.Length == 2) ? bounds.Highest
+        long first = isAll ? bounds.Lowest : ReadNumber(ends[0], bounds);
+        long last = isAll || (ends.Length == 1 && steps.Length == 2) ? bounds.Highest
             : ends.Length <= 2 ? ReadNumber(ends[^1], bounds)
             : throw new FormatException($"too many hyphens: {range}");
-        int step = steps.Length == 2 ? ReadNumber(steps[1], bounds with { Names = [] }) : 1;
+        long step = steps.Length == 2 ? ReadNumber(steps[1], bounds with { Names = [] }) : 1;
         string? error = steps.Length > 2 ? "too many slashes"
             : first < bounds.Lowest ? $"beginning of range ({first}) below minimum ({bounds.Lowest})"
             : last > bounds.Highest ? $"end of range ({last}) above maximum ({bounds.Highest})"
@@ -99,7 +99,7 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         }
 
         ulong bits = isAll && step == 1 ? 1UL << Star : 0;
-        for (long value = first; value <= last; value += step)
+        for (long value = first; value <= last; value += Math.Min(step, Star))
         {
             bits |= 1UL << (int)value;
         }
@@ -107,11 +107,12 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
         return bits;
     }
 
-    private static int ReadNumber(string text, FieldBounds bounds) =>
+    private static long ReadNumber(string text, FieldBounds bounds) =>
         Array.IndexOf(bounds.Names, text.ToLowerInvariant()) is >= 0 and int index ? bounds.Lowest + index
-        : !int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
+        : !long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             ? throw new FormatException(
-                $"failed to parse int from {text}: strconv.Atoi: parsing {GoStrings.Quote(text)}: invalid syntax")
+                $"failed to parse int from {text}: strconv.Atoi: parsing {GoStrings.Quote(text)}: "
+                    + (text.Length > 0 && text.All(char.IsAsciiDigit) ? "value out of range" : "invalid syntax"))
         : number < 0 ? throw new FormatException($"negative number ({number}) not allowed: {text}")
         : number;
 

@@ -42,9 +42,8 @@ internal static partial class WebhookClientRules
         GroupCollection parts = UrlParts().Match(text).Groups;
         string scheme = parts["scheme"].Value.ToLowerInvariant();
         bool hasHost = parts["host"].Length > 0;
-        if (text.StartsWith(':') || (hasHost && !Uri.TryCreate($"https://{parts["host"]}", UriKind.Absolute, out _)))
+        if (ValidateSyntax(text, parts) is { } why)
         {
-            string why = hasHost ? "invalid host or port" : "missing protocol scheme";
             errors.Required(field, $"url must be a valid URL: parse {GoStrings.Quote(text)}: {why}{FormatHint}");
             return;
         }
@@ -56,8 +55,27 @@ internal static partial class WebhookClientRules
             [("user", "user information is"), ("fragment", "fragments are"), ("query", "query parameters are")])
         {
             bool isThere = part == "user" ? parts[part].Success : parts[part].Length > 0;
-            errors.InvalidIf(field, parts[part].Value, isThere ? $"{what} not permitted in the URL" : null);
+            string shown = part == "fragment" ? Uri.UnescapeDataString(parts[part].Value) : parts[part].Value;
+            errors.InvalidIf(field, shown, isThere ? $"{what} not permitted in the URL" : null);
         }
+    }
+
+    /// <summary>What Go's url.Parse refuses. A host or port that cannot exist only makes the calls fail.</summary>
+    private static string? ValidateSyntax(string text, GroupCollection parts)
+    {
+        string path = parts["path"].Value;
+        bool isOpaque = parts["scheme"].Success && !path.StartsWith('/');
+        Match host = Host().Match(parts["host"].Value);
+        Match escape = BadEscape().Match($"{(isOpaque ? "" : path)}#{parts["fragment"].Value}");
+        return text.Split('#')[0].Any(static each => each is < ' ' or '\x7f')
+                ? "net/url: invalid control character in URL"
+            : text.StartsWith(':') ? "missing protocol scheme"
+            : !isOpaque && path.Split('/')[0].Contains(':', StringComparison.Ordinal)
+                ? "first path segment in URL cannot contain colon"
+            : !host.Success || (host.Groups["ip"] is { Success: true } ip && !NetworkAddress.TryParse(ip.Value, out _))
+                ? "invalid host or port"
+            : escape.Success ? $"invalid URL escape {GoStrings.Quote(escape.Value)}"
+            : null;
     }
 
     private static void CheckService(ServiceTarget service, FieldPath field, FieldFaults errors)
@@ -102,10 +120,16 @@ internal static partial class WebhookClientRules
 
     /// <summary>Matches every text, like the expression of RFC 3986, appendix B.</summary>
     [GeneratedRegex(
-        @"^((?<scheme>[A-Za-z][A-Za-z0-9+.-]*):)?(//((?<user>[^/?#]*)@)?(?<host>[^/?#]*))?[^?#]*"
+        @"^((?<scheme>[A-Za-z][A-Za-z0-9+.-]*):)?(//((?<user>[^/?#]*)@)?(?<host>[^/?#]*))?(?<path>[^?#]*)"
             + @"(\?(?<query>[^#]*))?(#(?<fragment>.*))?",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline)]
     private static partial Regex UrlParts();
+
+    [GeneratedRegex(@"^(\[(?<ip>[^\]%]*)(%25\w+)?\]|[^ %:\[\\^`{|}]*)(:[0-9]*)?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Host();
+
+    [GeneratedRegex("%(?![0-9A-Fa-f]{2})[^#]{0,2}")]
+    private static partial Regex BadEscape();
 
     private sealed record ServiceTarget(string Namespace, string Name, string? Path, int? Port);
 }

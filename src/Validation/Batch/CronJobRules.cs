@@ -69,7 +69,7 @@ internal sealed class CronJobRules : RulesOf<CronJob>
             return;
         }
 
-        errors.InvalidIf(field, spec.Schedule, ScheduleText.Validate(spec.Schedule));
+        errors.InvalidIf(field, spec.Schedule, ValidateOwnZone(spec.Schedule) ?? ScheduleText.Validate(spec.Schedule));
         if (!spec.Schedule.Contains("TZ", StringComparison.Ordinal))
         {
             return;
@@ -86,6 +86,12 @@ internal sealed class CronJobRules : RulesOf<CronJob>
                 field, spec.Schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule");
         }
     }
+
+    private static string? ValidateOwnZone(string schedule) =>
+        schedule.Split(' ', 2)[0].Split('=', 2) is ["TZ" or "CRON_TZ", not ("" or "Local") and var zone]
+        && !TimeZoneNames.Contains(zone)
+            ? $"provided bad location {zone}: unknown time zone {zone}"
+            : null;
 
     private static void CheckZone(string? zone, FieldPath field, FieldFaults errors)
     {

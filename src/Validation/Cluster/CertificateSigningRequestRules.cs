@@ -1,6 +1,8 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.Credentials;
 
@@ -10,7 +12,7 @@ namespace Keelson.Validation.Cluster;
 /// kubernetes, pkg/apis/certificates/validation: ValidateCertificateSigningRequestCreate,
 /// ValidateCertificateSigningRequestStatusUpdate. The request in PEM is not decoded.
 /// </summary>
-internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSigningRequest>
+internal sealed partial class CertificateSigningRequestRules : RulesOf<CertificateSigningRequest>
 {
     private const int SecondsMin = 600;
     private const string Approved = "Approved";
@@ -142,8 +144,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
 
     private static string? ValidateRequest(byte[] pem)
     {
-        string text = Encoding.UTF8.GetString(pem);
-        return !PemEncoding.TryFind(text, out PemFields block) || text[block.Label] != "CERTIFICATE REQUEST"
+        return BlocksOf(Encoding.UTF8.GetString(pem)).FirstOrDefault()?.Groups["type"].Value != "CERTIFICATE REQUEST"
                 ? "PEM block type must be CERTIFICATE REQUEST"
             : SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
             : !request.HasWrongSignature() ? null
@@ -151,26 +152,25 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
             : "x509: ECDSA verification failure";
     }
 
-    private static string? ValidateChain(ReadOnlySpan<char> text)
+    private static string? ValidateChain(string text)
     {
         string? error = "must contain at least one CERTIFICATE PEM block";
-        for (; PemEncoding.TryFind(text, out PemFields block); text = text[block.Location.End..])
+        foreach (Match block in BlocksOf(text))
         {
-            // Go's clients see no block in a text that has lost its line breaks.
-            if (!text[block.Location].Contains('\n'))
+            string type = block.Groups["type"].Value;
+            error = type != "CERTIFICATE" ? $"only CERTIFICATE PEM blocks are allowed, found \"{type}\""
+                : block.Groups["header"].Success ? "no PEM block headers are permitted"
+                : string.IsNullOrWhiteSpace(block.Groups["data"].Value)
+                    ? "found CERTIFICATE PEM block containing 0 certificates"
+                : null;
+            if (error is not null)
             {
-                continue;
-            }
-
-            if (text[block.Label] is not "CERTIFICATE")
-            {
-                return $"only CERTIFICATE PEM blocks are allowed, found \"{text[block.Label]}\"";
+                return error;
             }
 
             try
             {
-                X509Certificate2.CreateFromPem(text[block.Location]).Dispose();
-                error = null;
+                X509Certificate2.CreateFromPem(block.Value).Dispose();
             }
             catch (CryptographicException)
             {
@@ -180,4 +180,14 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
 
         return error;
     }
+
+    private static IEnumerable<Match> BlocksOf(string text) =>
+        PemBlock().Matches(text).Where(static block => Base64.IsValid(block.Groups["data"].ValueSpan));
+
+    /// <summary>As Go finds it. Unlike .NET, it knows headers and needs the markers on their own lines.</summary>
+    [GeneratedRegex(
+        @"^-----BEGIN (?<type>[^-\n]*)-----[ \t\r]*\n(?>(?<header>\w[^:\n]*:.*\n)*)"
+            + @"(?<data>(?>[^-]*))^-----END \k<type>-----[ \t\r]*$",
+        RegexOptions.Multiline)]
+    private static partial Regex PemBlock();
 }
