@@ -124,6 +124,15 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
+        if (info is { IsCollection: false, Verb: "get" or "delete" or "patch" }
+            && info.Name.Contains('%', StringComparison.Ordinal))
+        {
+            // An escaped slash stays escaped here, but separates segments upstream.
+            return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase)
+                ? StatusErrors.NoSuchPath
+                : StatusErrors.BadRequest($"Name parameter invalid: {GoStrings.Quote(info.Name)}: may not contain '%'");
+        }
+
         if (kind.Deprecation.Length > 0)
         {
             Warnings.Add(call.Http, kind.Deprecation);

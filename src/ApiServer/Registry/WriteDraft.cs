@@ -97,6 +97,11 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {
+            if (view is AutoscalerView && !request.IsLenient)
+            {
+                AutoscalerView.RequirePolicies(converted.Value);
+            }
+
             ObjectDefaults.Apply(converted.Value, request.Version);
             converted.Value.Metadata.ManagedFields = view is ScaleView
                 ? ScaleManagedFields.FromScale(shown, before!, request.Kind.Codec)

@@ -48,10 +48,12 @@ internal sealed record RequestInfo
     private bool IsForNamespaces => Group.Length == 0 && Resource == "namespaces";
 
     /// <summary>
-    /// Whether the kind has objects at this path: namespaced ones below a namespace, cluster-scoped ones not.
+    /// Whether the kind has objects at this path: namespaced ones below a namespace, cluster-scoped ones not. A
+    /// kind that can only be created has no other path than the one for that.
     /// </summary>
     public bool IsPathOf(KindDescription kind) =>
         IsForNamespaces ? Namespace == (IsCollection ? "" : Name)
+        : kind.Verbs is ["create"] ? IsCollection && kind.IsNamespaced == Namespace.Length > 0
         : kind.IsNamespaced ? IsCollection || Namespace.Length > 0
         : Namespace.Length == 0;
 

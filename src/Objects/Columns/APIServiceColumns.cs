@@ -9,6 +9,6 @@ internal static class APIServiceColumns
 
     public static string Available(List<APIServiceCondition>? conditions) =>
         conditions?.Find(static condition => condition.Type == "Available") is not { } condition ? "Unknown"
-        : condition.Status == "True" ? condition.Status
+        : condition.Status == "True" || condition.Reason.Length == 0 ? condition.Status
         : $"{condition.Status} ({condition.Reason})";
 }

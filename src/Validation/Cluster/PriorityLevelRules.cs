@@ -7,11 +7,17 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
 {
     private const int HashBitsMax = 60;
     private const int QueuesMax = 10_000_000;
+    private const string BetaAnnotation = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
     protected override void Check(PriorityLevelConfiguration value, FieldFaults errors)
     {
+        if (value.Metadata.Annotations?.ContainsKey(BetaAnnotation) == true)
+        {
+            errors.Forbidden(FieldPath.Of("metadata", "annotations"), $"annotation '{BetaAnnotation}' is forbidden");
+        }
+
         PriorityLevelConfigurationSpec spec = value.Spec;
         if (value.Metadata.Name == "exempt" != (spec.Type == "Exempt"))
         {

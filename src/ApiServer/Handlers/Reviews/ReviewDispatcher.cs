@@ -51,7 +51,7 @@ internal sealed class ReviewDispatcher(
             return null;
         }
 
-        if (!info.IsCollection || !info.IsPathOf(kind))
+        if (!info.IsPathOf(kind))
         {
             return StatusErrors.NoSuchPath;
         }

@@ -18,7 +18,12 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
     private const string Prefix = "autoscaling.alpha.kubernetes.io/";
     private const string BehaviorName = $"{Prefix}behavior";
 
-    private static readonly string[] Own = [Metrics, CurrentMetrics, Conditions, BehaviorName];
+    private static readonly string[] Own =
+    [
+        Metrics, CurrentMetrics, Conditions, BehaviorName, $"{Prefix}scale-up-tolerance",
+        $"{Prefix}scale-down-tolerance",
+    ];
+
     private static readonly string[] Directions = ["ScaleUp", "ScaleDown"];
     private static readonly string[] RuleFields =
         ["StabilizationWindowSeconds", "SelectPolicy", "Policies", "Tolerance"];

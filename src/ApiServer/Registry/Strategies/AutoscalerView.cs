@@ -74,6 +74,16 @@ internal sealed class AutoscalerView(ServedKind stored)
         return value;
     }
 
+    /// <summary>Upstream validates the annotation's rules before they get defaults. An empty list gets none.</summary>
+    public static void RequirePolicies(KubernetesObject value)
+    {
+        HorizontalPodAutoscalerBehavior? behavior = ((HorizontalPodAutoscaler)value).Spec.Behavior;
+        foreach (HPAScalingRules rules in new[] { behavior?.ScaleUp, behavior?.ScaleDown }.OfType<HPAScalingRules>())
+        {
+            rules.Policies ??= [];
+        }
+    }
+
     private static int? UtilizationOf(MetricSpec metric) =>
         metric is { Type: "Resource", Resource: { Name: "cpu", Target.AverageUtilization: { } percent } }
             ? percent

@@ -38,6 +38,12 @@ internal static class ServiceFields
             DropAddresses(spec, old);
         }
 
+        if (!HasAddress(spec) && spec.ClusterIPs is not { Count: > 0 })
+        {
+            // Validation looks only at the list, and nodes would use an address that is not allocated.
+            spec.ClusterIP = "";
+        }
+
         if (HasNodePorts(old) && !HasNodePorts(spec) && !HasNewNodePort(spec, old))
         {
             spec.Ports?.ForEach(static port => port.NodePort = 0);
