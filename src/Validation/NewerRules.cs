@@ -62,6 +62,7 @@ internal static class NewerRules
         ("Node", "metadata.annotations", "scheduler.alpha.kubernetes.io/taints"),
         ("Node", "annotations.scheduler.alpha.kubernetes.io/taints", ""),
         ("Node", "nodeSwapStatus", ""),
+        ("PriorityLevelConfiguration", "metadata.annotations", "v1beta3"),
         ("PriorityLevelConfiguration", "spec", "spec of 'exempt'"),
         ("PriorityLevelConfiguration", "spec.exempt", ""),
         ("PriorityLevelConfiguration", "queuing.handSize", "entropy"),
