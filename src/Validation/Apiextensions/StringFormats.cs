@@ -1,5 +1,5 @@
-using System.Buffers.Text;
 using System.Text.RegularExpressions;
+using Keelson.Cel.Functions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -12,11 +12,14 @@ internal static partial class StringFormats
     private const RegexOptions Plain = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
     private const RegexOptions AnyCase = Plain | RegexOptions.IgnoreCase;
 
-    /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
+    /// <summary>
+    /// Null for a format that is not checked. Hyphens in its name do not count. Kubernetes 1.34 checks only the formats
+    /// of 1.33, to allow a downgrade, and so neither k8s-short-name nor k8s-long-name.
+    /// </summary>
     public static Func<string, bool>? Find(string format) => format.Replace("-", "", StringComparison.Ordinal) switch
     {
         "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
-        "uri" => static text => RequestUri().IsMatch(text),
+        "uri" => static text => CelUrl.Parse(text, isRequest: true) is CelUrl,
         "email" => static text => Email().IsMatch(text),
         "hostname" => IsHostname,
         "ipv4" => static text => text.Contains('.', StringComparison.Ordinal) && NetworkAddress.TryParse(text, out _),
@@ -34,19 +37,19 @@ internal static partial class StringFormats
         "ssn" => static text => Ssn().IsMatch(text),
         "hexcolor" => static text => HexColor().IsMatch(text),
         "rgbcolor" => static text => RgbColor().IsMatch(text),
-        "byte" => static text => text.Length > 0 && !text.Any(char.IsWhiteSpace) && Base64.IsValid(text),
+        "byte" => static text => text.Length % 4 == 0 && Base64Text().IsMatch(text),
         "password" => static _ => true,
         "date" => IsDate,
         "duration" => static text => Duration().IsMatch(text),
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
-        "k8sshortname" => static text => Names.FaultsOfDnsLabel(text).Count == 0,
-        "k8slongname" => static text => Names.FaultsOfSubdomain(text).Count == 0,
         _ => null,
     };
 
-    private static bool IsDate(string text) =>
-        DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+    /// <summary>The runtime has no year 0, which has the days of 2000.</summary>
+    private static bool IsDate(string text) => DateOnly.TryParseExact(
+        text.StartsWith("0000", StringComparison.Ordinal) ? $"2{text[1..]}" : text,
+        "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
     private static bool IsHostname(string text) => text.Length <= 255 && text.Split('.') is var labels
         && labels.All(static label => label.Length <= 63)
@@ -81,15 +84,13 @@ internal static partial class StringFormats
             % 10 == 0;
     }
 
-    /// <summary>What Go's url.ParseRequestURI takes: an absolute path, or anything with a scheme.</summary>
-    [GeneratedRegex(
-        @"^(?!.*%(?![0-9a-f]{2}))(\*|(/|[a-z][a-z0-9+.-]*:(//[^/?#\s]*(?=[/?#]|\z)|(?!//)))[^\x00-\x1f\x7f]*)\z",
-        AnyCase)]
-    private static partial Regex RequestUri();
+    /// <summary>Unlike the runtime's check, it allows any unused bits in the last letter.</summary>
+    [GeneratedRegex(@"^[A-Za-z0-9+/]+={0,2}\z", Plain)]
+    private static partial Regex Base64Text();
 
     /// <summary>RFC 5322, section 3.4, without comments: an address, alone or in angle brackets after a name.</summary>
     [GeneratedRegex(
-        """^\s*([^<>@]*(?<open><))?("[^"]+"|[^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*)"""
+        """^\s*(([^<>@]*|"[^"]*"\s*)(?<open><))?("[^"]+"|[^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*)"""
             + """@([^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*|\[[0-9.]+\])(?(open)>)\s*\z""",
         Plain)]
     private static partial Regex Email();
@@ -126,7 +127,7 @@ internal static partial class StringFormats
 
     /// <summary>Go's durations, and any text in which a number has a unit: "3 days".</summary>
     [GeneratedRegex(
-        @"^[+-]?0\z|[0-9]\.?\s*((ns|us|µs|ms|s|m|h|hr|d|w|wk)(?![a-zµ])|nano|micro|milli|sec|min|hour|day|week)",
+        @"^[+-]?0\z|[0-9]\.?\s*((ns|us|[µμ]s|ms|s|m|h|hr|d|w|wk)(?![a-zµ])|nano|micro|milli|sec|min|hour|day|week)",
         AnyCase)]
     private static partial Regex Duration();
 

@@ -116,6 +116,7 @@ public sealed class SchemaTests
     [TestCase("duration", "1h30m", "90")]
     [TestCase("uri", "https://a.b/c?d", "a.b/c")]
     [TestCase("uri", "/a%20b", "/a%2")]
+    [TestCase("uri", "http://a/?b=100%", "http://a:b/")]
     [TestCase("email", "Ann <a@b.c>", "a@b.c>")]
     [TestCase("hostname", "a-b.example.com", "-a.example.com")]
     [TestCase("ipv4", "10.0.0.1", "::1")]
@@ -127,7 +128,7 @@ public sealed class SchemaTests
     [TestCase("creditcard", "4111 1111 1111 1111", "4111 1111 1111 1112")]
     [TestCase("rgbcolor", "rgb(0, 10,255)", "rgb(0,10,256)")]
     [TestCase("byte", "YQ==", "YQ")]
-    [TestCase("k8s-short-name", "a-b", "a.b")]
+    [TestCase("byte", "YR==", "Y===")]
     public void Format_TellsGoodFromBad(string format, string good, string bad) =>
         Assert.That((StringFormats.Find(format)!(good), StringFormats.Find(format)!(bad)), Is.EqualTo((true, false)));
 
