@@ -63,6 +63,8 @@ internal sealed class CustomColumns
     {
         ("string", { IsNull: true }) => new(ScalarKind.Text, "<no value>"),
         (_, null or { IsNull: true }) => DocumentScalar.Null,
+        ("string", DocumentScalar { Kind: ScalarKind.Number } number) =>
+            new(ScalarKind.Text, Documents.PrintNumber(number)),
         ("string", DocumentScalar scalar) => new(ScalarKind.Text, scalar.Text),
         ("string", _) => new(ScalarKind.Text, Documents.TextOf(found)),
         ("integer", DocumentScalar { Kind: ScalarKind.Number } number) => Truncate(number),
@@ -79,8 +81,11 @@ internal sealed class CustomColumns
 
     private static string AgeOf(string text, DateTimeOffset now) =>
         text is "" or "null" ? CellText.Unknown
-        : text.Contains('T', StringComparison.Ordinal)
+        : HasSecondsAndZone(text)
             && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? HumanDuration.Since(time, now)
+            ? HumanDuration.Since(time.UtcTicks == 0 ? null : time, now)
         : "<invalid>";
+
+    private static bool HasSecondsAndZone(string time) =>
+        time.Length > 19 && time[10] == 'T' && time[16] == ':' && (time[^1] == 'Z' || time[^6] is '+' or '-');
 }

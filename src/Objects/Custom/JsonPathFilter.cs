@@ -42,6 +42,8 @@ internal static class JsonPathFilter
             _ => double.TryParse(text, CultureInfo.InvariantCulture, out _) ? new(ScalarKind.Number, text) : null,
         };
         return literal is not null ? _ => literal
+            // A word whose quotes were forgotten matches nothing, but the table keeps its columns.
+            : text.Length > 0 && text.All(char.IsLetterOrDigit) ? _ => null
             : JsonPath.Parse(text) is { } path ? item => path.Find(item) is [var found] ? found : null
             : null;
     }

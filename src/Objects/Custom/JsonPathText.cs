@@ -17,7 +17,8 @@ internal sealed class JsonPathText(string text)
     public JsonPath? ReadAll()
     {
         List<Step> steps = [];
-        while (_at < text.Length)
+        // A brace closes the path, and only the first one of several counts.
+        while (_at < text.Length && text[_at] != '}')
         {
             if (text[_at] is '$' or '@' or ' ')
             {

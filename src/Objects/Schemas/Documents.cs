@@ -36,8 +36,22 @@ internal static class Documents
             : null;
 
     /// <summary>For an error message.</summary>
-    public static FieldValue ToFieldValue(DocumentNode value) =>
-        value is DocumentScalar { Kind: ScalarKind.Text } text ? text.Text : FieldValue.Of(value, Write);
+    public static FieldValue ToFieldValue(DocumentNode value)
+    {
+        if (value is DocumentScalar { Kind: ScalarKind.Number } number)
+        {
+            value = new DocumentScalar(ScalarKind.Number, PrintNumber(number));
+        }
+
+        return value is DocumentScalar { Kind: ScalarKind.Text } text ? text.Text : FieldValue.Of(value, Write);
+    }
+
+    /// <summary>As Go prints it for people, which differs from JSON for large and small fractions.</summary>
+    public static string PrintNumber(DocumentScalar number) =>
+        IntegerOf(number) is null && double.Parse(number.Text, CultureInfo.InvariantCulture) is var real
+            && double.IsFinite(real)
+            ? GoNumbers.InText(real)
+            : number.Text;
 
     /// <summary>As <see cref="Write"/> writes it.</summary>
     public static string TextOf(DocumentNode value)

@@ -4,17 +4,17 @@ namespace Keelson.Objects.Schemas;
 internal static class GoNumbers
 {
     /// <summary>encoding/json: with an exponent below 1e-6 and from 1e21.</summary>
-    public static string InJson(double number) => Write(number == 0 ? 0 : number, lowest: -6, exponentDigits: 1);
+    public static string InJson(double number) =>
+        Write(number == 0 ? 0 : number, lowest: -6, highest: 20, exponentDigits: 1);
 
-    /// <summary>fmt's %v: with an exponent below 1e-4 and from 1e21.</summary>
-    public static string InText(double number) => Write(number, lowest: -4, exponentDigits: 2);
+    /// <summary>fmt's %v: with an exponent below 1e-4 and from 1e6.</summary>
+    public static string InText(double number) => Write(number, lowest: -4, highest: 5, exponentDigits: 2);
 
-    private static string Write(double number, int lowest, int exponentDigits)
+    private static string Write(double number, int lowest, int highest, int exponentDigits)
     {
-        const int Highest = 20;
         string sign = double.IsNegative(number) ? "-" : "";
         (string digits, int exponent) = Split(Math.Abs(number));
-        if (exponent < lowest || exponent > Highest)
+        if (exponent < lowest || exponent > highest)
         {
             string power = Math.Abs(exponent).ToString(CultureInfo.InvariantCulture).PadLeft(exponentDigits, '0');
             return $"{sign}{(digits.Length > 1 ? digits.Insert(1, ".") : digits)}e{(exponent < 0 ? '-' : '+')}{power}";

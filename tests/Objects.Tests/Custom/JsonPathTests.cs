@@ -32,6 +32,8 @@ public sealed class JsonPathTests
     [TestCase(".list[?(@.n>=2)].n", "2.5")]
     [TestCase(".list[?(@.on==true)].n", "2.5")]
     [TestCase(".list[?(@.on)].n", "2.5")]
+    [TestCase(".list[?(@.type==Ready)].n", "")]
+    [TestCase(".a.n[0]}/{.a.n[1]", "1")]
     [TestCase(".list[0", null)]
     [TestCase(".list[x]", null)]
     [TestCase(".list[?(@.a==1]", null)]
