@@ -12,13 +12,18 @@ namespace Keelson.Validation.Apiextensions;
 internal static class DefaultRules
 {
     public static void Check(Schema schema, FieldPath field, FieldFaults errors) =>
-        Check(schema, field, isInMetadata: false, errors);
+        Check(schema, field, embed: null, errors);
 
-    private static void Check(Schema schema, FieldPath field, bool isInMetadata, FieldFaults errors)
+    /// <param name="embed">
+    /// At and below the apiVersion, kind or metadata of an embedded resource, makes such a resource around a value.
+    /// </param>
+    private static void Check(
+        Schema schema, FieldPath field, Func<DocumentNode, DocumentObject>? embed, FieldFaults errors)
     {
-        if (schema.Default is { } value)
+        if (schema.Default is { } value
+            && (embed is null || CheckEmbedded(value, embed(value), field.Child("default"), errors)))
         {
-            CheckValue(value, schema, field.Child("default"), isInMetadata, errors);
+            CheckValue(value, schema, field.Child("default"), embed is not null, errors);
         }
 
         if (!schema.HasDefaults)
@@ -28,14 +33,49 @@ internal static class DefaultRules
 
         if (schema.Items is { } items)
         {
-            Check(items, field.Child("items"), isInMetadata, errors);
+            Func<DocumentNode, DocumentObject>? embedItem =
+                embed is null ? null : item => embed(new DocumentList { Elements = { item } });
+            Check(items, field.Child("items"), embedItem, errors);
         }
 
         foreach ((string name, Schema property) in schema.Properties)
         {
-            bool isMeta = schema.IsEmbedded ? Schema.IsImplicit(name) : isInMetadata;
-            Check(property, field.Child("properties").Key(name), isMeta, errors);
+            Func<DocumentNode, DocumentObject>? embedMember = null;
+            if (schema.IsEmbedded && Schema.IsImplicit(name))
+            {
+                embedMember = member => ResourceWith(name, member);
+            }
+            else if (!schema.IsEmbedded && embed is not null)
+            {
+                embedMember = member => embed(new DocumentObject { Members = { [name] = member } });
+            }
+
+            Check(property, field.Child("properties").Key(name), embedMember, errors);
         }
+    }
+
+    private static DocumentObject ResourceWith(string name, DocumentNode member)
+    {
+        var resource = new DocumentObject();
+        resource.Members["apiVersion"] = new DocumentScalar(ScalarKind.Text, "v1");
+        resource.Members["kind"] = new DocumentScalar(ScalarKind.Text, "Any");
+        resource.Members[name] = member;
+        return resource;
+    }
+
+    /// <summary>True if the resource that has the default is valid.</summary>
+    private static bool CheckEmbedded(DocumentNode value, DocumentObject resource, FieldPath field, FieldFaults errors)
+    {
+        var found = new FieldFaults();
+        EmbeddedRules.CheckResource(resource, field: null, found);
+        if (found.Count > 0)
+        {
+            string text = string.Join(", ", found.All.Select(static error => $"{error.Field}: {error.Message}"));
+            text = found.Count > 1 ? $"[{text}]" : text;
+            errors.Invalid(field, Documents.ToFieldValue(value), $"must result in valid metadata: {text}");
+        }
+
+        return found.Count == 0;
     }
 
     private static void CheckValue(

@@ -17,16 +17,22 @@ internal static class EmbeddedRules
         {
             if (own.IsEmbedded && part is DocumentObject embedded && path is not null)
             {
-                CheckType(embedded, path, errors);
-                CheckMetadata(embedded.Find("metadata"), path, errors);
+                CheckResource(embedded, path, errors);
             }
         });
 
-    private static void CheckType(DocumentObject value, FieldPath field, FieldFaults errors)
+    /// <param name="field">Null for an object that stands alone.</param>
+    public static void CheckResource(DocumentObject value, FieldPath? field, FieldFaults errors)
+    {
+        CheckType(value, field, errors);
+        CheckMetadata(value.Find("metadata"), field, errors);
+    }
+
+    private static void CheckType(DocumentObject value, FieldPath? field, FieldFaults errors)
     {
         foreach (string name in (ReadOnlySpan<string>)["apiVersion", "kind"])
         {
-            FieldPath path = field.Child(name);
+            FieldPath path = ValueWalker.Below(field, name);
             switch (value.Find(name))
             {
                 case null:
@@ -48,7 +54,7 @@ internal static class EmbeddedRules
         }
     }
 
-    private static void CheckMetadata(DocumentNode? value, FieldPath field, FieldFaults errors)
+    private static void CheckMetadata(DocumentNode? value, FieldPath? field, FieldFaults errors)
     {
         if (value is null)
         {
@@ -63,15 +69,20 @@ internal static class EmbeddedRules
             // Templates need no name.
             metadata.Name = metadata.Name.Length == 0 ? "unnamed" : metadata.Name;
             ObjectMetaRules.Check(metadata, Names.FaultsOfPathSegment, own);
+            if (metadata.Namespace is { Length: > 0 } space)
+            {
+                own.InvalidIf(FieldPath.Of("metadata", "namespace"), space, Names.FaultsOfDnsLabel(space));
+            }
         }
         catch (ObjectFormatException exception)
         {
-            own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), exception.Message);
+            string why = EmbeddedMetadata.DescribeMismatch(value) ?? exception.Message;
+            own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), why);
         }
 
         foreach (FieldFault error in own.All)
         {
-            errors.Add(error with { Field = $"{field}.{error.Field}" });
+            errors.Add(field is null ? error : error with { Field = $"{field}.{error.Field}" });
         }
     }
 }

@@ -74,8 +74,9 @@ internal static class VersionPathRules
     /// <summary>False if the path leads nowhere.</summary>
     private static bool CheckSelectable(string path, JSONSchemaProps? schema, FieldPath field, FieldFaults errors)
     {
-        string[] steps = path.Split('[')[0].Split('.');
-        foreach (string name in steps.Skip(1))
+        string[] steps = path.Split('[', ']')[0].Split('.');
+        bool isCutOff = path.EndsWith('.') && path.AsSpan().IndexOfAny('[', ']') < 0;
+        foreach (string name in steps.Skip(1).SkipLast(isCutOff ? 1 : 0))
         {
             schema = schema?.Properties is { Count: > 0 } named
                 ? named.GetValueOrDefault(name)
@@ -85,6 +86,8 @@ internal static class VersionPathRules
         string? wrong = steps[0].Length > 0 ? $"expected [ or . but got: {steps[0]}"
             : schema is null ? "does not refer to a valid field"
             : path.Contains('[', StringComparison.Ordinal) ? "array notation is not allowed"
+            : path.Contains(']', StringComparison.Ordinal) ? "expected [ or . but got: ]"
+            : isCutOff ? "unexpected end of JSON path"
             : null;
         if (wrong is not null)
         {

@@ -57,7 +57,9 @@ internal sealed class VersionRules(
             DefinitionNameRules.CheckLabel(version.Name, field.Child("name"), errors);
             if (version.DeprecationWarning is { } warning)
             {
-                errors.InvalidIf(field.Child("deprecationWarning"), warning, Validate(warning, version.Deprecated));
+                FieldPath own = field.Child("deprecationWarning");
+                errors.InvalidIf(own, warning, Validate(warning, version.Deprecated));
+                errors.InvalidIf(own, warning, version.Deprecated ? ValidateLetters(warning) : null);
             }
 
             Check(version, ~_common, field, field.Child("schema"));
@@ -94,9 +96,20 @@ internal sealed class VersionRules(
         !isDeprecated ? "can only be set for deprecated versions"
         : Encoding.UTF8.GetByteCount(warning) > WarningBytesMax ? $"must be <= {WarningBytesMax} characters long"
         : warning.Length == 0 ? "must not be an empty string"
-        : warning.TakeWhile(static letter => !char.IsControl(letter)).Count() is var index && index < warning.Length
-            ? $"must only contain printable UTF-8 characters; non-printable character found at index {index}"
         : null;
+
+    private static string? ValidateLetters(string warning)
+    {
+        int index = warning.EnumerateRunes().TakeWhile(IsPrintable).Sum(static letter => letter.Utf8SequenceLength);
+        return index < Encoding.UTF8.GetByteCount(warning)
+            ? $"must only contain printable UTF-8 characters; non-printable character found at index {index}"
+            : null;
+    }
+
+    /// <summary>As Go's unicode.IsPrint, for which the only printable space is that of ASCII.</summary>
+    private static bool IsPrintable(Rune letter) => letter.Value == ' ' || Rune.GetUnicodeCategory(letter)
+        is not ((>= UnicodeCategory.SpaceSeparator and <= UnicodeCategory.PrivateUse)
+            or UnicodeCategory.OtherNotAssigned);
 
     private static void WriteVersion(JsonWriter json, CustomResourceDefinitionVersion version)
     {

@@ -36,8 +36,19 @@ internal static partial class SchemaValues
             (SchemaType.Any, var any) => any,
             (SchemaType.IntOrString, _) =>
                 new CelError("invalid data, expected XIntOrString value to be either a string or integer"),
-            (_, var other) => new CelError($"invalid data, expected {view.TypeName}, got {other.Type.Name}"),
+            _ => new CelError($"invalid data, expected {Mismatch(node, view.Schema.Type)}"),
         },
+    };
+
+    /// <summary>A stored value can have another type than a later schema gives it.</summary>
+    private static string Mismatch(DocumentNode found, SchemaType wanted) => wanted switch
+    {
+        SchemaType.Object => "a map for the provided schema with type=object",
+        SchemaType.Array => "an array for the provided schema with type=array",
+        SchemaType.String => $"string, got {GoText.TypeOf(found)}",
+        SchemaType.Integer => $"int, got {GoText.TypeOf(found)}",
+        SchemaType.Number => $"float, got {GoText.TypeOf(found)}",
+        _ => $"bool, got {GoText.TypeOf(found)}",
     };
 
     private static CelValue Formatted(string text, string format) => format switch
