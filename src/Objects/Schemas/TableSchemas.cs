@@ -52,6 +52,12 @@ internal static class TableSchemas
             properties.Add(field.Name, isGranular ? Build(field.Object!, isAtomic: false) : Build(field));
         }
 
+        if (table.Name == "PersistentVolumeClaim")
+        {
+            // The one kind that is also part of another: manifests of StatefulSets name it in their templates.
+            properties["apiVersion"] = properties["kind"] = Text;
+        }
+
         return schema;
     }
 
