@@ -3,6 +3,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
+using Keelson.Objects.Schemas;
 
 namespace Keelson.ApiServer.Handlers;
 
@@ -53,13 +54,45 @@ internal static class ApplyBody
     {
         try
         {
-            return body.TrimStart(" \t\r\n"u8).StartsWith((byte)'{') ? DocumentNode.Parse(body, problems) : null;
+            return body.TrimStart(" \t\r\n"u8).StartsWith((byte)'{')
+                ? NormalizeNumbers(DocumentNode.Parse(body, problems))
+                : null;
         }
         catch (ObjectFormatException exception) when (exception.Message != JsonObjectReader.NoText)
         {
             // YAML in flow style begins with a brace, too.
             problems?.Clear();
             return null;
+        }
+    }
+
+    /// <summary>In YAML, 1.0 and 1e0 are integers too. The value is changed in place.</summary>
+    private static DocumentNode NormalizeNumbers(DocumentNode value)
+    {
+        switch (value)
+        {
+            case DocumentScalar { Kind: ScalarKind.Number, Text: var text }
+                when text.AsSpan().ContainsAny('.', 'e', 'E'):
+                double number = double.Parse(text, CultureInfo.InvariantCulture);
+                return double.IsInteger(number)
+                    ? new DocumentScalar(ScalarKind.Number, GoNumbers.InJson(number))
+                    : value;
+            case DocumentList list:
+                for (int index = 0; index < list.Elements.Count; index++)
+                {
+                    list.Elements[index] = NormalizeNumbers(list.Elements[index]);
+                }
+
+                return list;
+            case DocumentObject members:
+                foreach ((string name, DocumentNode member) in members.Members)
+                {
+                    members.Members[name] = NormalizeNumbers(member);
+                }
+
+                return members;
+            default:
+                return value;
         }
     }
 }
