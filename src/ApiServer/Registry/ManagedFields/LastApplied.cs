@@ -51,7 +51,9 @@ internal static class LastApplied
         ((body.Find("metadata") as DocumentObject)?.Find("annotations") as DocumentObject)?.Members.Remove(
             WellKnown.LastAppliedAnnotation);
         Dictionary<string, string> all = value.Metadata.Annotations!;
-        all[WellKnown.LastAppliedAnnotation] = $"{Documents.TextOf(body)}\n";
+        // Escaped as kubectl does it, or its next client-side apply would find a change.
+        all[WellKnown.LastAppliedAnnotation] = new StringBuilder(Documents.TextOf(body))
+            .Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026").Append('\n').ToString();
         if (all.Keys.Concat(all.Values).Sum(Encoding.UTF8.GetByteCount) > BytesMax)
         {
             all.Remove(WellKnown.LastAppliedAnnotation);
