@@ -30,11 +30,10 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
                 Kind.Group, Kind.Plural, value.Metadata.Name, "this namespace may not be deleted")
             : null;
 
-    private static StatusError RefuseTerminating(KubernetesObject value, string ns)
+    private static StatusError RefuseTerminating(AdmissionRequest request, string ns)
     {
-        string name = value.Metadata.GenerateName.Length > 0 ? value.Metadata.GenerateName : value.Metadata.Name;
         string why = $"unable to create new content in namespace {ns} because it is being terminated";
-        return StatusErrors.Forbidden(value.Kind.Group, value.Kind.Plural, name, why) with
+        return request.Forbid(why) with
         {
             Causes =
             [
@@ -55,7 +54,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
         request.FoundNamespace = found.Value;
         return !found.IsOK ? found.Error
             : found.Value.Value is not { } ns ? StatusErrors.NotFound(Kind, name)
-            : ns.Status.Phase == Terminating ? RefuseTerminating(request.Value, name)
+            : ns.Status.Phase == Terminating ? RefuseTerminating(request, name)
             : null;
     }
 }
