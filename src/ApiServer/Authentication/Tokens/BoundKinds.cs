@@ -8,7 +8,7 @@ internal static class BoundKinds
 {
     private static readonly KindDescription[] All = [Pod.Definition, Secret.Definition, Node.Definition];
 
-    /// <summary>Null if tokens cannot be bound to such objects.</summary>
+    /// <summary>Null if tokens cannot be bound to such objects. Their group counts, but not their version.</summary>
     public static KindDescription? Find(BoundObjectReference reference) =>
-        Array.Find(All, kind => kind.Name == reference.Kind && reference.ApiVersion is "" or "v1");
+        reference.ApiVersion.Split('/') is [not "", _] ? null : Array.Find(All, kind => kind.Name == reference.Kind);
 }

@@ -31,11 +31,6 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         TokenRequest request, string ns, string name, CancellationToken cancellation)
     {
         request.Spec.ExpirationSeconds ??= DefaultSeconds;
-        if (Check(request, name) is { } error)
-        {
-            return error;
-        }
-
         ApiResult<KubernetesObject> account =
             await _objects.ReadAsync(ServiceAccount.Definition, ns, name, cancellation);
         if (!account.IsOK)
@@ -44,12 +39,14 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         }
 
         string uid = account.Value.Metadata.Uid;
-        if (request.Metadata.Uid is { Length: > 0 } asked && asked != uid)
+        if (CheckAccount(request.Metadata, name, uid) is { } other)
         {
-            return StatusErrors.ConflictOfKind(
-                TokenRequest.Definition,
-                name,
-                $"the UID in the token request ({asked}) does not match the UID of the service account ({uid})");
+            return other;
+        }
+
+        if (CheckLifetime(request.Spec.ExpirationSeconds!.Value) is { } error)
+        {
+            return error;
         }
 
         var claims = new TokenClaims
@@ -61,22 +58,29 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         return bound.IsOK ? Complete(request, bound.Value) : bound.Error;
     }
 
-    private static StatusError? Check(TokenRequest request, string name)
+    private static StatusError? CheckAccount(ObjectMeta sent, string name, string uid) =>
+        sent.Name.Length > 0 && sent.Name != name
+            ? Refuse(name, "metadata.name", $"\"{sent.Name}\"", "must match the service account name if specified")
+        : sent.Uid.Length > 0 && sent.Uid != uid
+            ? StatusErrors.ConflictOfKind(
+                TokenRequest.Definition,
+                name,
+                $"the UID in the token request ({sent.Uid}) does not match the UID of the service account ({uid})")
+        : null;
+
+    private static StatusError? CheckLifetime(long seconds)
     {
-        long seconds = request.Spec.ExpirationSeconds!.Value;
         string? error = seconds < SecondsMin ? "may not specify a duration less than 10 minutes"
             : seconds > 1L << 32 ? "may not specify a duration larger than 2^32 seconds"
             : null;
-        if (error is not null)
-        {
-            return Refuse(request.Metadata.Name, "spec.expirationSeconds", $"{seconds}", error);
-        }
-
-        string given = request.Metadata.Name;
-        return given.Length == 0 || given == name
-            ? null
-            : Refuse(name, "metadata.name", $"\"{given}\"", "must match the service account name if specified");
+        return error is null ? null : Refuse("", "spec.expirationSeconds", $"{seconds}", error);
     }
+
+    private static StatusError? CheckName(string name) =>
+        name.Length == 0 ? StatusErrors.BadRequest("Name parameter required.")
+        : Names.FaultsOfPathSegment(name) is { Count: > 0 } errors
+            ? StatusErrors.BadRequest($"Name parameter invalid: {GoStrings.Quote(name)}: {string.Join(';', errors)}")
+        : null;
 
     private static StatusError Refuse(string name, string field, string value, string why) => StatusErrors.Invalid(
         TokenRequest.Definition,
@@ -93,10 +97,18 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
 
         if (BoundKinds.Find(reference) is not { } kind)
         {
-            string[] version = reference.ApiVersion.Split('/');
-            return StatusErrors.BadRequest(
-                $"cannot bind token to object of type {(version.Length == 2 ? version[0] : "")}/{version[^1]}, "
-                + $"Kind={reference.Kind}");
+            string version = reference.ApiVersion.Split('/').Length switch
+            {
+                1 => $"/{reference.ApiVersion}",
+                2 => reference.ApiVersion,
+                _ => "/",
+            };
+            return StatusErrors.BadRequest($"cannot bind token to object of type {version}, Kind={reference.Kind}");
+        }
+
+        if (CheckName(reference.Name) is { } unusable)
+        {
+            return unusable;
         }
 
         ApiResult<KubernetesObject> found = await _objects.ReadAsync(
