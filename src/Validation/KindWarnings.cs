@@ -20,7 +20,9 @@ public static class KindWarnings
     private static readonly FieldPath Template = Spec.Child("template");
 
     /// <param name="value">As stored. For pods there are no warnings on updates.</param>
-    public static IEnumerable<string> Of(KubernetesObject value) => value switch
+    public static IEnumerable<string> Of(KubernetesObject value) => Of(value, KubernetesVersion.Newest);
+
+    internal static IEnumerable<string> Of(KubernetesObject value, KubernetesVersion version) => value switch
     {
         PodTemplate template => PodWarnings.Of(template.Template, FieldPath.Of("template")),
         ReplicationController { Spec.Template: { } template } => PodWarnings.Of(template, Template),
@@ -42,12 +44,13 @@ public static class KindWarnings
         Node node => Of(node.Spec),
         Endpoints endpoints => EndpointWarnings.Of(endpoints),
         DiscoveryV1.EndpointSlice slice => EndpointWarnings.Of(slice),
-        ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition),
+        ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition, version),
         _ => [],
     };
 
     /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
-    internal static IEnumerable<string> OfUpdate(KubernetesObject value, KubernetesObject before) => value switch
+    internal static IEnumerable<string> OfUpdate(
+        KubernetesObject value, KubernetesObject before, KubernetesVersion version) => value switch
     {
         StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec, true),
         StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, true)],
@@ -55,8 +58,8 @@ public static class KindWarnings
             when value.Metadata.Generation == before.Metadata.Generation => [],
         DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
         DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
-        ApiextensionsV1.CustomResourceDefinition => Of(value).Except(Of(before)),
-        _ => Of(value),
+        ApiextensionsV1.CustomResourceDefinition => Of(value, version).Except(Of(before, version)),
+        _ => Of(value, version),
     };
 
     internal static IEnumerable<string> OfStatus(KubernetesObject value) => value switch

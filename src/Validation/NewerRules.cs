@@ -47,6 +47,8 @@ internal static class NewerRules
         ("CSIDriver", "tokenRequests.expirationSeconds", "2^32"),
         ("CustomResourceDefinition", "metadata.generateName", "spec.names.plural"),
         ("CustomResourceDefinition", "openAPIV3Schema.default.", ""),
+        ("CustomResourceDefinition", "default", "must result in valid metadata"),
+        ("CustomResourceDefinition", "selectableFields.jsonPath", "unexpected end"),
         ("CustomResourceDefinition", "spec.preserveUnknownFields", "defaults"),
         ("EndpointSlice", "endpoints.addresses", "canonical form"),
         ("Event", "count", "immutable"),

@@ -49,14 +49,15 @@ internal static class WriteValidation
         KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         ObjectStrategy strategy = request.Kind.Strategy;
+        KubernetesVersion version = request.Version;
         return before is null
-            ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value), .. strategy.Warn(value, request.Version)]
+            ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value, version), .. strategy.Warn(value, version)]
             : request.Subresource == "status" ? KindWarnings.OfStatus(value)
             : request.Subresource is not ("" or "scale") ? []
             : value is CustomObject
                 ? DefinitionWarnings.OfFinalizers(
                     (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
-            : KindWarnings.OfUpdate(value, before).Concat(strategy.WarnOnUpdate(value, before))
-                .Concat(strategy.Warn(value, request.Version));
+            : KindWarnings.OfUpdate(value, before, version).Concat(strategy.WarnOnUpdate(value, before))
+                .Concat(strategy.Warn(value, version));
     }
 }

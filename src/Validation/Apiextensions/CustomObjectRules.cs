@@ -17,9 +17,9 @@ internal static class CustomObjectRules
     /// <param name="isStatus">Only the status has changed.</param>
     /// <param name="warn">Receives the failures of rules on unchanged values.</param>
     public static IReadOnlyList<FieldFault> Check(
-        CustomObject value, CustomObject? before, bool isStatus, Action<string>? warn = null)
+        CustomObject value, CustomObject? before, bool isStatus, KubernetesVersion version, Action<string>? warn)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = version };
         Schema schema = value.Kind.Schema;
         DocumentObject whole = WithNames(value);
         DocumentObject? old = before is null ? null : WithNames(before);

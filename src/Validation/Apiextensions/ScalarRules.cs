@@ -26,8 +26,8 @@ internal static class ScalarRules
         }
 
         // For a string with a format, kube-openapi compares the formats (pkg/validation/validate/type.go).
-        if (schema is { Type: SchemaType.String, Format.Length: > 0 } && StringFormats.Find(schema.Format) is not null
-            && !value.IsNull && value is not DocumentList)
+        if (schema is { Type: SchemaType.String, Format.Length: > 0 } && !value.IsNull && value is not DocumentList
+            && StringFormats.Find(schema.Format, found.Version) is not null)
         {
             string format = type switch { SchemaType.Integer => "int64", SchemaType.Number => "float64", _ => "" };
             found.WrongType(path, format, schema.Format);
@@ -43,7 +43,7 @@ internal static class ScalarRules
         if (value is DocumentScalar { Kind: ScalarKind.Text, Text: var text })
         {
             CheckText(text, schema.Limits, path, found, ref steps);
-            if (schema.Format.Length > 0 && StringFormats.Find(schema.Format)?.Invoke(text) == false)
+            if (schema.Format.Length > 0 && StringFormats.Find(schema.Format, found.Version)?.Invoke(text) == false)
             {
                 found.WrongType(path, text, schema.Format);
             }

@@ -12,11 +12,8 @@ internal static partial class StringFormats
     private const RegexOptions Plain = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
     private const RegexOptions AnyCase = Plain | RegexOptions.IgnoreCase;
 
-    /// <summary>
-    /// Null for a format that is not checked. Hyphens in its name do not count. Kubernetes 1.34 checks only the formats
-    /// of 1.33, to allow a downgrade, and so neither k8s-short-name nor k8s-long-name.
-    /// </summary>
-    public static Func<string, bool>? Find(string format) => format.Replace("-", "", StringComparison.Ordinal) switch
+    /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
+    public static Func<string, bool>? Find(string format, KubernetesVersion version) => format.Replace("-", "") switch
     {
         "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
         "uri" => static text => CelUrl.Parse(text, isRequest: true) is CelUrl,
@@ -43,6 +40,9 @@ internal static partial class StringFormats
         "duration" => static text => Duration().IsMatch(text),
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
+        // These came with 1.34, but a version checks only the formats of the one before it, to allow a downgrade.
+        "k8sshortname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfDnsLabel(text).Count == 0,
+        "k8slongname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfSubdomain(text).Count == 0,
         _ => null,
     };
 

@@ -5,12 +5,15 @@ namespace Keelson.Validation.Apiextensions;
 /// that another one replaces, and those of values that an update leaves as they were.
 /// </summary>
 /// <param name="root">Of the checked value in its object; null for the whole object.</param>
-internal sealed class ValueErrors(FieldPath? root)
+/// <param name="version">Whose rules apply.</param>
+internal sealed class ValueErrors(FieldPath? root, KubernetesVersion version)
 {
     /// <summary>More do not fit into a response.</summary>
     private const int CountMax = 4096;
 
     private readonly List<(FieldPath? Path, Action<FieldFaults, FieldPath, string> Add)> _all = [];
+
+    public KubernetesVersion Version => version;
 
     public int Count => _all.Count;
 
@@ -20,7 +23,7 @@ internal sealed class ValueErrors(FieldPath? root)
     public int Visited { get; set; }
 
     /// <summary>An empty collection of errors for the same value.</summary>
-    public ValueErrors Fork() => new(root);
+    public ValueErrors Fork() => new(root, version);
 
     /// <param name="path">From the checked value; null for that itself.</param>
     /// <param name="add">Gets the path in the object, and the text of <paramref name="path"/>.</param>

@@ -28,7 +28,7 @@ internal sealed class ValueRules
         DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
         var rules = new ValueRules();
-        var found = new ValueErrors(field);
+        var found = new ValueErrors(field, errors.Version);
         rules.Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
         {

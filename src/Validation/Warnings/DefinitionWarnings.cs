@@ -7,11 +7,11 @@ namespace Keelson.Validation.Warnings;
 internal static class DefinitionWarnings
 {
     /// <summary>Formats of strings that nobody checks.</summary>
-    public static IEnumerable<string> Of(CustomResourceDefinition definition) =>
+    public static IEnumerable<string> Of(CustomResourceDefinition definition, KubernetesVersion served) =>
         (definition.Spec.Versions ?? []).Select(static version => version.Schema?.OpenAPIV3Schema)
             .OfType<JSONSchemaProps>().SelectMany(SchemaParts.All)
             .Where(static part => part is { Type: "string", Format.Length: > 0 })
-            .Select(static part => part.Format).Distinct().Where(static format => StringFormats.Find(format) is null)
+            .Select(static part => part.Format).Distinct().Where(format => StringFormats.Find(format, served) is null)
             .Select(static format => $"unrecognized format {GoStrings.Quote(format)}");
 
     /// <summary>Warns about finalizer names that built-in kinds refuse.</summary>

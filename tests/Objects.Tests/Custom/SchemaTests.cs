@@ -129,8 +129,12 @@ public sealed class SchemaTests
     [TestCase("rgbcolor", "rgb(0, 10,255)", "rgb(0,10,256)")]
     [TestCase("byte", "YQ==", "YQ")]
     [TestCase("byte", "YR==", "Y===")]
-    public void Format_TellsGoodFromBad(string format, string good, string bad) =>
-        Assert.That((StringFormats.Find(format)!(good), StringFormats.Find(format)!(bad)), Is.EqualTo((true, false)));
+    [TestCase("k8s-short-name", "a-b", "a.b")]
+    public void Format_TellsGoodFromBad(string format, string good, string bad)
+    {
+        Func<string, bool> isValid = StringFormats.Find(format, KubernetesVersion.Newest)!;
+        Assert.That((isValid(good), isValid(bad)), Is.EqualTo((true, false)));
+    }
 
     private static byte[] Json(string text) => Encoding.UTF8.GetBytes(text.Replace('\'', '"'));
 

@@ -55,7 +55,11 @@ internal sealed class CustomObjectStrategy : ObjectStrategy
 
     public override IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, WriteRequest request) => CustomObjectRules.Check(
-        (CustomObject)value, (CustomObject?)before, request.Subresource == Status, text => request.Warnings?.Add(text));
+        (CustomObject)value,
+        (CustomObject?)before,
+        request.Subresource == Status,
+        request.Version,
+        text => request.Warnings?.Add(text));
 
     public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
         DefinitionWarnings.OfFinalizers(value.Metadata.Finalizers ?? []);
