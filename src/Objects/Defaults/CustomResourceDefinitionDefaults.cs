@@ -19,6 +19,11 @@ internal static class CustomResourceDefinitionDefaults
         }
 
         definition.Spec.Conversion ??= new CustomResourceConversion { Strategy = "None" };
+        if (definition.Spec.Conversion.Webhook is { ClientConfig: null, ConversionReviewVersions: null })
+        {
+            definition.Spec.Conversion.Webhook = null;
+        }
+
         if (definition.Status.StoredVersions is not { Count: > 0 }
             && definition.Spec.Versions?.Find(version => version.Storage) is { } stored)
         {

@@ -8,7 +8,7 @@ namespace Keelson.Objects.Selection;
 /// </summary>
 public static class FieldSelectorText
 {
-    /// <summary>All requirements must hold; none for an empty text.</summary>
+    /// <summary>All requirements must hold; none for an empty text or a bare operator.</summary>
     /// <exception cref="FormatException">The selector is invalid; the message says why.</exception>
     public static IReadOnlyList<FieldRequirement> Parse(string text)
     {
@@ -16,9 +16,9 @@ public static class FieldSelectorText
         for (int start = 0, end; start < text.Length; start = end + 1)
         {
             end = EndOfTerm(text, start);
-            if (end > start)
+            if (text[start..end] is not ("" or "=" or "==" or "!=") and var term)
             {
-                requirements.Add(ParseOne(text[start..end], text));
+                requirements.Add(ParseOne(term, text));
             }
         }
 

@@ -121,7 +121,7 @@ public sealed class EscalationTests
         Assert.That(code, Is.EqualTo(403));
         Assert.That((string?)response["message"], Is.EqualTo(
             "clusterroles.rbac.authorization.k8s.io \"magnet\" is forbidden: must have cluster-admin privileges to use "
-            + "an aggregationRule"));
+            + "the aggregationRule"));
     }
 
     // A controller replaces the rules, but until then they are like any others.

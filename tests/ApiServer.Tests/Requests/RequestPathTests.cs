@@ -43,7 +43,7 @@ public sealed class RequestPathTests
     [TestCase("/api/v1/pods", true, "spec.nodeName=n,metadata.name=b", "watch", "b")]
     [TestCase("/api/v1/pods", true, "metadata.name!=b", "watch", "")]
     [TestCase("/api/v1/pods", true, "metadata.name=b/c", "watch", "")]
-    [TestCase("/api/v1/pods", true, "metadata.name=b,=", "watch", "")]
+    [TestCase("/api/v1/pods", true, "metadata.name=b,c", "watch", "")]
     public void Read_Query_NamesVerbAndObject(string path, bool isWatch, string selector, string verb, string name)
     {
         RequestInfo info = RequestPath.Read("GET", path, isWatch, selector);
