@@ -37,8 +37,8 @@ internal sealed record ListParameters(SelectionPredicate Selection)
     {
         string version = call.Query("resourceVersion");
         string match = call.Query("resourceVersionMatch");
-        string next = call.Query("continue");
         bool isWatch = call.Info.Verb == "watch";
+        string next = isWatch ? "" : call.Query("continue");
         if (Check(call, isWatch) is { Count: > 0 } causes)
         {
             return StatusErrors.InvalidOptions(causes);
@@ -113,9 +113,11 @@ internal sealed record ListParameters(SelectionPredicate Selection)
                 "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
             Forbid(initial.Length > 0 && match != NotOlderThan, "resourceVersionMatch",
                 $"sendInitialEvents requires setting resourceVersionMatch to {NotOlderThan}");
-            Forbid(call.Query("continue").Length > 0, "resourceVersionMatch",
+            // A watch that begins with the existing objects has a match by default. Others ignore the token.
+            bool hasMatch = match.Length > 0 || (initial.Length == 0 && call.Query("resourceVersion") is "" or "0");
+            Forbid(hasMatch && call.Query("continue").Length > 0, "resourceVersionMatch",
                 "resourceVersionMatch is forbidden when continue is provided");
-            if (initial.Length > 0 && match is not ("" or NotOlderThan))
+            if (match is not ("" or NotOlderThan))
             {
                 causes.Add(Unsupported(match, $"\"{NotOlderThan}\""));
             }

@@ -169,6 +169,39 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    public async Task Kind_IsDescribed_AsGeneratorsOfClientsNeedIt()
+    {
+        const string Types = """{"anyOf":[{"type":"integer"},{"type":"string"}]}""";
+        await _server.InstallAsync(
+            Define("x-y", """{"port":{"x-kubernetes-int-or-string":true,"anyOf":[{"pattern":"a"}]}}"""));
+        JsonNode document = await _server.GetAsync("/openapi/v3/apis/x-y.test/v1");
+        JsonNode list = document["paths"]!["/apis/x-y.test/v1/widgets"]!["get"]!;
+        Assert.That((string?)list["operationId"], Is.EqualTo("listXYTestV1WidgetForAllNamespaces"));
+        Assert.That(list["responses"]!["200"]!["content"]!.ToJsonString(), Does.Not.Contain("protobuf"));
+        JsonNode spec = document["components"]!["schemas"]!["test.x-y.v1.Widget"]!["properties"]!["spec"]!;
+        Assert.That(spec["properties"]!["port"]!["allOf"]![0]!.ToJsonString(), Is.EqualTo(Types));
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/apis");
+        request.Headers.Add("Accept", "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
+        using HttpResponseMessage response = await _server.Admin.SendAsync(request);
+        Assert.That(
+            await response.Content.ReadAsStringAsync(),
+            Does.Contain("""{"group":"x-y.test","version":"v1","kind":"Widget"}"""));
+    }
+
+    [Test]
+    public async Task Watch_FromAVersion_IgnoresAContinueToken_AndNamesTheMatchThatItSupports()
+    {
+        string watch = $"{TestDefinitions.Path}?watch=1&timeoutSeconds=1";
+        using HttpResponseMessage response = await _server.Admin.GetAsync(
+            $"{watch}&resourceVersion=1&continue=x", HttpCompletionOption.ResponseHeadersRead);
+        Assert.That((int)response.StatusCode, Is.EqualTo(200));
+        await _server.ExpectAsync(422, HttpMethod.Get, $"{watch}&continue=x");
+        JsonNode refusal = await _server.ExpectAsync(422, HttpMethod.Get, $"{watch}&resourceVersionMatch=Exact");
+        Assert.That((string?)refusal["message"], Does.Contain("supported values: \"NotOlderThan\""));
+    }
+
+    [Test]
     [Category("Long")]
     public async Task Schemas_ThatAreHugeDeepOrCircular_AreAnsweredExactly()
     {

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Handlers.Discovery;
 /// <summary>
 /// Aggregated discovery: all groups in one document (apidiscovery.k8s.io; apiserver,
 /// pkg/endpoints/discovery/aggregated). An empty group and version in a response kind mean those of the surrounding
-/// entry.
+/// entry; custom kinds spell them out.
 /// </summary>
 internal sealed class AggregatedDiscovery(JsonWriter json)
 {
@@ -65,9 +65,9 @@ internal sealed class AggregatedDiscovery(JsonWriter json)
 
     private void WriteKind(KindDescription kind, KindDescription listed) => json.Object("responseKind", () =>
     {
-        bool isSameVersion = kind.ApiVersion == listed.ApiVersion;
-        json.Text("group", isSameVersion ? "" : kind.Group);
-        json.Text("version", isSameVersion ? "" : kind.Version);
+        bool isImplied = listed.Custom is null && kind.ApiVersion == listed.ApiVersion;
+        json.Text("group", isImplied ? "" : kind.Group);
+        json.Text("version", isImplied ? "" : kind.Version);
         json.Text("kind", kind.Name);
     });
 }

@@ -91,6 +91,20 @@ internal sealed class CustomSchemas(SpecificationVersion version)
         }
     }
 
+    /// <summary>Says "integer or string" in plain OpenAPI, beside the schema's own alternatives.</summary>
+    private static void Unfold(DocumentObject schema)
+    {
+        // A structural schema has types among its alternatives only for this purpose.
+        static bool IsUnfolded(DocumentNode? node) =>
+            (node as DocumentObject)?.Find("anyOf") is DocumentList { Elements: [DocumentObject first, ..] }
+            && first.Find("type") is not null;
+        List<DocumentNode> all = (schema.Find("allOf") as DocumentList)?.Elements ?? [];
+        if (!IsUnfolded(schema) && !IsUnfolded(all.FirstOrDefault()) && !schema.Members.TryAdd("anyOf", IntOrString))
+        {
+            schema.Members["allOf"] = new DocumentList([Of(("anyOf", IntOrString)), .. all]);
+        }
+    }
+
     private byte[] Publish(CustomResourceDefinitionVersion? declared)
     {
         var output = new PooledBuffer();
@@ -126,9 +140,9 @@ internal sealed class CustomSchemas(SpecificationVersion version)
         {
             Loosen(schema);
         }
-        else if (Has(schema, "x-kubernetes-int-or-string") && schema.Find("allOf") is null)
+        else if (Has(schema, "x-kubernetes-int-or-string"))
         {
-            schema.Members.TryAdd("anyOf", IntOrString);
+            Unfold(schema);
         }
 
         IEnumerable<DocumentNode?> below =

@@ -38,7 +38,7 @@ internal static class OperationIds
 
     private static string[] GroupWords(KindDescription kind) => kind.Group.Length == 0
         ? ["core"]
-        : kind.Group.Replace(".k8s.io", "", StringComparison.Ordinal).Split('.');
+        : kind.Group.Replace(".k8s.io", "", StringComparison.Ordinal).Split('.', '-');
 
     private static string Capitalize(string word) =>
         word.Length == 0 ? "" : char.ToUpperInvariant(word[0]) + word[1..];

@@ -41,6 +41,13 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         }
     });
 
+    /// <summary>Custom kinds have no protobuf.</summary>
+    private static string[] ResultTypes(ApiOperation operation) =>
+    [
+        .. Negotiation.Types.Where(type =>
+            operation.Path.Owner.Custom is null || !type.EndsWith("protobuf", StringComparison.Ordinal)),
+    ];
+
     private void Write(ApiOperation operation)
     {
         KindDescription subject = operation.Path.Subject;
@@ -51,7 +58,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         {
             foreach (int code in operation.SuccessCodes)
             {
-                WriteResponse(code, operation.Result);
+                WriteResponse(code, operation);
             }
 
             json.Object("401", () => json.Text("description", "Unauthorized"));
@@ -74,12 +81,12 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         if (IsV2)
         {
             json.Texts("consumes", types);
-            json.Texts("produces", operation.Result is null ? AnyType : Negotiation.Types);
+            json.Texts("produces", operation.Result is null ? AnyType : ResultTypes(operation));
         }
 
         json.Property("parameters");
         json.BeginArray();
-        foreach (FieldRow field in operation.Parameters)
+        foreach (FieldRow field in operation.Parameters.Where(option => option.KnownSince <= definitions.Served))
         {
             json.Separate();
             json.Object(() =>
@@ -136,7 +143,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         json.Object("schema", () => json.Text("type", type));
     }
 
-    private void WriteResponse(int code, Definition? result) =>
+    private void WriteResponse(int code, ApiOperation operation) =>
         json.Object(code.ToString(CultureInfo.InvariantCulture), () =>
     {
         json.Text("description", code switch
@@ -145,7 +152,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             201 => "Created",
             _ => "Accepted",
         });
-        if (result is null)
+        if (operation.Result is not { } result)
         {
             return;
         }
@@ -157,7 +164,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             return;
         }
 
-        WriteContent(Negotiation.Types, result);
+        WriteContent(ResultTypes(operation), result);
     });
 
     private void WriteContent(IEnumerable<string> types, Definition definition) => json.Object("content", () =>
