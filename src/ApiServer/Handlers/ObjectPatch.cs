@@ -18,6 +18,9 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     /// <summary>How to treat unknown and duplicate fields: "Ignore", "Warn" or "Strict".</summary>
     public required string Validation { get; init; }
 
+    /// <summary>Only the status of the result is used.</summary>
+    public bool IsForStatus { get; init; }
+
     /// <summary>Warnings of the last application.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
@@ -125,11 +128,13 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     {
         string? error;
         KubernetesObject? value = null;
+        var type = new TypeMeta(kind.ApiVersion, kind.Name);
         try
         {
             List<FieldProblem>? unknown = IsChecked ? [] : null;
             // JSON and merge patches must not change the object's kind; strategic ones cannot.
-            error = format == PatchFormat.Strategic ? null : Mismatch(kind, TypeMeta.Read(patched.Written));
+            type = format == PatchFormat.Strategic ? type : TypeMeta.Read(patched.Written);
+            error = Mismatch(kind, type);
             value = (KubernetesObject)ObjectJson.Read(kind, patched.Written, unknown);
             problems.AddRange(unknown is { Count: > 0 } ? FieldProblems.Describe(patched.Written, unknown) : []);
         }
@@ -144,6 +149,11 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         if (error is null)
         {
             Warnings = problems;
+            if (kind.Custom is not null && !IsForStatus && type != new TypeMeta(kind.ApiVersion, kind.Name))
+            {
+                return StatusErrors.ChangedType(value!, type);
+            }
+
             return value!;
         }
 
@@ -154,9 +164,12 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
             error);
     }
 
+    /// <summary>A custom object can be read as any type that is well-formed.</summary>
     private static string? Mismatch(KindDescription kind, TypeMeta type) =>
-        (type.Kind == kind.Name || (type.Kind.Length == 0 && kind.Custom is null))
-        && (type.ApiVersion == kind.ApiVersion || (type.ApiVersion.Length == 0 && kind.Custom is null))
+        (kind.Custom is not null
+            ? type is { Kind.Length: > 0, ApiVersion.Length: > 0 } && type.ApiVersion.AsSpan().Count('/') < 2
+            : (type.Kind == kind.Name || type.Kind.Length == 0)
+                && (type.ApiVersion == kind.ApiVersion || type.ApiVersion.Length == 0))
             ? null
             : $"the patch makes a {type.ApiVersion} {type.Kind} of a {kind}";
 }

@@ -45,8 +45,11 @@ internal sealed class PatchHandler(ObjectWriter writer) : IResourceHandler
             }
 
             AuditNotes.Of(call.Http)?.RecordPatch(body.Value.Written);
-            var patch =
-                new ObjectPatch(format, body.Value.WrittenMemory) { Validation = call.Query("fieldValidation") };
+            var patch = new ObjectPatch(format, body.Value.WrittenMemory)
+            {
+                Validation = call.Query("fieldValidation"),
+                IsForStatus = call.Info.Subresource == "status",
+            };
             ApiResult<WriteResult> written = await writer.UpdateAsync(patch.Apply, request.Value);
             foreach (string warning in patch.Warnings)
             {

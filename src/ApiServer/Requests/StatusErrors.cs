@@ -137,6 +137,26 @@ internal static class StatusErrors
         };
     }
 
+    /// <summary>A patch gives a custom object another type, by which Kubernetes then names it.</summary>
+    public static StatusError ChangedType(KubernetesObject value, TypeMeta type)
+    {
+        (string kind, string version, string name) = (value.Kind.Name, value.Kind.ApiVersion, value.Metadata.Name);
+        var errors = new FieldFaults();
+        errors.InvalidIf(FieldPath.Of("kind"), type.Kind, type.Kind == kind ? null : $"must be {kind}");
+        errors.InvalidIf(
+            FieldPath.Of("apiVersion"), type.ApiVersion, type.ApiVersion == version ? null : $"must be {version}");
+        IReadOnlyList<StatusCause> causes = [.. errors.All.Select(CauseOf)];
+        string group = type.ApiVersion.Split('/') is [var first, _] ? first : "";
+        string subject = group.Length == 0 ? type.Kind : $"{type.Kind}.{group}";
+        return new(422, "Invalid", $"{subject} \"{name}\" is invalid: {Join(causes)}")
+        {
+            Group = group,
+            Kind = type.Kind,
+            Name = name,
+            Causes = causes,
+        };
+    }
+
     /// <summary>The request does not fit the object's present state. Kubernetes gives no reason.</summary>
     public static StatusError Rejected(string why) =>
         new(422, "Invalid", $"the server rejected our request due to an error in our request: {why}")
