@@ -11,6 +11,9 @@ namespace Keelson.Validation.Apiextensions;
 /// </summary>
 internal static class DefaultRules
 {
+    /// <summary>The only error of a default after which rules are still evaluated for it.</summary>
+    public const string NotPruned = "must not have unknown fields";
+
     public static void Check(Schema schema, FieldPath field, FieldFaults errors) =>
         Check(schema, field, embed: null, errors);
 
@@ -98,7 +101,7 @@ internal static class DefaultRules
         // Metadata is not pruned by the schema.
         if (unknown.Count > 0 && !isInMetadata)
         {
-            errors.Invalid(field, Documents.ToFieldValue(value), "must not have unknown fields");
+            errors.Invalid(field, Documents.ToFieldValue(value), NotPruned);
         }
 
         int start = errors.Count;

@@ -93,9 +93,16 @@ internal static class MergeMarkerRules
         }
 
         FieldPath path = field.Child("items");
-        if (schema.Items?.Schema is not { } items)
+        if (schema.Items is null)
         {
             errors.Required(path, $"must have a schema if {ListType} is map");
+            return;
+        }
+
+        if (schema.Items.Schema is not { } items)
+        {
+            FieldValue several = FieldValue.Of(schema.Items, JSONSchemaPropsOrArray.WriteJson);
+            errors.Invalid(path, several, $"must only have a single schema if {ListType} is map");
             return;
         }
 

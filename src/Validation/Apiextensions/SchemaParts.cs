@@ -65,8 +65,13 @@ internal static class SchemaParts
     public static bool IsIntOrString(List<JSONSchemaProps>? anyOf) =>
         anyOf is [var first, var second] && IsOnly(first, "integer") && IsOnly(second, "string");
 
-    private static bool IsOnly(JSONSchemaProps schema, string type) => schema.DeepEquals(
-        new JSONSchemaProps { Type = type, Example = schema.Example, ExternalDocs = schema.ExternalDocs });
+    private static bool IsOnly(JSONSchemaProps schema, string type) => schema.DeepEquals(new JSONSchemaProps
+    {
+        Type = type,
+        Example = schema.Example,
+        ExternalDocs = schema.ExternalDocs,
+        AdditionalProperties = schema.AdditionalProperties is { Allows: false } none ? none : null,
+    });
 
     private static IEnumerable<(JSONSchemaProps, FieldPath)> Listed(
         List<JSONSchemaProps>? all, FieldPath field, string name) =>

@@ -44,9 +44,7 @@ internal static class SchemaRules
     public static void Check(JSONSchemaProps root, FieldPath field, FieldFaults errors)
     {
         int start = errors.Count;
-        bool isSupported = !SchemaParts.All(root).Any(static part => FindUnsupported(part).Any()
-            || part.Schema.Length > 0 || part.XKubernetesPreserveUnknownFields == false);
-        Schema? compiled = isSupported && StructuralRules.Check(root, field, errors)
+        Schema? compiled = FindUnreadable(root) is null && StructuralRules.Check(root, field, errors)
             ? new SchemaCompiler().Compile(root)
             : null;
         if (compiled is not null)
@@ -54,21 +52,37 @@ internal static class SchemaRules
             DefaultRules.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
         }
 
-        bool isValidSoFar = errors.Count == start;
+        FieldFault[] ofDefaults = [.. errors.All.Skip(start)];
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
-        if (!isSupported && errors.Count == start)
-        {
-            errors.Invalid(field, "", "OpenAPIV3Schema 'schema' is not supported");
-        }
-
         var sound = new SoundParts(errors.All.Skip(start))
         {
             // Errors that were cut off could be anywhere.
             IsEmpty = compiled is null || errors.IsFull,
-            HasValidStructureAndDefaults = isValidSoFar,
+            HasValidStructureAndDefaults = ofDefaults.Length == 0,
+            DefaultErrors = ofDefaults.Where(
+                static error => !error.Message.EndsWith(DefaultRules.NotPruned, StringComparison.Ordinal)),
         };
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);
     }
+
+    /// <summary>Why Kubernetes cannot even tell whether the schema is structural; null if it can.</summary>
+    public static string? FindUnreadable(JSONSchemaProps root) => SchemaParts.All(root).Select(
+        static part => part switch
+        {
+            { Id.Length: > 0 } => Unsupported("id"),
+            { Schema.Length: > 0 } => Unsupported("schema"),
+            { Ref.Length: > 0 } => Unsupported("$ref"),
+            { PatternProperties.Count: > 0 } => Unsupported("patternProperties"),
+            { Dependencies.Count: > 0 } => Unsupported("dependencies"),
+            { AdditionalItems: not null } => Unsupported("additionalItems"),
+            { Definitions.Count: > 0 } => Unsupported("definitions"),
+            { XKubernetesPreserveUnknownFields: false } =>
+                "internal error: 'x-kubernetes-preserve-unknown-fields' must be true or undefined",
+            { Items.JSONSchemas.Count: > 0 } => "OpenAPIV3Schema 'items' must be a schema, but is an array",
+            _ => null,
+        }).FirstOrDefault(static why => why is not null);
+
+    private static string Unsupported(string keyword) => $"OpenAPIV3Schema '{keyword}' is not supported";
 
     /// <summary>A default at the root is a whole object, which needs its apiVersion and kind.</summary>
     private static Schema CompileAsResource(JSONSchemaProps root)

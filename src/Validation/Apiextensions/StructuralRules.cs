@@ -120,20 +120,28 @@ internal sealed class StructuralRules
             _errors.Required(field.Child("type"), $"must not be empty {level}");
         }
 
-        if (schema.XKubernetesIntOrString && (preserves || schema.XKubernetesEmbeddedResource))
+        if (schema.XKubernetesIntOrString && preserves)
         {
-            _errors.Invalid(
-                field.Child(preserves ? Preserves : Embedded), true, $"must be false if {IntOrString} is true");
+            _errors.Invalid(field.Child(Preserves), true, $"must be false if {IntOrString} is true");
+        }
+
+        if (schema is { XKubernetesIntOrString: true, XKubernetesEmbeddedResource: true })
+        {
+            _errors.Invalid(field.Child(Embedded), true, $"must be false if {IntOrString} is true");
         }
     }
 
     /// <summary>The schema of a whole Kubernetes object.</summary>
     private void CheckResource(JSONSchemaProps schema, FieldPath field, bool isRoot)
     {
-        if (schema.AdditionalProperties is not null)
+        if (schema.AdditionalProperties is not null && isRoot)
         {
-            _errors.Forbidden(
-                field.Child("additionalProperties"), $"must not be used {(isRoot ? Root : $"if {Embedded} is set")}");
+            _errors.Forbidden(field.Child("additionalProperties"), $"must not be used {Root}");
+        }
+
+        if (schema is { AdditionalProperties: not null, XKubernetesEmbeddedResource: true })
+        {
+            _errors.Forbidden(field.Child("additionalProperties"), $"must not be used if {Embedded} is set");
         }
 
         if (isRoot && schema.Type is not ("" or "object"))

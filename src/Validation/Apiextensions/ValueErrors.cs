@@ -62,7 +62,9 @@ internal sealed class ValueErrors(FieldPath? root, KubernetesVersion version)
             _ => !formatted.IsFull))
         {
             string name = $"{path}";
-            add(formatted, path is null ? root ?? ValueWalker.Root : ValueWalker.Below(root, name), name);
+            // Upstream has a dot even before an index.
+            string whole = root is null ? name : $"{root}.{name}";
+            add(formatted, path is null ? root ?? ValueWalker.Root : FieldPath.Of(whole), name);
         }
 
         foreach (FieldFault error in formatted.All.Distinct())

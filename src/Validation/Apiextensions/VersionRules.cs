@@ -135,11 +135,13 @@ internal sealed class VersionRules(
         if (parts.HasFlag(Parts.Schema) && schema is not null)
         {
             FieldPath root = schemaField.Child("openAPIV3Schema");
+            int start = errors.Count;
             SchemaRules.CheckRoot(schema, HasStatus(_byName[version.Name].First()), root, errors);
             // What was accepted once stays valid, also if it was written under older rules.
             if (!schema.DeepEquals(FindBefore(version)?.Schema?.OpenAPIV3Schema))
             {
                 SchemaRules.Check(schema, root, errors);
+                errors.InvalidIf(root, "", errors.Count == start ? SchemaRules.FindUnreadable(schema) : null);
             }
         }
 
@@ -160,6 +162,12 @@ internal sealed class VersionRules(
             foreach (CustomResourceDefinitionVersion each in
                 _common.HasFlag(Parts.Selectable) && !_common.HasFlag(Parts.Schema) ? _all : [version])
             {
+                if (each is { SelectableFields.Count: > 0, Schema.OpenAPIV3Schema: { } own })
+                {
+                    errors.InvalidIf(
+                        field.Child("schema").Child("openAPIV3Schema"), "", SchemaRules.FindUnreadable(own));
+                }
+
                 VersionPathRules.CheckSelectable(each, field.Child("selectableFields"), errors);
             }
         }

@@ -38,7 +38,7 @@ internal sealed class ExpressionRules
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
-        CheckDefaults(top, sound, new CelBudget(CelBudget.ForRules), errors);
+        CheckDefaults(top, sound.OfDefaults(), new CelBudget(CelBudget.ForRules), errors);
         bool hasValidDefaults = sound.HasValidStructureAndDefaults && errors.Count == start;
         List<RuleLocation> wellFormed = [];
         CheckWellFormed(top, wellFormed, errors);
@@ -67,7 +67,7 @@ internal sealed class ExpressionRules
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
     private static void CheckDefaults(RuleLocation location, SoundParts sound, CelBudget budget, FieldFaults errors)
     {
-        if (location.View.Schema.Default is { } value && sound.Contains(location.Field))
+        if (location.View.Schema.Default is { } value && sound.Contains(location.Field.Child("default")))
         {
             int start = errors.Count;
             var check = new ExpressionCheck(budget, errors);

@@ -14,6 +14,12 @@ internal sealed class SoundParts(IEnumerable<FieldFault> errors)
     /// <summary>Otherwise defaults may still be checked against rules, but no rule is reported.</summary>
     public required bool HasValidStructureAndDefaults { get; init; }
 
+    /// <summary>Only these errors keep rules from being evaluated for a default.</summary>
+    public IEnumerable<FieldFault> DefaultErrors { get; init; } = [];
+
+    public SoundParts OfDefaults() =>
+        new(DefaultErrors) { IsEmpty = IsEmpty, HasValidStructureAndDefaults = HasValidStructureAndDefaults };
+
     public bool Contains(FieldPath field) => !IsEmpty && (_fields.Length == 0 || !HasErrorAt(field.ToString()));
 
     private bool HasErrorAt(string field) => Array.BinarySearch(_fields, field, StringComparer.Ordinal) is var index
