@@ -66,7 +66,7 @@ internal sealed class CustomColumns
         ("string", DocumentScalar { Kind: ScalarKind.Number } number) =>
             new(ScalarKind.Text, Documents.PrintNumber(number)),
         ("string", DocumentScalar scalar) => new(ScalarKind.Text, scalar.Text),
-        ("string", _) => new(ScalarKind.Text, Documents.TextOf(found)),
+        ("string", _) => new(ScalarKind.Text, GoText.EscapeHtml(Documents.TextOf(found))),
         ("integer", DocumentScalar { Kind: ScalarKind.Number } number) => Truncate(number),
         ("number", DocumentScalar { Kind: ScalarKind.Number } number) => number,
         ("boolean", DocumentScalar { Kind: ScalarKind.Bool } truth) => truth,

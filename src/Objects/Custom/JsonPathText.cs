@@ -40,6 +40,13 @@ internal sealed class JsonPathText(string text)
     private static Step Member(string name) =>
         value => (value as DocumentObject)?.Find(name) is { } member ? [member] : [];
 
+    /// <summary>For Kubernetes a dot separates names even in quotes. A key with the dot is found here too.</summary>
+    private static Step Quoted(string key, string[] names) => value =>
+        ((value as DocumentObject)?.Find(key) ?? names.Aggregate(
+            (DocumentNode?)value, static (owner, name) => (owner as DocumentObject)?.Find(name))) is { } member
+            ? [member]
+            : [];
+
     private static IEnumerable<DocumentNode> Children(DocumentNode value) => value switch
     {
         DocumentObject members => members.Members.Values,
@@ -57,7 +64,7 @@ internal sealed class JsonPathText(string text)
         {
             "*" => ReadSlice(":"),
             "" => ReadSlice("0"),
-            ['\'', .. var name, '\''] => Member(name.Replace("\\", "", StringComparison.Ordinal)),
+            ['\'', .. var name, '\''] => Quoted(name.Replace("\\", "", StringComparison.Ordinal), name.Split('.')),
             _ => ReadSlice(item),
         })];
         return all.Contains(null) ? null : value => all.SelectMany(step => step!(value));

@@ -15,6 +15,10 @@ internal static class GoText
         return text.ToString();
     }
 
+    /// <summary>JSON as Go's encoder writes it, which escapes the characters of HTML.</summary>
+    public static string EscapeHtml(string json) =>
+        new StringBuilder(json).Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026").ToString();
+
     /// <summary>The Go type that an untyped JSON value is decoded to.</summary>
     public static string TypeOf(DocumentNode value) => value switch
     {

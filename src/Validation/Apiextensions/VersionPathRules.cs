@@ -1,4 +1,5 @@
 using Keelson.Objects.ApiextensionsV1;
+using Keelson.Validation.Apiextensions.Expressions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -74,30 +75,27 @@ internal static class VersionPathRules
     /// <summary>False if the path leads nowhere.</summary>
     private static bool CheckSelectable(string path, JSONSchemaProps? schema, FieldPath field, FieldFaults errors)
     {
-        string[] steps = path.Split('[', ']')[0].Split('.');
-        bool isCutOff = path.EndsWith('.') && path.AsSpan().IndexOfAny('[', ']') < 0;
-        foreach (string name in steps.Skip(1).SkipLast(isCutOff ? 1 : 0))
+        foreach (string[] step in RuleFieldPath.Token().Matches(path).Select(static token => token.Value).Chunk(2))
         {
             schema = schema?.Properties is { Count: > 0 } named
-                ? named.GetValueOrDefault(name)
+                ? named.GetValueOrDefault(step[^1])
                 : schema?.AdditionalProperties?.Schema;
-        }
-
-        string? wrong = steps[0].Length > 0 ? $"expected [ or . but got: {steps[0]}"
-            : schema is null ? "does not refer to a valid field"
-            : path.Contains('[', StringComparison.Ordinal) ? "array notation is not allowed"
-            : path.Contains(']', StringComparison.Ordinal) ? "expected [ or . but got: ]"
-            : isCutOff ? "unexpected end of JSON path"
-            : null;
-        if (wrong is not null)
-        {
-            errors.Invalid(field, path, $"is an invalid path: {wrong}");
-            return false;
+            string? wrong = step[0] == "[" ? "array notation is not allowed"
+                : step[0] != "." ? $"expected [ or . but got: {step[0]}"
+                : step.Length == 1 ? "unexpected end of JSON path"
+                : schema is null ? "does not refer to a valid field"
+                : null;
+            if (wrong is not null)
+            {
+                errors.Invalid(field, path, $"is an invalid path: {wrong}");
+                return false;
+            }
         }
 
         const string WrongType = "must point to a field of type string, boolean or integer. Enum string fields and "
             + "strings with formats are allowed.";
-        errors.InvalidIf(field, path, steps[1] == "metadata" ? "must not point to fields in metadata" : null);
+        bool isInMetadata = path.Split('.')[1] == "metadata";
+        errors.InvalidIf(field, path, isInMetadata ? "must not point to fields in metadata" : null);
         errors.InvalidIf(field, path, schema!.Type is "string" or "boolean" or "integer" ? null : WrongType);
         return true;
     }

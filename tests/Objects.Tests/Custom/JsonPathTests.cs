@@ -16,6 +16,8 @@ public sealed class JsonPathTests
     [TestCase(".a.missing.more", "")]
     [TestCase(@".a.b\.c/d", "\"x\"")]
     [TestCase(@".a['b\.c/d']", "\"x\"")]
+    [TestCase(".a['b.c/d']", "\"x\"")]
+    [TestCase("['a.n'][0]", "1")]
     [TestCase(".a.n[0]", "1")]
     [TestCase(".a.n[-1]", "3")]
     [TestCase(".a.n[-1:]", "3")]

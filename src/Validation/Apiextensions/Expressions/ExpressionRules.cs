@@ -2,6 +2,7 @@ using System.Text;
 using Keelson.Cel;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Validation.Apiextensions.Expressions;
@@ -153,9 +154,7 @@ internal sealed class ExpressionRules
     /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
     private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(
         FieldValue.Of(rule, Write).Text,
-        static (json, text) => json.Raw(Encoding.UTF8.GetBytes(
-            new StringBuilder(text).Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026")
-                .ToString())));
+        static (json, text) => json.Raw(Encoding.UTF8.GetBytes(GoText.EscapeHtml(text))));
 
     private static void Write(JsonWriter json, ValidationRule rule)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Validation.Apiextensions.Expressions;
@@ -7,7 +8,7 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 /// The fieldPath of a rule, such as .labels['a.b'], which says where a failure is reported (apiextensions-apiserver,
 /// pkg/apiserver/schema/cel/validation.go).
 /// </summary>
-internal static class RuleFieldPath
+internal static partial class RuleFieldPath
 {
     /// <returns>As errors show it, labels[a.b]; null if it is malformed or leads to no field of the schema.</returns>
     public static string? Resolve(ReadOnlySpan<char> path, Schema schema)
@@ -27,14 +28,18 @@ internal static class RuleFieldPath
         return shown.ToString();
     }
 
+    /// <summary>A text in quotes, a delimiter, or a name. After a dot each is a name, quotes included.</summary>
+    [GeneratedRegex(@"'.*?(?<!\\)'|'.*|[.\[\]]|[^.\[\]]+", RegexOptions.Singleline)]
+    public static partial Regex Token();
+
     private static string? TakeStep(ref ReadOnlySpan<char> path)
     {
         if (path is ['.', _, ..])
         {
-            int end = path[1..].IndexOfAny(".[]") is >= 0 and var length ? 1 + length : path.Length;
-            string plain = path[1..end].ToString();
-            path = path[end..];
-            return plain.Length == 0 ? null : plain;
+            Regex.ValueMatchEnumerator tokens = Token().EnumerateMatches(path[1..]);
+            string plain = path.Slice(1, tokens.MoveNext() ? tokens.Current.Length : 0).ToString();
+            path = path[(1 + plain.Length)..];
+            return plain;
         }
 
         var name = new StringBuilder();
