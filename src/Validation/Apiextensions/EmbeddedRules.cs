@@ -68,7 +68,10 @@ internal static class EmbeddedRules
             ObjectMeta metadata = JsonDocumentReader.Read(json, ObjectMeta.ReadJson, problems: null);
             // Templates need no name.
             metadata.Name = metadata.Name.Length == 0 ? "unnamed" : metadata.Name;
+            // Dots alone are fine, because a suffix follows.
+            metadata.GenerateName = metadata.GenerateName is "." or ".." ? "" : metadata.GenerateName;
             ObjectMetaRules.Check(metadata, Names.FaultsOfPathSegment, own);
+            CheckManagers(metadata.ManagedFields ?? [], own);
             if (metadata.Namespace is { Length: > 0 } space)
             {
                 own.InvalidIf(FieldPath.Of("metadata", "namespace"), space, Names.FaultsOfDnsLabel(space));
@@ -83,6 +86,20 @@ internal static class EmbeddedRules
         foreach (FieldFault error in own.All)
         {
             errors.Add(field is null ? error : error with { Field = $"{field}.{error.Field}" });
+        }
+    }
+
+    /// <summary>In an object's own metadata such entries never get as far as validation.</summary>
+    private static void CheckManagers(List<ManagedFieldsEntry> entries, FieldFaults errors)
+    {
+        foreach ((int index, ManagedFieldsEntry entry) in entries.Index())
+        {
+            FieldPath field = FieldPath.Of("metadata", "managedFields").At(index);
+            (string operation, string type) = (entry.Operation, entry.FieldsType);
+            errors.InvalidIf(
+                field.Child("operation"), operation,
+                operation is "Apply" or "Update" ? null : "must be `Apply` or `Update`");
+            errors.InvalidIf(field.Child("fieldsType"), type, type is "" or "FieldsV1" ? null : "must be `FieldsV1`");
         }
     }
 }
