@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Cel.Functions;
+using Keelson.Validation.Apiextensions.Expressions;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -12,15 +14,23 @@ internal static partial class StringFormats
     private const RegexOptions Plain = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
     private const RegexOptions AnyCase = Plain | RegexOptions.IgnoreCase;
 
+    // The parts of an email address (RFC 5322, section 3.2).
+    private const string Atom = @"[^\x00-\x20\x7f()<>\[\]:;@\\,"".]+";
+    private const string DotAtom = $@"(?>{Atom}(\.{Atom})*)";
+    private const string Quoted = @"""(?>([^""\\]|\\.)*)""";
+    private const string Blanks = @"(?>[ \t]*)";
+    private const string Comment = @"\((?>[^()]*)\)";
+    private const string Phrase = $@"(?>({Atom}|\.|{Quoted})({Atom}|[. \t]|{Quoted}|{Comment})*)";
+
     /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
     public static Func<string, bool>? Find(string format, KubernetesVersion version) => format.Replace("-", "") switch
     {
         "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
         "uri" => static text => CelUrl.Parse(text, isRequest: true) is CelUrl,
-        "email" => static text => Email().IsMatch(text),
+        "email" => IsEmail,
         "hostname" => IsHostname,
         "ipv4" => static text => text.Contains('.', StringComparison.Ordinal) && NetworkAddress.TryParse(text, out _),
-        "ipv6" => static text => text.Contains(':', StringComparison.Ordinal) && NetworkAddress.TryParse(text, out _),
+        "ipv6" => IsVersion6,
         "cidr" => static text => NetworkRange.TryParse(text, out _),
         "mac" => static text => Mac().IsMatch(text),
         "uuid" => static text => Uuid().IsMatch(text),
@@ -37,7 +47,7 @@ internal static partial class StringFormats
         "byte" => static text => text.Length % 4 == 0 && Base64Text().IsMatch(text),
         "password" => static _ => true,
         "date" => IsDate,
-        "duration" => static text => Duration().IsMatch(text),
+        "duration" => static text => SchemaValues.ParseDuration(text) is not null,
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
         // These came with 1.34, but a version checks only the formats of the one before it, to allow a downgrade.
@@ -51,12 +61,25 @@ internal static partial class StringFormats
         text.StartsWith("0000", StringComparison.Ordinal) ? $"2{text[1..]}" : text,
         "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
-    private static bool IsHostname(string text) => text.Length <= 255 && text.Split('.') is var labels
-        && labels.All(static label => label.Length <= 63)
+    private static bool IsEmail(string text) => Email().Match(text) is { Success: true } match
+        && (match.Groups["ip"] is not { Success: true } host || NetworkAddress.TryParse(host.ValueSpan, out _));
+
+    /// <summary>Unlike the format ipv4, it allows no leading zeros in a dotted part.</summary>
+    private static bool IsVersion6(string text) => text.Split(':') is [_, .., var last]
+        && NetworkAddress.TryParse(text, out _) && NetworkAddress.Canonicalize(last) == last;
+
+    /// <summary>Lengths are in bytes.</summary>
+    private static bool IsHostname(string text) => Encoding.UTF8.GetByteCount(text) <= 255
+        && text.Split('.').All(static label => Encoding.UTF8.GetByteCount(label) <= 63)
+        && string.Concat(text.EnumerateRunes().Select(StandInFor)).Split('.') is var labels
         && (labels is [var only]
             ? SingleLabel().IsMatch(only)
             : labels[..^1].All(static label => Label().IsMatch(label))
                 && labels[^1].Length > 1 && labels[^1].All(char.IsLetter));
+
+    /// <summary>Regular expressions know the categories of single UTF-16 units only.</summary>
+    private static char StandInFor(Rune letter) =>
+        letter.IsBmp ? (char)letter.Value : Rune.IsLetter(letter) ? 'a' : Rune.IsSymbol(letter) ? '+' : ' ';
 
     /// <summary>Versions 4 and 5 also have the variant of RFC 4122.</summary>
     private static bool IsUuid(string text, char version) => Uuid().IsMatch(text)
@@ -88,10 +111,10 @@ internal static partial class StringFormats
     [GeneratedRegex(@"^[A-Za-z0-9+/]+={0,2}\z", Plain)]
     private static partial Regex Base64Text();
 
-    /// <summary>RFC 5322, section 3.4, without comments: an address, alone or in angle brackets after a name.</summary>
+    /// <summary>RFC 5322, section 3.4: an address, alone or in brackets after a name, or a group of one.</summary>
     [GeneratedRegex(
-        """^\s*(([^<>@]*|"[^"]*"\s*)(?<open><))?("[^"]+"|[^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*)"""
-            + """@([^\s()<>\[\]:;@\\,".]+(\.[^\s()<>\[\]:;@\\,".]+)*|\[[0-9.]+\])(?(open)>)\s*\z""",
+        $@"^{Blanks}({Phrase}(?<group>:){Blanks})?({Phrase}?(?<open><){Blanks})?((?!""""){Quoted}|{DotAtom})"
+            + $@"@{Blanks}({DotAtom}|\[(?<ip>[0-9a-fA-F.:]+)\])(?(open)>)(?(group){Blanks};)(?>([ \t]|{Comment})*)\z",
         Plain)]
     private static partial Regex Email();
 
@@ -122,14 +145,8 @@ internal static partial class StringFormats
     [GeneratedRegex(@"^#?([0-9a-f]{3}){1,2}\z", AnyCase)]
     private static partial Regex HexColor();
 
-    [GeneratedRegex(@"^rgb\((\s*(1?[0-9]{1,2}|2[0-4][0-9]|25[0-5])\s*(,(?!\))|(?=\)))){3}\)\z", Plain)]
+    [GeneratedRegex(@"^rgb\((\s*((1[0-9]|[1-9])?[0-9]|2[0-4][0-9]|25[0-5])\s*(,(?!\))|(?=\)))){3}\)\z", Plain)]
     private static partial Regex RgbColor();
-
-    /// <summary>Go's durations, and any text in which a number has a unit: "3 days".</summary>
-    [GeneratedRegex(
-        @"^[+-]?0\z|[0-9]\.?\s*((ns|us|[µμ]s|ms|s|m|h|hr|d|w|wk)(?![a-zµ])|nano|micro|milli|sec|min|hour|day|week)",
-        AnyCase)]
-    private static partial Regex Duration();
 
     [GeneratedRegex(@"^([01][0-9]|2[0-3])(:[0-5][0-9]){2}(.[0-9]+)?(z|[+-][0-9]{2}:[0-9]{2})\z", AnyCase)]
     private static partial Regex TimeOfDay();

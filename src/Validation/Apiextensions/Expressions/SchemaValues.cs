@@ -40,6 +40,9 @@ internal static partial class SchemaValues
         },
     };
 
+    /// <summary>Go's durations, and any text in which a number has a unit; null for others.</summary>
+    public static CelValue? ParseDuration(string text) => CelDuration.Parse(text) ?? ParseWords(text);
+
     /// <summary>A stored value can have another type than a later schema gives it.</summary>
     private static string Mismatch(DocumentNode found, SchemaType wanted) => wanted switch
     {
@@ -53,7 +56,7 @@ internal static partial class SchemaValues
 
     private static CelValue Formatted(string text, string format) => format switch
     {
-        "duration" => CelDuration.Parse(text) ?? ParseWords(text)
+        "duration" => ParseDuration(text)
             ?? new CelError($"Invalid duration {text}: unable to parse {text} as duration"),
         "date" => CelTimestamp.Parse($"{text}T00:00:00Z")
             ?? new CelError($"Invalid date formatted string {text}: expected a date such as 2006-01-02"),
