@@ -52,8 +52,7 @@ internal static class LastApplied
             WellKnown.LastAppliedAnnotation);
         Dictionary<string, string> all = value.Metadata.Annotations!;
         // Escaped as kubectl does it, or its next client-side apply would find a change.
-        all[WellKnown.LastAppliedAnnotation] = new StringBuilder(Documents.TextOf(body))
-            .Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026").Append('\n').ToString();
+        all[WellKnown.LastAppliedAnnotation] = $"{GoText.EscapeHtml(Documents.TextOf(body))}\n";
         if (all.Keys.Concat(all.Values).Sum(Encoding.UTF8.GetByteCount) > BytesMax)
         {
             all.Remove(WellKnown.LastAppliedAnnotation);

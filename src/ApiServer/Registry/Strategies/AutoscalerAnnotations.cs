@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Keelson.Objects.AutoscalingV2;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Json;
+using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Registry.Strategies;
 
@@ -88,8 +89,7 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
         : new JsonObject(RuleFields.Select(name => KeyValuePair.Create(name, rules[name]?.DeepClone())));
 
     /// <summary>Escaped as Go does it: to clients an annotation is a string, which they compare as such.</summary>
-    private static string TextOf(JsonNode value) => new StringBuilder(value.ToJsonString(Relaxed))
-        .Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026").ToString();
+    private static string TextOf(JsonNode value) => GoText.EscapeHtml(value.ToJsonString(Relaxed));
 
     private static JsonNode Write<T>(T value, JsonValueWriter<T> write)
     {
