@@ -47,7 +47,12 @@ internal sealed class SelectionPredicate
 
         LabelRequirement[] wanted = [.. LabelSelectorText.Parse(labels)];
         (int Index, FieldRequirement)[] indexed =
-            [.. FieldSelectorText.Parse(fields).Select(requirement => (IndexOf(kind, requirement.Field), requirement))];
+        [
+            // Kubernetes sorts the terms, which decides the unknown field that it names.
+            .. FieldSelectorText.Parse(fields)
+                .OrderBy(static term => term.Field + (term.IsEqual ? '=' : '!'), StringComparer.Ordinal)
+                .Select(term => (IndexOf(kind, term.Field), term)),
+        ];
         return new SelectionPredicate(wanted, indexed)
         {
             HasCustomFields = kind.Custom is not null && indexed.Any(static field => field.Index >= 0),
