@@ -47,6 +47,12 @@ internal static partial class AcceptedDifferences
             response["body"]!["message"] = "syntax error";
         }
 
+        if (step.ContentType.Contains("strategic", StringComparison.Ordinal))
+        {
+            response.Tree().FindAll(static node => node is JsonValue && node.ToString().Contains("unknown field"))
+                .ForEach(static text => text.ReplaceWith(StepsInMap().Replace(text.ToString(), "")));
+        }
+
         RemoveEchoes(step, response);
         response[ManagerDefects.EmptiesApplied].Detach();
 
@@ -128,6 +134,10 @@ internal static partial class AcceptedDifferences
         "^(found '|unable to parse requirement|invalid (field )?selector|invalid continue token)"
         + @"|strconv\.Parse(Int|Uint)|must be a whole number|gracePeriodSeconds is not an integer")]
     private static partial Regex SyntaxError();
+
+    /// <summary>After a strategic merge patch, Kubernetes leaves a map's keys out of an unknown field's path.</summary>
+    [GeneratedRegex("""(?<=\.(properties|attributes|capacity|counters))[^"]*(?=\.unknown\\*")""")]
+    private static partial Regex StepsInMap();
 
     /// <summary>Kubernetes cuts the fraction off a number before it looks for it in an enum of integers.</summary>
     [GeneratedRegex(@"Unsupported value: -?\d+\.\d+:")]

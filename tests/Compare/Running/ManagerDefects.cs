@@ -163,7 +163,7 @@ internal static partial class ManagerDefects
         return Mismatch.Find(x.Step, expected, actual).Count == 0;
     }
 
-    /// <summary>An empty element, or a condition without a type.</summary>
-    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type":"[^"])""")]
+    /// <summary>An empty element, a condition without a type, or a JSON patch of an element of the status.</summary>
+    [GeneratedRegex("""\[\{\}|conditions.*\{(?![^}]*"type":"[^"])|"/status/[^"]*/\d+/\w+(?=")""")]
     private static partial Regex LacksKey();
 }

@@ -50,7 +50,7 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
                 JsonNode written = Write(value, HorizontalPodAutoscalerBehavior.WriteJson);
                 JsonNode named = Rename(written, char.ToUpperInvariant)!;
                 all[BehaviorName] = TextOf(new JsonObject(
-                    Directions.Select(direction => KeyValuePair.Create(direction, WithNulls(named[direction])))));
+                    Directions.Select(side => KeyValuePair.Create<string, JsonNode?>(side, WithNulls(named[side])))));
             }
         }
     }
@@ -84,7 +84,7 @@ internal sealed class AutoscalerAnnotations(Dictionary<string, string> all)
             ? values.Select(value => Read(convert(value?.AsObject() ?? new JsonObject()), read)).ToList()
             : null);
 
-    private static JsonNode? WithNulls(JsonNode? rules) => rules is null
+    private static JsonObject? WithNulls(JsonNode? rules) => rules is null
         ? null
         : new JsonObject(RuleFields.Select(name => KeyValuePair.Create(name, rules[name]?.DeepClone())));
 
