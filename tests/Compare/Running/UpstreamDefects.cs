@@ -52,6 +52,9 @@ internal static partial class UpstreamDefects
         ("takes a list for a string with a format", static x => x.IsExtra("in body must be of type string: \"array\"")),
         ("takes an unknown null for any other field in CEL", static x => x.RequestText.Contains(":null")
             && x.IsExtra("failed rule: self == oldSelf")),
+        ("checks a default against a type that objects need not have", ChecksOverriddenType),
+        ("checks includeObject last", static x => x.ActualMessage.Contains("includeObject: Invalid value")
+            && x.ExpectedCode >= 400),
         ("lets an update choose MountOption", static x => x.Step.Method != "POST"
             && x.IsExtra("Unsupported value: \"MountOption\"")),
     ];
@@ -77,6 +80,10 @@ internal static partial class UpstreamDefects
     private static bool FailsOnCustomScale(Exchange x) =>
         x.Step.IsCustom && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal)
         && x.ExpectedMessage.StartsWith("failed to convert new", StringComparison.Ordinal);
+
+    private static bool ChecksOverriddenType(Exchange x) =>
+        x.ExpectedMessage.Contains(".default") && x.IsMissing("in body must be of type") && x.Step.Body.Tree().Exists(
+            static schema => schema.TextAt("x-kubernetes-int-or-string") == "true" && schema.At("type") is not null);
 
     private static bool KeepsChosenClass(Exchange x) =>
         x.ExpectedCode == 201 && x.Step.Body.TextAt("status.qosClass") is { Length: > 0 } chosen
