@@ -51,16 +51,16 @@ public static class KindWarnings
     /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
     internal static IEnumerable<string> OfUpdate(
         KubernetesObject value, KubernetesObject before, KubernetesVersion version) => value switch
-    {
-        StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec, true),
-        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, true)],
-        PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
-            when value.Metadata.Generation == before.Metadata.Generation => [],
-        DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
-        DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
-        ApiextensionsV1.CustomResourceDefinition => Of(value, version).Except(Of(before, version)),
-        _ => Of(value, version),
-    };
+        {
+            StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec, true),
+            StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, true)],
+            PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
+                when value.Metadata.Generation == before.Metadata.Generation => [],
+            DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
+            DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
+            ApiextensionsV1.CustomResourceDefinition => Of(value, version).Except(Of(before, version)),
+            _ => Of(value, version),
+        };
 
     internal static IEnumerable<string> OfStatus(KubernetesObject value) => value switch
     {
