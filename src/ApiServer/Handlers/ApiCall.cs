@@ -72,7 +72,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     /// <param name="kind">The kind in the path.</param>
     public ApiResult<WriteRequest> ReadWrite(ServedKind kind)
     {
-        string[] dryRun = [.. Http.Request.Query["dryRun"].OfType<string>()];
+        string[] dryRun = ReadDryRun();
         if (RequestOptions.Check(this, dryRun) is { } error)
         {
             return error;
@@ -103,6 +103,9 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             Cancellation = Cancellation,
         };
     }
+
+    /// <summary>All values of the dryRun parameter, not checked.</summary>
+    public string[] ReadDryRun() => [.. Http.Request.Query["dryRun"].OfType<string>()];
 
     /// <summary>Reads a boolean query parameter.</summary>
     public bool IsTrue(string name) => Http.Request.IsTrue(name);

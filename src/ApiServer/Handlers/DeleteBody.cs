@@ -42,7 +42,7 @@ internal static class DeleteBody
         string? Optional(string name) => call.Http.Request.Query.ContainsKey(name) ? call.Query(name) : null;
         string? Filled(string name) => call.Query(name) is { Length: > 0 } value ? value : null;
         string? period = Optional("gracePeriodSeconds");
-        // For a collection, the parameter says how fresh its list must be.
+        // For a collection, resourceVersion says how fresh its list must be.
         (string? uid, string? version) = (Filled("uid"), call.Info.IsCollection ? null : Filled("resourceVersion"));
         return new DeleteOptions
         {
@@ -52,7 +52,7 @@ internal static class DeleteBody
             Preconditions = (uid ?? version) is null ? null : new() { Uid = uid, ResourceVersion = version },
             PropagationPolicy = Optional("propagationPolicy"),
             OrphanDependents = Optional("orphanDependents") is null ? null : call.IsTrue("orphanDependents"),
-            DryRun = [.. call.Http.Request.Query["dryRun"].OfType<string>().Where(value => value.Length > 0)],
+            DryRun = [.. call.ReadDryRun().Where(value => value.Length > 0)],
         };
     }
 

@@ -125,12 +125,10 @@ internal sealed class Dispatcher
         }
 
         if (info is { IsCollection: false, Verb: "get" or "delete" or "patch" }
-            && info.Name.Contains('%', StringComparison.Ordinal))
+            && info.Name.Contains('%', StringComparison.Ordinal) && StatusErrors.BadNameIfAny(info.Name) is { } bad)
         {
             // An escaped slash stays escaped here, but separates segments upstream.
-            return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase)
-                ? StatusErrors.NoSuchPath
-                : StatusErrors.BadRequest($"Name parameter invalid: {GoStrings.Quote(info.Name)}: may not contain '%'");
+            return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase) ? StatusErrors.NoSuchPath : bad;
         }
 
         if (kind.Deprecation.Length > 0)

@@ -137,6 +137,13 @@ internal static class StatusErrors
         };
     }
 
+    /// <summary>Null if an object can be stored under this name.</summary>
+    public static StatusError? BadNameIfAny(string name) =>
+        name.Length == 0 ? BadRequest("Name parameter required.")
+        : Names.FaultsOfPathSegment(name) is { Count: > 0 } errors
+            ? BadRequest($"Name parameter invalid: {GoStrings.Quote(name)}: {string.Join(';', errors)}")
+        : null;
+
     /// <summary>A patch gives a custom object another type, by which Kubernetes then names it.</summary>
     public static StatusError ChangedType(KubernetesObject value, TypeMeta type)
     {

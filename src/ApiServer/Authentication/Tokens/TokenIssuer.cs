@@ -76,12 +76,6 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         return error is null ? null : Refuse("", "spec.expirationSeconds", $"{seconds}", error);
     }
 
-    private static StatusError? CheckName(string name) =>
-        name.Length == 0 ? StatusErrors.BadRequest("Name parameter required.")
-        : Names.FaultsOfPathSegment(name) is { Count: > 0 } errors
-            ? StatusErrors.BadRequest($"Name parameter invalid: {GoStrings.Quote(name)}: {string.Join(';', errors)}")
-        : null;
-
     private static StatusError Refuse(string name, string field, string value, string why) => StatusErrors.Invalid(
         TokenRequest.Definition,
         name,
@@ -106,7 +100,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
             return StatusErrors.BadRequest($"cannot bind token to object of type {version}, Kind={reference.Kind}");
         }
 
-        if (CheckName(reference.Name) is { } unusable)
+        if (StatusErrors.BadNameIfAny(reference.Name) is { } unusable)
         {
             return unusable;
         }

@@ -61,7 +61,7 @@ internal sealed class ReviewDispatcher(
             return StatusErrors.MethodNotAllowed;
         }
 
-        if (RequestOptions.Check(call, [.. call.Http.Request.Query["dryRun"].OfType<string>()]) is { } invalid)
+        if (RequestOptions.Check(call, call.ReadDryRun()) is { } invalid)
         {
             return invalid;
         }
