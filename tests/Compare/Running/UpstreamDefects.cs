@@ -48,7 +48,8 @@ internal static partial class UpstreamDefects
         ("loses the name with the last label", static x => x is { ExpectedCode: 400, ActualCode: 200 or 409 or 422 }
             && x.Step.ContentType == Step.Apply && x.ExpectedMessage.Contains("was undeterminable")),
         ("evicts before it checks the options", static x => MarksBeforeRefusal(x)
-            && (x.ExpectedCode is 404 or 409 or 429 || x.Expected["warnings"].Children().Any())),
+            && (x.ExpectedCode is 404 or 409 or 429
+                || (x.ExpectedCode == 422 && x.Expected["warnings"].Children().Any()))),
         ("takes a list for a string with a format", static x => x.IsExtra("in body must be of type string: \"array\"")),
         ("takes an unknown null for any other field in CEL", static x => x.RequestText.Contains(":null")
             && x.IsExtra("failed rule: self == oldSelf")),
