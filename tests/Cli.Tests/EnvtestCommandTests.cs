@@ -71,8 +71,9 @@ internal sealed class EnvtestCommandTests
     public async Task Server_WithSimulatedNodes_RunsPods_AndSignsTokensWithEcdsa()
     {
         // There is no serving certificate, so it makes one.
-        await StartAsync("--simulated-nodes=2");
+        await StartAsync("--simulated-nodes=2", "--emulated-version=1.34");
         using HttpClient admin = Connect("admin", roots: "apiserver"), holder = Connect(null, roots: "apiserver");
+        Assert.That(await GetAsync(admin, "/version"), Does.Contain("\"v1.34."));
         Assert.That(await GetAsync(admin, "/api/v1/nodes"), Does.Contain("simulated-1"));
         await PostAsync(admin, $"{Namespaces}/default/replicationcontrollers", $$"""
             metadata: {name: a}
@@ -101,9 +102,9 @@ internal sealed class EnvtestCommandTests
         Assert.That(await File.ReadAllTextAsync(_files.PathOf("etcd")), Is.EqualTo("real"));
     }
 
-    private async Task StartAsync(string option)
+    private async Task StartAsync(params string[] options)
     {
-        using var command = KeelsonProcess.Start("envtest", option, "--assets-dir", _files.PathOf("it's here"));
+        using var command = KeelsonProcess.Start(["envtest", .. options, "--assets-dir", _files.PathOf("it's here")]);
         Assert.That(await command.WaitForExitAsync(), Is.Zero, command.Text);
         KeelsonProcess Start(string name, params string[] flags)
         {

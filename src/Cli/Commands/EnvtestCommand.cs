@@ -20,16 +20,19 @@ internal static class EnvtestCommand
     public static Command Create()
     {
         var folder = Define.Flag<string?>("--assets-dir", "Directory to fill. Defaults to one in the user's cache.");
+        Option<string> version = ApiFlags.DefineVersion("Defaults to the newest.");
         var command = new Command("envtest", "Print a directory in which Keelson is etcd and kube-apiserver, for tests")
         {
-            folder,
+            folder, version,
         };
         ComponentFlags.AddTo(command, HelpGroup.Common);
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
-            (string program, string? flag) = (FindProgram(), ComponentFlags.Format(flags));
-            string assets = Path.GetFullPath(flags.GetValue(folder) ?? ChooseFolder($"{program} {flag}"));
-            Fill(assets, program, flag);
+            string program = FindProgram();
+            string? versionFlag = flags.GetValue(version) is { } text ? ShellLine.Of($"{version.Name}={text}") : null;
+            string serverFlags = $"{ComponentFlags.Format(flags)} {versionFlag}".Trim();
+            string assets = Path.GetFullPath(flags.GetValue(folder) ?? ChooseFolder($"{program} {serverFlags}"));
+            Fill(assets, program, serverFlags);
             await Console.Out.WriteLineAsync(assets);
             return ExitCode.Success;
         }));
@@ -42,11 +45,11 @@ internal static class EnvtestCommand
             """);
     }
 
-    private static void Fill(string assets, string program, string? flag)
+    private static void Fill(string assets, string program, string serverFlags)
     {
-        WriteScript(assets, "etcd", program, HelpPage.Fit(HelpText.Full()), flag: null);
+        WriteScript(assets, "etcd", program, HelpPage.Fit(HelpText.Full()), flags: "");
         var root = new RootCommand { ApiServerCommand.Create() };
-        WriteScript(assets, KubeApiServerLine.ProgramName, program, HelpPage.Of(root.Subcommands[0]), flag);
+        WriteScript(assets, KubeApiServerLine.ProgramName, program, HelpPage.Of(root.Subcommands[0]), serverFlags);
         string kubectl = Path.Combine(assets, "kubectl");
         if (!LeadsToFile(kubectl) && FindOnPath("kubectl") is { } found)
         {
@@ -58,7 +61,7 @@ internal static class EnvtestCommand
     /// envtest reads each server's help before it starts it. The script has that text, which saves a start of the
     /// program.
     /// </summary>
-    private static void WriteScript(string assets, string name, string program, string help, string? flag)
+    private static void WriteScript(string assets, string name, string program, string help, string flags)
     {
         // The program knows its role by its name, which sh cannot choose.
         string named = Path.Combine(assets, "links", name);
@@ -66,7 +69,7 @@ internal static class EnvtestCommand
         Replace(Path.Combine(assets, name), path =>
         {
             File.WriteAllText(path, $"""
-                {ScriptStart}[ "$*" = --help ] || exec {ShellLine.Of(named)} {flag} "$@"
+                {ScriptStart}[ "$*" = --help ] || exec {ShellLine.Of(named)} {flags} "$@"
                 printf %s {ShellLine.Of(help)}
 
                 """);

@@ -15,13 +15,8 @@ internal static class ApiFlags
         "--token-auth-file", "CSV file of static tokens: token,user,uid,\"group1,group2\".")
         .Shared(FlagSharing.ComparedFile);
 
-    private static readonly Option<string> Version = Define.Flag<string>(
-        "--emulated-version",
-        $"Kubernetes version to serve, {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}. A new cluster "
-        + "defaults to the newest; an existing one is raised to it, for good.")
-        .Accepting(
-            static text => ParseVersion(text) is not null,
-            $"a version from {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}");
+    private static readonly Option<string> Version =
+        DefineVersion("A new cluster defaults to the newest; an existing one is raised to it, for good.");
 
     public static void AddTo(Command command)
     {
@@ -67,6 +62,14 @@ internal static class ApiFlags
             },
         });
     }
+
+    /// <param name="remark">Ends the flag's help.</param>
+    public static Option<string> DefineVersion(string remark) => Define.Flag<string>(
+        "--emulated-version",
+        $"Kubernetes version to serve, {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}. {remark}")
+        .Accepting(
+            static text => ParseVersion(text) is not null,
+            $"a version from {KubernetesVersion.Oldest} to {KubernetesVersion.Newest}");
 
     private static KubernetesVersion? ReadVersion(ParseResult flags) =>
         flags.GetValue(Version) is { } text ? ParseVersion(text) : null;
