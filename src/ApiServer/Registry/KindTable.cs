@@ -138,8 +138,7 @@ internal static class KindTable
             HasGeneration = true,
             ErrorsOfName = Names.FaultsOfDnsLabel,
         }),
-        new(HorizontalPodAutoscaler.Definition, new StatusStrategy<HorizontalPodAutoscaler>(
-            static (to, from) => to.Status = from.Status)),
+        new(HorizontalPodAutoscaler.Definition, new AutoscalerStrategy()),
         new(CronJob.Definition, new StatusStrategy<CronJob>(static (to, from) => to.Status = from.Status)
         {
             HasGeneration = true,

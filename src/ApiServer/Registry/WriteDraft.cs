@@ -26,12 +26,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
 
         KubernetesObject value = asked.Value;
         ObjectDefaults.Apply(value, request.Version);
-        if (value is Objects.AutoscalingV2.HorizontalPodAutoscaler)
-        {
-            // Only version 1 has these; a manifest that was exported from it may still carry them.
-            value.Metadata.Annotations = AutoscalerAnnotations.Clear(value.Metadata.Annotations);
-        }
-
+        request.Kind.Strategy.Normalize(value);
         if (shown is null)
         {
             ObjectLifecycle.Wipe(value.Metadata);
@@ -41,7 +36,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
             Leniency.ResetMetadata(value, shown.Metadata, request);
         }
 
-        KubernetesObject recorded = intent.Apply is null ? WithConversionDefaults(value, before) : value;
+        KubernetesObject recorded = intent.Apply is null ? AsRecorded(value, before) : value;
         if (request.Manager is null)
         {
             value.Metadata.ManagedFields ??= shown?.Metadata.ManagedFields;
@@ -63,14 +58,12 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
     }
 
     /// <summary>Upstream converts an object to its internal form and back before it records the manager.</summary>
-    private KubernetesObject WithConversionDefaults(KubernetesObject value, KubernetesObject? before)
+    private KubernetesObject AsRecorded(KubernetesObject value, KubernetesObject? before)
     {
-        if (value is Objects.AppsV1.DaemonSet)
-        {
-            (value.Metadata.Annotations ??= []).TryAdd(DaemonSetStrategy.TemplateGeneration, "0");
-        }
-
-        return request.View is AutoscalerView view ? view.FromStored(view.ToStored(value, before).Value!) : value;
+        request.Kind.Strategy.AddConversionDefaults(value);
+        return request.View is { IsRecordedAsStored: true } view
+            ? view.FromStored(view.ToStored(value, before).Value!)
+            : value;
     }
 
     private KubernetesObject FromStored(KubernetesObject before)
@@ -97,9 +90,9 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {
-            if (view is AutoscalerView && !request.IsLenient)
+            if (!request.IsLenient)
             {
-                AutoscalerView.RequirePolicies(converted.Value);
+                view.PreventDefaults(converted.Value);
             }
 
             ObjectDefaults.Apply(converted.Value, request.Version);

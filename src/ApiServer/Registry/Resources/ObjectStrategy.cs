@@ -40,6 +40,18 @@ internal class ObjectStrategy
     /// <summary>Checks a name; empty if it is valid.</summary>
     public Func<string, IReadOnlyList<string>> ErrorsOfName { get; init; } = Names.FaultsOfSubdomain;
 
+    /// <summary>Removes what upstream's conversion to its internal form drops, before a manager can get it.</summary>
+    /// <param name="value">In the form that the client uses.</param>
+    public virtual void Normalize(KubernetesObject value)
+    {
+    }
+
+    /// <summary>Adds what the conversion back adds, so that the manager of an update gets it.</summary>
+    /// <inheritdoc cref="Normalize"/>
+    public virtual void AddConversionDefaults(KubernetesObject value)
+    {
+    }
+
     /// <summary>Prepares a new object before validation: removes what clients may not set.</summary>
     /// <param name="value">With name, uid and creation time.</param>
     /// <param name="request">The request that creates it.</param>

@@ -31,6 +31,9 @@ internal abstract class ObjectView
     /// <summary>Whether tables show the cells of the stored form, which has the same columns and more fields.</summary>
     public virtual bool HasStoredColumns => false;
 
+    /// <summary>Whether a write's manager gets the fields as they return from the stored form, not as sent.</summary>
+    public virtual bool IsRecordedAsStored => false;
+
     /// <summary>Converts a stored object, with its version, to this form.</summary>
     public abstract KubernetesObject FromStored(KubernetesObject value);
 
@@ -38,6 +41,12 @@ internal abstract class ObjectView
     /// <param name="served">As sent by the client.</param>
     /// <param name="before">The stored object; null for a creation.</param>
     public abstract ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before);
+
+    /// <summary>Fills in fields that the client must state in this form, although the stored one has defaults.</summary>
+    /// <param name="value">In the stored form.</param>
+    public virtual void PreventDefaults(KubernetesObject value)
+    {
+    }
 
     public ApiResult<WriteResult> FromStored(ApiResult<WriteResult> written)
     {

@@ -17,6 +17,8 @@ internal sealed class AutoscalerView(ServedKind stored)
 
     public override bool HasStoredColumns => true;
 
+    public override bool IsRecordedAsStored => true;
+
     public override KubernetesObject FromStored(KubernetesObject value)
     {
         var scaler = (HorizontalPodAutoscaler)value.Clone();
@@ -75,7 +77,7 @@ internal sealed class AutoscalerView(ServedKind stored)
     }
 
     /// <summary>Upstream validates the annotation's rules before they get defaults. An empty list gets none.</summary>
-    public static void RequirePolicies(KubernetesObject value)
+    public override void PreventDefaults(KubernetesObject value)
     {
         HorizontalPodAutoscalerBehavior? behavior = ((HorizontalPodAutoscaler)value).Spec.Behavior;
         foreach (HPAScalingRules rules in new[] { behavior?.ScaleUp, behavior?.ScaleDown }.OfType<HPAScalingRules>())

@@ -17,6 +17,9 @@ internal sealed class DaemonSetStrategy : StatusStrategy<DaemonSet>
         HasGeneration = true;
     }
 
+    public override void AddConversionDefaults(KubernetesObject value) =>
+        (value.Metadata.Annotations ??= []).TryAdd(TemplateGeneration, "0");
+
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {
         base.PrepareCreate(value, request);
