@@ -29,9 +29,26 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
     public static string Canonicalize(string text)
     {
         // Controllers ask for each pod at each sync, so the usual case allocates nothing.
-        return (text.Contains(':') || HasLeadingZero(text)) && TryParse(text, out NetworkAddress own)
+        return (text.Contains(':') || HasLeadingZeros(text)) && TryParse(text, out NetworkAddress own)
             ? own.ToString()
             : text;
+    }
+
+    /// <summary>In the decimal numbers of an address or a network, which some programs then read as octal.</summary>
+    internal static bool HasLeadingZeros(ReadOnlySpan<char> text)
+    {
+        // The groups of an IPv6 address are not decimal.
+        text = text[(text.LastIndexOf(':') + 1)..];
+        text = text.Contains('.') ? text : text.Contains('/') ? text[text.IndexOf('/')..] : [];
+        foreach (Range part in text.SplitAny('.', '/'))
+        {
+            if (text[part] is ['0', _, ..])
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     public static bool TryParse(ReadOnlySpan<char> text, out NetworkAddress address)
@@ -95,19 +112,6 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
         }
 
         return best;
-    }
-
-    private static bool HasLeadingZero(ReadOnlySpan<char> text)
-    {
-        foreach (Range part in text.Split('.'))
-        {
-            if (text[part] is ['0', _, ..])
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private static bool TryParse4(ReadOnlySpan<char> text, out uint value)

@@ -81,6 +81,6 @@ public sealed class ControllerBuilder<T>
     private static IEnumerable<ObjectKey> ControllerOf(KubernetesObject owned) =>
         from owner in owned.Metadata.OwnerReferences ?? []
         where owner.Controller == true && owner.Kind == T.Definition.Name
-            && owner.ApiVersion[..Math.Max(0, owner.ApiVersion.LastIndexOf('/'))] == T.Definition.Group
+            && GroupVersion.Parse(owner.ApiVersion).Group == T.Definition.Group
         select new ObjectKey(T.Definition.IsNamespaced ? owned.Metadata.Namespace : "", owner.Name);
 }

@@ -25,7 +25,7 @@ internal static class NetworkRules
     public static string? CheckCanonicalAddress(string text) =>
         !NetworkAddress.TryParse(text, out NetworkAddress address) ? ValidateAddress(text)
         : address.ToString() == text ? null
-        : HasLeadingZeros(text) ? "must not have leading 0s"
+        : NetworkAddress.HasLeadingZeros(text) ? "must not have leading 0s"
         : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
         : $"must be in canonical form ({GoStrings.Quote(address.ToString())})";
 
@@ -40,7 +40,7 @@ internal static class NetworkRules
         string first = text[..text.IndexOf('/', StringComparison.Ordinal)];
         _ = NetworkAddress.TryParse(first, out NetworkAddress address);
         string whole = $"{address}/{range.Length}";
-        return HasLeadingZeros(text) ? "must not have leading 0s in IP or prefix length"
+        return NetworkAddress.HasLeadingZeros(text) ? "must not have leading 0s in IP or prefix length"
             : IsMapped(first, address) ? "must not have an IPv4-mapped IPv6 address"
             : address != range.First ? "must not have bits set beyond the prefix length"
             : whole == text ? null
@@ -89,10 +89,6 @@ internal static class NetworkRules
     /// <summary>An IPv4 address in IPv6 notation, which some programs read as IPv4 and others as IPv6.</summary>
     public static bool IsMapped(string text, NetworkAddress address) =>
         !address.IsVersion6 && text.Contains(':', StringComparison.Ordinal);
-
-    /// <summary>In the decimal numbers of an address or a network, which some programs then read as octal.</summary>
-    public static bool HasLeadingZeros(string text) => text[(text.LastIndexOf(':') + 1)..].Split('.', '/')
-        .Skip(text.Contains('.', StringComparison.Ordinal) ? 0 : 1).Any(static number => number is ['0', _, ..]);
 
     /// <summary>For an address or a network.</summary>
     public static bool IsVersion6(string text) =>

@@ -217,8 +217,7 @@ public static class ObjectMetaRules
 
     private static void CheckOwner(OwnerReference owner, FieldPath field, FieldFaults errors)
     {
-        string[] parts = owner.ApiVersion.Split('/');
-        if (parts.Length > 2 || parts[^1].Length == 0)
+        if (GroupVersion.Parse(owner.ApiVersion).Version.Length == 0)
         {
             errors.Invalid(field.Child("apiVersion"), owner.ApiVersion, "version must not be empty");
         }

@@ -153,7 +153,7 @@ internal static class StatusErrors
         errors.InvalidIf(
             FieldPath.Of("apiVersion"), type.ApiVersion, type.ApiVersion == version ? null : $"must be {version}");
         IReadOnlyList<StatusCause> causes = [.. errors.All.Select(CauseOf)];
-        string group = type.ApiVersion.Split('/') is [var first, _] ? first : "";
+        string group = GroupVersion.Parse(type.ApiVersion).Group;
         string subject = group.Length == 0 ? type.Kind : $"{type.Kind}.{group}";
         return new(422, "Invalid", $"{subject} \"{name}\" is invalid: {Join(causes)}")
         {

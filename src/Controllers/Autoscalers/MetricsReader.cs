@@ -60,8 +60,7 @@ internal sealed class MetricsReader(
         };
     }
 
-    private static string GroupOf(CrossVersionObjectReference named) =>
-        named.ApiVersion.Split('/') is [var group, _] ? group : "";
+    private static string GroupOf(CrossVersionObjectReference named) => GroupVersion.Parse(named.ApiVersion).Group;
 
     private static string Unknown(CrossVersionObjectReference named) =>
         $"no matches for kind \"{named.Kind}\" in group \"{GroupOf(named)}\"";

@@ -168,7 +168,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
         // The server is asked even if the owner has left the cache, because lists omit what cannot be decoded. It is
         // asked in the reference's version: an owner that cannot be looked up is no reason to delete.
-        string version = reference.ApiVersion.Split('/')[^1];
+        string version = GroupVersion.Parse(reference.ApiVersion).Version;
         if (version.Length == 0
             || !version.All(static character => char.IsAsciiLetterOrDigit(character) || character == '-'))
         {
@@ -191,11 +191,8 @@ internal sealed class GarbageCollector : IController, IKindVisitor
             ? owner
             : null;
 
-    private IWatchedCache? CacheOf(OwnerReference reference)
-    {
-        int slash = reference.ApiVersion.IndexOf('/', StringComparison.Ordinal);
-        return _caches.Find(slash < 0 ? "" : reference.ApiVersion[..slash], reference.Kind);
-    }
+    private IWatchedCache? CacheOf(OwnerReference reference) =>
+        _caches.Find(GroupVersion.Parse(reference.ApiVersion).Group, reference.Kind);
 
     private static string NamespaceOf(IWatchedCache owners, KubernetesObject item) =>
         owners.Kind.IsNamespaced ? item.Metadata.Namespace : "";

@@ -36,13 +36,8 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
 
     private async Task<KindDescription> FindKindAsync(ManifestObject manifest, CancellationToken cancellation)
     {
-        int slash = manifest.ApiVersion.IndexOf('/', StringComparison.Ordinal);
-        var named = new GroupVersionKind
-        {
-            Group = manifest.ApiVersion[..Math.Max(slash, 0)],
-            Version = manifest.ApiVersion[(slash + 1)..],
-            Kind = manifest.Kind,
-        };
+        (string group, string version) = GroupVersion.Parse(manifest.ApiVersion);
+        var named = new GroupVersionKind { Group = group, Version = version, Kind = manifest.Kind };
         bool IsNamed(KindDescription kind) => kind.Group == named.Group && kind.Name == named.Kind;
         _kinds = _kinds.Any(IsNamed) ? _kinds : await client.DiscoverAsync(cancellation);
         return _kinds.FirstOrDefault(IsNamed) is { } found

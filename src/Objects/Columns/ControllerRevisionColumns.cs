@@ -11,9 +11,7 @@ internal static class ControllerRevisionColumns
             return CellText.None;
         }
 
-        string group = owner.ApiVersion.IndexOf('/', StringComparison.Ordinal) > 0
-            ? $".{owner.ApiVersion.Split('/')[0]}"
-            : "";
+        string group = GroupVersion.Parse(owner.ApiVersion).Group is { Length: > 0 } name ? $".{name}" : "";
         return CellText.Path($"{owner.Kind}{group}".ToLowerInvariant(), owner.Name);
     }
 }

@@ -12,7 +12,7 @@ internal static class AddressWarnings
             yield break;
         }
 
-        yield return address.IsVersion6 && !NetworkRules.HasLeadingZeros(text)
+        yield return address.IsVersion6 && !NetworkAddress.HasLeadingZeros(text)
             ? $"{field}: IPv6 address {GoStrings.Quote(text)} should be in RFC 5952 canonical format "
                 + $"({GoStrings.Quote(address.ToString())})"
             : $"{field}: non-standard IP address {GoStrings.Quote(text)} will be considered invalid in a future "
@@ -39,7 +39,7 @@ internal static class AddressWarnings
                 + $"(should be {canonical} or {GoStrings.Quote($"{address}/{address.Bits}")}?)";
         }
 
-        if (NetworkRules.HasLeadingZeros(text) || NetworkRules.IsMapped(first, address))
+        if (NetworkAddress.HasLeadingZeros(text) || NetworkRules.IsMapped(first, address))
         {
             yield return $"{field}: non-standard CIDR value {GoStrings.Quote(text)} will be considered invalid in a "
                 + $"future Kubernetes release: use {canonical}";

@@ -10,5 +10,7 @@ internal static class BoundKinds
 
     /// <summary>Null if tokens cannot be bound to such objects. Their group counts, but not their version.</summary>
     public static KindDescription? Find(BoundObjectReference reference) =>
-        reference.ApiVersion.Split('/') is [not "", _] ? null : Array.Find(All, kind => kind.Name == reference.Kind);
+        GroupVersion.Parse(reference.ApiVersion).Group.Length == 0
+            ? Array.Find(All, kind => kind.Name == reference.Kind)
+            : null;
 }

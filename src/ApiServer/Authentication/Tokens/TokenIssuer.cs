@@ -91,12 +91,7 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
 
         if (BoundKinds.Find(reference) is not { } kind)
         {
-            string version = reference.ApiVersion.Split('/').Length switch
-            {
-                1 => $"/{reference.ApiVersion}",
-                2 => reference.ApiVersion,
-                _ => "/",
-            };
+            var version = GroupVersion.Parse(reference.ApiVersion);
             return StatusErrors.BadRequest($"cannot bind token to object of type {version}, Kind={reference.Kind}");
         }
 
