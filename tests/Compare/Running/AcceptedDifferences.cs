@@ -35,6 +35,12 @@ internal static partial class AcceptedDifferences
                 binding[2] = "selector";
             }
 
+            // It prints a current metric without a value as a Go pointer.
+            if (step.Resource.Contains("/horizontalpodautoscalers") && node["cells"] is JsonArray { Count: > 2 } scaler)
+            {
+                scaler[2] = $"{scaler[2]}".Replace("<nil>", "<unknown>");
+            }
+
             // Kubernetes gives these rows a cell without a column.
             if (step.Resource.Contains("/ipaddresses") && node["cells"] is JsonArray { Count: 3 } cells)
             {

@@ -85,7 +85,8 @@ internal sealed partial class Aliases
     [GeneratedRegex(@"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z")]
     private static partial Regex Times();
 
-    [GeneratedRegex(@"\b(\d+[sdy])+\b")]
+    /// <summary>A part of a UID can look like one.</summary>
+    [GeneratedRegex(@"(?<![\w-])(\d+[sdy])+(?![\w-])")]
     private static partial Regex Ages();
 
     [GeneratedRegex("""(?<="generateName":")[^"]{1,58}""")]

@@ -163,7 +163,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
             return response;
         }
 
-        await PatchAsync($"{path}/status", """{"status":null}""");
+        await PatchAsync($"{path}/status", """{"metadata":{"annotations":null},"status":null}""");
         return await PatchAsync(path, Patch);
     }
 

@@ -25,7 +25,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         {
             if (!findings.IsKnown(origin, mismatch))
             {
-                await ShrinkAsync(found.Steps, mismatch.Signature, origin);
+                await ShrinkAsync(found.Steps, mismatch, origin);
             }
         }
     }
@@ -36,7 +36,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         JsonNode[] responses = await SendAsync(steps);
         foreach (Mismatch mismatch in Find(steps[^1], responses))
         {
-            await ShrinkAsync(steps, mismatch.Signature, origin);
+            await ShrinkAsync(steps, mismatch, origin);
         }
     }
 
@@ -81,13 +81,13 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         return found;
     }
 
-    private async Task ShrinkAsync(IReadOnlyList<Step> steps, string signature, string origin)
+    private async Task ShrinkAsync(IReadOnlyList<Step> steps, Mismatch first, string origin)
     {
         (Mismatch Mismatch, RecordedCase Case)? last = null;
         async Task<bool> DiffersAsync(IReadOnlyList<Step> tried)
         {
             JsonNode[] responses = await SendAsync(tried);
-            Mismatch? same = Find(tried[^1], responses).Find(each => each.Signature == signature);
+            Mismatch? same = Find(tried[^1], responses).Find(each => each.Signature == first.Signature);
             last = same is null ? last : (same, new RecordedCase(tried, responses[0]));
             return same is not null;
         }
@@ -105,7 +105,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         }
         else
         {
-            findings.AddUnstable(origin, signature);
+            findings.AddUnstable(origin, first);
         }
     }
 

@@ -33,18 +33,17 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     public void Add(string origin, Mismatch mismatch, RecordedCase found)
     {
         _signatures.Add(KeyOf(origin, mismatch));
-        string summary = $"# {origin}: {mismatch.Signature}\n"
-            + $"#   expected: {Cut(mismatch.Expected)}\n#   found:    {Cut(mismatch.Actual)}";
+        string summary = Summarize(origin, mismatch);
         log.WriteLine(summary);
         cases.WriteLine($"{summary}\n{found}");
         cases.Flush();
     }
 
     /// <summary>A difference that did not show each time, because it depends on chance or on the clock.</summary>
-    public void AddUnstable(string origin, string signature)
+    public void AddUnstable(string origin, Mismatch mismatch)
     {
         _unstable++;
-        log.WriteLine($"# {origin}: not repeatable: {signature}");
+        log.WriteLine(Summarize($"{origin}: not repeatable", mismatch));
     }
 
     /// <param name="name">That of one of <see cref="UpstreamDefects"/>; null for none.</param>
@@ -70,6 +69,9 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
 
     private (string, string) KeyOf(string origin, Mismatch mismatch) =>
         (SeparatesOrigins ? origin : "", mismatch.Signature);
+
+    private static string Summarize(string origin, Mismatch mismatch) => $"# {origin}: {mismatch.Signature}\n"
+        + $"#   expected: {Cut(mismatch.Expected)}\n#   found:    {Cut(mismatch.Actual)}";
 
     private static string Cut(string text) =>
         (text.Length > ShownMax ? $"{text[..(ShownMax / 2)]} … {text[^(ShownMax / 2)..]}" : text)

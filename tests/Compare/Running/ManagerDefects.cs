@@ -38,7 +38,10 @@ internal static partial class ManagerDefects
         }
 
         HashSet<string> kept = [.. expected.Tree().Select(JsonTrees.Pointer)];
-        return Contents(actual).Any(node => node.Text() is "{}" or "[]" && !kept.Contains(node.Pointer()))
+        HashSet<string> stated = expected[EmptiesApplied] is null ? [] : [.. step.EmptiedPointers()];
+        // Defaults may have filled what the request left empty.
+        return Contents(actual).Any(node => !kept.Contains(node.Pointer())
+                && (node.Text() is "{}" or "[]" || stated.Contains(node.Pointer()["/body".Length..])))
             || step.Body.Tree().Any(node => node.Text() == "[]" && (int)actual["code"]! == 422
                 && !kept.Contains($"/body{node.Pointer()}"));
     }
@@ -123,12 +126,6 @@ internal static partial class ManagerDefects
             && disputed.All(leaf => holders.Contains(leaf.Pointer.Split("/f:")[^1].Split('/')[0]))
             && DiffersOnlyInManagers(x);
     }
-
-    /// <summary>It stores the traffic policy of an ExternalName unseen, so the next update removes that.</summary>
-    public static bool RemovesHiddenPolicy(Exchange x) =>
-        x.Actual.TextAt("body.spec.type") == "ExternalName"
-        && x.Actual.At(Managers).Text().Contains("f:internalTrafficPolicy")
-        && !x.Expected.At(Managers).Text().Contains("f:internalTrafficPolicy") && DiffersOnlyInManagers(x);
 
     /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
     public static bool SplitsManager(Exchange x) =>

@@ -38,7 +38,6 @@ internal static partial class UpstreamDefects
         ("forgets all managers", ManagerDefects.ForgetsManagers),
         ("splits a manager", ManagerDefects.SplitsManager),
         ("gives a manager an empty value for a missing one", ManagerDefects.CountsEmptyAsChange),
-        ("removes the manager of a hidden traffic policy", ManagerDefects.RemovesHiddenPolicy),
         ("drops what an apply states as empty", ManagerDefects.LosesEmptied),
         ("lets a pod's creator choose the QoS class", KeepsChosenClass),
         ("ends a page with a selector otherwise", EndsPageOtherwise),
@@ -69,7 +68,7 @@ internal static partial class UpstreamDefects
     /// Whether the servers may hold different objects after equal responses. A custom resource's scale gets no manager
     /// from a patch that removes its apiVersion.
     /// </summary>
-    public static bool DivergesUnseen(Exchange x) => MarksBeforeRefusal(x)
+    public static bool DivergesUnseen(Exchange x) => MarksBeforeRefusal(x) || StoresHiddenPolicy(x)
         || (x.Step is { IsCustom: true, Method: "PATCH", ContentType: not Step.Apply }
             && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal) && x.RequestText.Contains("apiVersion"));
 
@@ -107,6 +106,10 @@ internal static partial class UpstreamDefects
     private static bool RefusesEmptyData(Exchange x) => x.Step.EmptiedPointers().Any(pointer =>
         pointer is "/data" or "/binaryData"
         && x.IsMissing($"{pointer[1..]}: Forbidden: field is immutable when `immutable` is set"));
+
+    /// <summary>It stores the traffic policy of an ExternalName, but shows it to hardly any request.</summary>
+    private static bool StoresHiddenPolicy(Exchange x) =>
+        x.Expected.TextAt("body.spec.type") == "ExternalName" && x.RequestText.Contains("internalTrafficPolicy");
 
     /// <summary>An update drops that policy here.</summary>
     private static bool RefusesHiddenPolicy(Exchange x) =>
