@@ -54,12 +54,14 @@ internal sealed class SigningRequest
     public IEnumerable<string> Organizations =>
         _subject.Where(static entry => entry.Id == OrganizationId).Select(static entry => entry.Text);
 
-    /// <summary>Null if it is not a valid request.</summary>
+    /// <summary>Null if the first block is not a valid request. Signers in Go read only that one.</summary>
     public static SigningRequest? Read(byte[]? pem)
     {
         try
         {
-            return new SigningRequest(Encoding.UTF8.GetString(pem ?? []));
+            return PemBlock.FindAll(Encoding.UTF8.GetString(pem ?? [])).FirstOrDefault() is { } block
+                ? new SigningRequest(block.WithoutHeaders)
+                : null;
         }
         catch (Exception exception) when (exception is CryptographicException or AsnContentException
             or ArgumentException)

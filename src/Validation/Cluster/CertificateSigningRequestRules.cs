@@ -1,8 +1,6 @@
-using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.RegularExpressions;
 using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.Credentials;
 
@@ -12,7 +10,7 @@ namespace Keelson.Validation.Cluster;
 /// kubernetes, pkg/apis/certificates/validation: ValidateCertificateSigningRequestCreate,
 /// ValidateCertificateSigningRequestStatusUpdate. The request in PEM is not decoded.
 /// </summary>
-internal sealed partial class CertificateSigningRequestRules : RulesOf<CertificateSigningRequest>
+internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSigningRequest>
 {
     private const int SecondsMin = 600;
     private const string Approved = "Approved";
@@ -144,7 +142,7 @@ internal sealed partial class CertificateSigningRequestRules : RulesOf<Certifica
 
     private static string? ValidateRequest(byte[] pem)
     {
-        return BlocksOf(Encoding.UTF8.GetString(pem)).FirstOrDefault()?.Groups["type"].Value != "CERTIFICATE REQUEST"
+        return PemBlock.FindAll(Encoding.UTF8.GetString(pem)).FirstOrDefault()?.Type != "CERTIFICATE REQUEST"
                 ? "PEM block type must be CERTIFICATE REQUEST"
             : SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
             : !request.HasWrongSignature() ? null
@@ -155,13 +153,12 @@ internal sealed partial class CertificateSigningRequestRules : RulesOf<Certifica
     private static string? ValidateChain(string text)
     {
         string? error = "must contain at least one CERTIFICATE PEM block";
-        foreach (Match block in BlocksOf(text))
+        foreach (PemBlock block in PemBlock.FindAll(text))
         {
-            string type = block.Groups["type"].Value;
+            string type = block.Type;
             error = type != "CERTIFICATE" ? $"only CERTIFICATE PEM blocks are allowed, found \"{type}\""
-                : block.Groups["header"].Success ? "no PEM block headers are permitted"
-                : string.IsNullOrWhiteSpace(block.Groups["data"].Value)
-                    ? "found CERTIFICATE PEM block containing 0 certificates"
+                : block.HasHeaders ? "no PEM block headers are permitted"
+                : string.IsNullOrWhiteSpace(block.Data) ? "found CERTIFICATE PEM block containing 0 certificates"
                 : null;
             if (error is not null)
             {
@@ -170,7 +167,7 @@ internal sealed partial class CertificateSigningRequestRules : RulesOf<Certifica
 
             try
             {
-                X509Certificate2.CreateFromPem(block.Value).Dispose();
+                X509Certificate2.CreateFromPem(block.WithoutHeaders).Dispose();
             }
             catch (CryptographicException)
             {
@@ -180,14 +177,4 @@ internal sealed partial class CertificateSigningRequestRules : RulesOf<Certifica
 
         return error;
     }
-
-    private static IEnumerable<Match> BlocksOf(string text) =>
-        PemBlock().Matches(text).Where(static block => Base64.IsValid(block.Groups["data"].ValueSpan));
-
-    /// <summary>As Go finds it. Unlike .NET, it knows headers and needs the markers on their own lines.</summary>
-    [GeneratedRegex(
-        @"^-----BEGIN (?<type>[^-\n]*)-----[ \t\r]*\n(?>(?<header>\w[^:\n]*:.*\n)*)"
-            + @"(?<data>(?>[^-]*))^-----END \k<type>-----[ \t\r]*$",
-        RegexOptions.Multiline)]
-    private static partial Regex PemBlock();
 }

@@ -53,10 +53,25 @@ public sealed class CertificateAdmissionTests
     public async Task ClientCertificate_IsNotForMasters(string signer, string subject, int code) =>
         Assert.That((await CreateAsync(signer, subject)).Code, Is.EqualTo(code));
 
-    private Task<(int Code, JsonNode Body)> CreateAsync(string signer, string subject)
+    [TestCase("CN=ann", "O=system:masters", 201)]
+    [TestCase("O=system:masters", "CN=ann", 403)]
+    public async Task Request_WithHeaders_IsReadInsteadOfTheNextBlock(string first, string second, int code)
+    {
+        string pem = $"{PemOf(first).Replace("-\n", "-\nA: b\n\n", StringComparison.Ordinal)}\n{PemOf(second)}";
+        Assert.That((await PostAsync("kubernetes.io/kube-apiserver-client", pem)).Code, Is.EqualTo(code));
+    }
+
+    private static string PemOf(string subject)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        string pem = new CertificateRequest(subject, key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+        return new CertificateRequest(subject, key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+    }
+
+    private Task<(int Code, JsonNode Body)> CreateAsync(string signer, string subject) =>
+        PostAsync(signer, PemOf(subject));
+
+    private Task<(int Code, JsonNode Body)> PostAsync(string signer, string pem)
+    {
         return _server.SendAsync(HttpMethod.Post, Requests, $$"""
             {"metadata":{"name":"r{{++_made}}"},"spec":{"signerName":"{{signer}}","usages":["client auth"],
               "request":"{{Convert.ToBase64String(Encoding.ASCII.GetBytes(pem))}}"} }
