@@ -146,15 +146,21 @@ internal sealed class Dispatcher
 
     private ServedDocuments Describe(ServedKinds kinds)
     {
-        ServedResource[] resources =
+        ServedResource[] ListResources(bool isForDiscovery) =>
         [
-            .. kinds.All.Select(kind => new ServedResource(kind.Description, [.. _handlers.Names], kind.Has)),
+            .. kinds.All.Where(static kind => kind.Phase != KindPhase.Installing).Select(kind =>
+                new ServedResource(kind.Description, [.. _handlers.Names], kind.Has)
+                {
+                    // OpenAPI keeps all operations.
+                    IsTerminating = isForDiscovery && kind.Phase == KindPhase.Terminating,
+                }),
             .. ReviewDispatcher.Kinds.Select(kind => new ServedResource(kind, ["create"], static _ => false)),
             new ServedResource(ComponentStatus.Definition, ["get", "list"], static _ => false),
         ];
+        var described = new ServedGroups(ListResources(isForDiscovery: false));
         return new ServedDocuments(
-            new ServedGroups([.. resources, .. ResourceMetricsApi.Resources]),
-            new OpenApiDocuments(new ServedGroups(resources), _services.Storage, _builtInCache) { Served = Version });
+            new ServedGroups([.. ListResources(isForDiscovery: true), .. ResourceMetricsApi.Resources]),
+            new OpenApiDocuments(described, _services.Storage, _builtInCache) { Served = Version });
     }
 
     private async ValueTask<Response> DescribeAsync(ApiCall call)

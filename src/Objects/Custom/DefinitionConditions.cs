@@ -10,6 +10,9 @@ internal static class DefinitionConditions
     /// <summary>The kind is served.</summary>
     public const string Established = "Established";
 
+    /// <summary>The reason of <see cref="Established"/> between the acceptance of the names and its truth.</summary>
+    public const string Installing = "Installing";
+
     public const string NonStructuralSchema = "NonStructuralSchema";
 
     public const string Terminating = "Terminating";

@@ -40,6 +40,26 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    public async Task Conditions_ShowTheInstallationAndTheDeletion()
+    {
+        using var events = new StreamReader(await _server.Admin.GetStreamAsync(
+            $"{TestDefinitions.Path}?watch=1&timeoutSeconds=30&fieldSelector=metadata.name%3Dwidgets.life.test"));
+        async Task<string?> NextAsync(string condition) =>
+            ReasonOf(JsonNode.Parse((await events.ReadLineAsync())!)!["object"]!, condition);
+        JsonNode definition = Define("life", Size);
+        definition["metadata"]!["finalizers"] = new JsonArray("a.b/c");
+        await _server.InstallAsync(definition);
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{TestDefinitions.Path}/widgets.life.test");
+
+        Assert.That(await NextAsync("Established"), Is.Null);
+        Assert.That(await NextAsync("Established"), Is.EqualTo("Installing"));
+        Assert.That(await NextAsync("Established"), Is.EqualTo("InitialNamesAccepted"));
+        Assert.That(await NextAsync("Terminating"), Is.EqualTo("InstanceDeletionPending"));
+        Assert.That(await NextAsync("Terminating"), Is.EqualTo("InstanceDeletionInProgress"));
+        Assert.That(await NextAsync("Terminating"), Is.EqualTo("InstanceDeletionCompleted"));
+    }
+
+    [Test]
     public async Task Name_ThatAnotherKindHas_IsAcceptedWhenThatOneGoes()
     {
         await _server.InstallAsync(Define("clash", Size));
@@ -74,6 +94,9 @@ public sealed class DefinitionTests
         await _server.UntilAsync(
             $"{Widgets("gone")}/b", static (_, b) => b["metadata"]!["deletionTimestamp"] is not null);
         await _server.GetAsync(path);
+        Assert.That(
+            (await _server.GetAsync("/apis/gone.test/v1"))["resources"]![0]!["verbs"]!.ToJsonString(),
+            Is.EqualTo("""["delete","deletecollection","get","list","watch"]"""));
 
         await _server.ExpectAsync(
             200, HttpMethod.Patch, $"{Widgets("gone")}/b", """{"metadata":{"finalizers":null}}""");
@@ -113,6 +136,8 @@ public sealed class DefinitionTests
         await _server.ExpectAsync(201, HttpMethod.Post, Widgets("late"), Widget("late", "a", "{}"));
         await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":["a.b/c"]}}""");
         await _server.ExpectAsync(200, HttpMethod.Delete, path);
+        await _server.UntilAsync(
+            path, static (_, body) => ReasonOf(body, "Terminating") == "InstanceDeletionInProgress");
         DefinitionCleaner lagging = await CreateFrozenCleanerAsync();
 
         await _server.ExpectAsync(200, HttpMethod.Patch, widget, """{"metadata":{"finalizers":null}}""");

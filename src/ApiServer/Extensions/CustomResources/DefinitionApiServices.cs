@@ -25,7 +25,8 @@ internal sealed class DefinitionApiServices(
         await catalog.CatchUpAsync(stop);
         HashSet<(string Group, string Version)> wanted =
         [
-            .. catalog.All.SelectMany(static definition => definition.Kinds)
+            .. catalog.All.Where(static definition => !definition.IsInstalling)
+                .SelectMany(static definition => definition.Kinds)
                 .Select(static kind => (kind.Description.Group, kind.Description.Version)),
         ];
         List<StatusError?> errors = [];

@@ -39,7 +39,9 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheLis
     /// <summary>In the order of their names.</summary>
     public IEnumerable<ServedDefinition> All => _all.Values;
 
-    public ServedDefinition? Find(KindDescription kind) => _all.GetValueOrDefault($"{kind.Plural}.{kind.Group}");
+    public ServedDefinition? Find(KindDescription kind) => Find($"{kind.Plural}.{kind.Group}");
+
+    public ServedDefinition? Find(string name) => _all.GetValueOrDefault(name);
 
     public ValueTask<bool> BeginAsync(Revision revision, CancellationToken cancellation)
     {

@@ -34,8 +34,7 @@ internal sealed class DefinitionCleaner(
             definition.IsDeleted
             && definition.Outline.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true))
         {
-            isDone &= (definition.Versions is not { } versions || await EmptyAsync(definition, versions, stop))
-                && await ReleaseAsync(definition, stop);
+            isDone &= await CleanAsync(definition, stop);
         }
 
         return isDone;
@@ -57,8 +56,34 @@ internal sealed class DefinitionCleaner(
     private ObjectWriter CreateWriter(params IAdmissionPlugin[] plugins) =>
         new(services.Storage, _lifecycle, new AdmissionChain(plugins)) { Recorder = recorder };
 
+    private async Task<bool> CleanAsync(ServedDefinition one, CancellationToken stop)
+    {
+        // Deletions require the definition's latest revision, with which the catalog wakes the next pass.
+        if (await ReportAsync(one, DeletionProgress.Begun(), stop))
+        {
+            return false;
+        }
+
+        ApiResult<bool> isEmpty = one.Versions is { } versions ? await EmptyAsync(one, versions, stop) : true;
+        if (!isEmpty.IsOK)
+        {
+            await ReportAsync(one, DeletionProgress.Failure(isEmpty.Error.Message), stop);
+        }
+        else if (isEmpty.Value)
+        {
+            return await ReleaseAsync(one, stop);
+        }
+        else if (services.Time.GetUtcNow() - one.Outline.Metadata.DeletionTimestamp >= DeletionProgress.Patience)
+        {
+            await ReportAsync(one, DeletionProgress.Overdue(), stop);
+        }
+
+        return false;
+    }
+
     /// <summary>True if no object is left.</summary>
-    private async Task<bool> EmptyAsync(ServedDefinition one, CustomVersions versions, CancellationToken stop)
+    private async Task<ApiResult<bool>> EmptyAsync(
+        ServedDefinition one, CustomVersions versions, CancellationToken stop)
     {
         ObjectWriter writer = CreateWriter(new UnchangedDefinition(one));
         // Each object is written back in the version that it has.
@@ -67,33 +92,35 @@ internal sealed class DefinitionCleaner(
         string prefix = ObjectKeys.PrefixOf(versions.Storage);
         var pages = new ObjectPages(services.Storage, prefix) { Cancellation = stop };
         bool isEmpty = true;
+        StatusError? failure = null;
         while (pages.HasMore)
         {
             ApiResult<RangeReply> read = await pages.ReadNextAsync();
             if (!read.IsOK)
             {
-                return false;
+                return read.Error;
             }
 
             using RangeReply page = read.Value;
             foreach (StoredValue[] some in page.Values.Chunk(ConcurrencyMax))
             {
-                bool[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
+                ApiResult<bool>[] gone = await Task.WhenAll(some.Select(stored => DeleteAsync(
                     writer,
                     kinds.GetValueOrDefault(VersionOf(stored)) ?? kinds[versions.Storage.ApiVersion],
                     Encoding.UTF8.GetString(stored.Key.Span)[prefix.Length..].Split('/'),
                     stop)));
-                isEmpty &= !gone.Contains(false);
+                isEmpty &= Array.TrueForAll(gone, static each => each is { IsOK: true, Value: true });
+                failure ??= gone.Select(static each => each.Error).FirstOrDefault(static error => error is not null);
             }
         }
 
-        return isEmpty;
+        return failure is null ? isEmpty : failure;
     }
 
     /// <param name="writer">For this definition.</param>
     /// <param name="kind">In which the object is stored.</param>
     /// <param name="nameParts">The object's namespace, if it has one, and its name.</param>
-    private static async Task<bool> DeleteAsync(
+    private static async Task<ApiResult<bool>> DeleteAsync(
         ObjectWriter writer, ServedKind kind, string[] nameParts, CancellationToken stop)
     {
         ApiResult<WriteResult> deleted = await writer.DeleteAsync(
@@ -103,26 +130,59 @@ internal sealed class DefinitionCleaner(
                 User = UserInfo.Server,
                 Cancellation = stop,
             });
-        return deleted.IsOK ? deleted.Value.Deleted : deleted.Error.Reason == "NotFound";
+        return deleted switch
+        {
+            { IsOK: true } => deleted.Value.Deleted,
+            { Error.Reason: "NotFound" } => true,
+            // A lost race is no failure.
+            { Error.Reason: "Forbidden" or "Conflict" } => false,
+            _ => deleted.Error,
+        };
     }
 
-    private async Task<bool> ReleaseAsync(ServedDefinition one, CancellationToken stop)
+    /// <summary>True if the condition was news and is stored. A failure does not hold up the cleanup.</summary>
+    private async Task<bool> ReportAsync(
+        ServedDefinition one, CustomResourceDefinitionCondition progress, CancellationToken stop) =>
+        DeletionProgress.Advances(one.Outline, progress) && await WriteAsync(one, Advance(progress), stop);
+
+    private Action<CustomResourceDefinition> Advance(CustomResourceDefinitionCondition progress) => definition =>
+    {
+        if (DeletionProgress.Advances(definition, progress))
+        {
+            DefinitionConditions.Set(definition.Status, progress, _lifecycle.Now());
+        }
+    };
+
+    private Task<bool> ReleaseAsync(ServedDefinition one, CancellationToken stop) => WriteAsync(
+        one,
+        definition =>
+        {
+            definition.Metadata.Finalizers?.Remove(DefinitionStrategy.Finalizer);
+            DefinitionConditions.Set(definition.Status, DeletionProgress.End(one), _lifecycle.Now());
+        },
+        stop);
+
+    /// <summary>Changes nothing if another server has finished the cleanup.</summary>
+    private async Task<bool> WriteAsync(
+        ServedDefinition one, Action<CustomResourceDefinition> change, CancellationToken stop)
     {
         ApiResult<WriteResult> written = await CreateWriter().UpdateAsync(
             stored =>
             {
                 var definition = (CustomResourceDefinition)stored.Clone();
-                if (definition.Metadata.Uid == one.Outline.Metadata.Uid)
+                if (definition.Metadata.Uid == one.Outline.Metadata.Uid
+                    && definition.Metadata.Finalizers?.Contains(DefinitionStrategy.Finalizer) == true)
                 {
-                    definition.Metadata.Finalizers?.Remove(DefinitionStrategy.Finalizer);
-                    CustomResourceDefinitionCondition done = DefinitionConditions.Of(
-                        DefinitionConditions.Terminating, false, "InstanceDeletionCompleted", "removed all instances");
-                    DefinitionConditions.Set(definition.Status, done, ObjectLifecycle.Now(services.Time));
+                    change(definition);
                 }
 
                 return definition;
             },
-            services.Write(CustomResourceDefinition.Definition, one.Name, stop) with { Subresource = "status" });
+            services.Write(CustomResourceDefinition.Definition, one.Name, stop) with
+            {
+                Subresource = "status",
+                Manager = "kube-apiserver",
+            });
         return written.IsOK || written.Error.Reason == "NotFound";
     }
 

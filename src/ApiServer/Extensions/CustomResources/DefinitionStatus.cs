@@ -5,7 +5,7 @@ using Keelson.Validation.Apiextensions;
 namespace Keelson.ApiServer.Extensions.CustomResources;
 
 /// <summary>
-/// The status that a definition should have: which of its names no other kind of its group has, and whether it is
+/// The status that a definition should have next: which of its names no other kind of its group has, and whether it is
 /// served (apiextensions-apiserver, pkg/controller: status, establish, apiapproval).
 /// </summary>
 internal static class DefinitionStatus
@@ -53,18 +53,24 @@ internal static class DefinitionStatus
         // A kind that is served stays so under its old names.
         if (!isEstablished)
         {
-            DefinitionConditions.Set(status, Establish(isAccepted, ConversionRules.HasBadBundle(definition.Spec)), now);
+            DefinitionConditions.Set(status, Establish(definition, isAccepted), now);
         }
 
         return status;
     }
 
-    private static CustomResourceDefinitionCondition Establish(bool isAccepted, bool hasBadBundle)
+    /// <summary>The write that accepts the names only announces the installation.</summary>
+    private static CustomResourceDefinitionCondition Establish(CustomResourceDefinition definition, bool isAccepted)
     {
-        (string reason, string message) = !isAccepted ? ("NotAccepted", "not all names are accepted")
-            : hasBadBundle ? ("InvalidCABundle", "The conversion webhook CABundle is invalid")
-            : ("InitialNamesAccepted", "the initial names have been accepted");
-        return DefinitionConditions.Of(DefinitionConditions.Established, isAccepted && !hasBadBundle, reason, message);
+        const string Accepted = "the initial names have been accepted";
+        bool wasAccepted = DefinitionConditions.IsTrue(definition, DefinitionConditions.NamesAccepted);
+        (bool isTrue, string reason, string message) =
+            !isAccepted ? (false, "NotAccepted", "not all names are accepted")
+            : !wasAccepted ? (false, DefinitionConditions.Installing, Accepted)
+            : ConversionRules.HasBadBundle(definition.Spec)
+                ? (false, "InvalidCABundle", "The conversion webhook CABundle is invalid")
+            : (true, "InitialNamesAccepted", Accepted);
+        return DefinitionConditions.Of(DefinitionConditions.Established, isTrue, reason, message);
     }
 
     /// <summary>Accepts each requested name that is free, and returns the last conflict.</summary>

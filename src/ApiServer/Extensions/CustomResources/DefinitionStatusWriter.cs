@@ -29,7 +29,10 @@ internal sealed class DefinitionStatusWriter(
             if (_settled.GetValueOrDefault(definition.Name) != definition.Revision
                 && !Plan(outline, definition.Approval, definition.Violations).DeepEquals(outline.Status))
             {
-                isDone &= await WriteAsync(definition.Name, stop);
+                // The second step follows at once, so that it does not wait for the first step of all others.
+                isDone &= await WriteAsync(definition.Name, stop)
+                    && (catalog.Find(definition.Name) is not { IsInstalling: true }
+                        || await WriteAsync(definition.Name, stop));
             }
             else if (DefinitionConditions.IsTrue(outline, DefinitionConditions.NamesAccepted))
             {

@@ -20,6 +20,10 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
 
     public bool IsDeleted => Outline.Metadata.DeletionTimestamp is not null;
 
+    public bool OverlapsBuiltIn => BuiltIn.Contains((Outline.Spec.Group, Outline.Spec.Names.Plural));
+
+    public bool IsInstalling => IsBeingInstalled(Outline);
+
     /// <summary>Null for a group that needs none.</summary>
     public ApiApproval? Approval { get; private init; }
 
@@ -27,7 +31,7 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
     public string Violations { get; private init; } = "";
 
     /// <summary>
-    /// Null while the kind is not established, and for one that would take the place of a built-in kind.
+    /// Null until the kind is being installed, and for one that would take the place of a built-in kind.
     /// </summary>
     public CustomVersions? Versions { get; private init; }
 
@@ -51,7 +55,8 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
             Approval = ApiApproval.Of(definition),
             Violations = StructuralRules.ViolationsOf(definition.Spec),
         };
-        if (before is { Versions: not null } && IsUnchanged(before.Outline, definition))
+        if (before is { Versions: not null } && IsUnchanged(before.Outline, definition)
+            && (!before.IsInstalling || CanServe(definition)))
         {
             served = served with { Versions = before.Versions, Kinds = before.Kinds };
         }
@@ -59,6 +64,13 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
         {
             CustomVersions versions = Compile(definition, compiler, services);
             served = served with { Versions = versions, Kinds = [.. ListKinds(definition.Spec, versions)] };
+        }
+
+        foreach (ServedKind kind in served.Kinds)
+        {
+            kind.Phase = served.IsInstalling ? KindPhase.Installing
+                : DefinitionConditions.IsTrue(definition, DefinitionConditions.Terminating) ? KindPhase.Terminating
+                : KindPhase.Established;
         }
 
         (definition.Metadata.Annotations, definition.Metadata.ManagedFields) = (null, null);
@@ -73,15 +85,20 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
             Deprecation = deprecation,
         };
 
+    private static bool IsBeingInstalled(CustomResourceDefinition definition) =>
+        DefinitionConditions.Find(definition, DefinitionConditions.Established) is
+        { Status: "False", Reason: DefinitionConditions.Installing };
+
     private static bool IsUnchanged(CustomResourceDefinition before, CustomResourceDefinition now) =>
         (before.Metadata.Uid, before.Metadata.Generation) == (now.Metadata.Uid, now.Metadata.Generation)
         && before.Status.AcceptedNames.DeepEquals(now.Status.AcceptedNames);
 
     /// <summary>
+    /// Clients that wait only for NamesAccepted find the kind served (pkg/apiserver/customresource_handler.go).
     /// Accepted names are checked again: anyone who may write a definition's status can claim any name in it.
     /// </summary>
     private static bool CanServe(CustomResourceDefinition definition) =>
-        DefinitionConditions.IsTrue(definition, DefinitionConditions.Established)
+        (DefinitionConditions.IsTrue(definition, DefinitionConditions.Established) || IsBeingInstalled(definition))
         && definition.Status.AcceptedNames is { Kind.Length: > 0, ListKind.Length: > 0, Plural: var plural }
         && definition.Metadata.Name == $"{plural}.{definition.Spec.Group}"
         && !BuiltIn.Contains((definition.Spec.Group, plural))

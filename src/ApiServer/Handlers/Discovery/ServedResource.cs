@@ -10,13 +10,15 @@ internal sealed class ServedResource
     private static readonly string[] CustomVerbs =
         ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
+    private readonly IReadOnlyList<string> _verbs;
+
     /// <param name="kind">Its description has the verbs that Kubernetes allows.</param>
     /// <param name="verbs">The verbs that this server supports.</param>
     /// <param name="hasSubresource">Whether this server supports a subresource.</param>
     public ServedResource(KindDescription kind, IReadOnlyCollection<string> verbs, Func<string, bool> hasSubresource)
     {
         Kind = kind;
-        Verbs = kind.Custom is null
+        _verbs = kind.Custom is null
             ? Intersect(kind.Verbs.Count == 0 ? verbs : kind.Verbs, verbs)
             : [.. CustomVerbs.Where(verbs.Contains)];
         Subresources =
@@ -29,7 +31,11 @@ internal sealed class ServedResource
 
     public KindDescription Kind { get; }
 
-    public IReadOnlyList<string> Verbs { get; }
+    /// <summary>Its definition is being deleted. The subresources keep their verbs.</summary>
+    public bool IsTerminating { get; init; }
+
+    public IReadOnlyList<string> Verbs =>
+        IsTerminating ? [.. _verbs.Where(static verb => verb is not ("create" or "patch" or "update"))] : _verbs;
 
     public IReadOnlyList<ServedSubresource> Subresources { get; }
 

@@ -19,6 +19,9 @@ internal sealed class ServedKind(KindDescription description, ObjectStrategy str
 
     public StorageCodec Codec { get; init; } = new(description, view);
 
+    /// <summary>Changes in place, so that watches go on. Documents follow with the next set of kinds.</summary>
+    public KindPhase Phase { get; set; }
+
     /// <summary>The kind is no longer served, and its watches end.</summary>
     public bool IsWithdrawn => _isWithdrawn;
 
