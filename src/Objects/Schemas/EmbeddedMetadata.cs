@@ -91,7 +91,8 @@ internal static class EmbeddedMetadata
         return value;
     }
 
-    private static ObjectMeta? TryRead(DocumentNode value)
+    /// <summary>Without unknown fields; null if one is malformed.</summary>
+    public static ObjectMeta? TryRead(DocumentNode value)
     {
         try
         {

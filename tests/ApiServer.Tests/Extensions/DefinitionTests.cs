@@ -60,6 +60,20 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    public async Task Default_OfAnEmbeddedResource_LosesUnknownMetadata()
+    {
+        JsonNode definition = Define("inner", """
+            {"pod":{"type":"object","x-kubernetes-embedded-resource":true,"x-kubernetes-preserve-unknown-fields":true,
+              "default":{"apiVersion":"v1","kind":"Pod","metadata":{"name":"a","odd":1}}}}
+            """);
+        JsonNode made = await _server.ExpectAsync(
+            201, HttpMethod.Post, $"{TestDefinitions.Path}?dryRun=All", definition.ToJsonString());
+        Assert.That(made.Version(1).ToJsonString(), Does.Contain("""
+            "metadata":{"name":"a"}
+            """));
+    }
+
+    [Test]
     public async Task Name_ThatAnotherKindHas_IsAcceptedWhenThatOneGoes()
     {
         await _server.InstallAsync(Define("clash", Size));

@@ -21,12 +21,14 @@ internal sealed class DefinitionStrategy : StatusStrategy<CustomResourceDefiniti
     public override void PrepareCreate(KubernetesObject value, WriteRequest request)
     {
         base.PrepareCreate(value, request);
+        EmbeddedDefaults.Prune((CustomResourceDefinition)value);
         RecordStorageVersion((CustomResourceDefinition)value);
     }
 
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
     {
         base.PrepareUpdate(value, before);
+        EmbeddedDefaults.Prune((CustomResourceDefinition)value);
         RecordStorageVersion((CustomResourceDefinition)value);
     }
 
