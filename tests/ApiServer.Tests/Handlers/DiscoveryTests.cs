@@ -114,6 +114,14 @@ public sealed class DiscoveryTests
     }
 
     [Test]
+    public void Groups_OfEqualPriority_AreListedByTheirApiServices_AndOddVersionsByName()
+    {
+        ServedGroups groups = new ServedGroups([]).With([new("a", "x", []), new("a", "w", []), new("b", "v1", [])]);
+        Assert.That(groups.Versions().Select(version => version.Name), Is.EqualTo(new[] { "w", "x", "v1" }));
+        Assert.That(groups.ByApiService.Select(group => group.Name), Is.EqualTo(new[] { "b", "a" }));
+    }
+
+    [Test]
     public void Versions_AreRankedByMaturityFirst()
     {
         string[] ranked = ["v10", "v2", "v1", "v11beta2", "v10beta3", "v3beta1", "v12alpha1", "v11alpha2", "foo1"];

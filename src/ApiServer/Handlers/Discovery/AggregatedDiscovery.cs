@@ -22,7 +22,13 @@ internal sealed class AggregatedDiscovery(JsonWriter json)
 
     private void WriteGroup(ServedGroup group) => json.Object(() =>
     {
-        json.Object("metadata", () => json.Text("name", group.Name));
+        json.Object("metadata", () =>
+        {
+            if (group.Name.Length > 0)
+            {
+                json.Text("name", group.Name);
+            }
+        });
         json.Array("versions", group.Versions, WriteVersion);
     });
 

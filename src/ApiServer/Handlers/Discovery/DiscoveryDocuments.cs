@@ -27,7 +27,8 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
         CachedDocument? document = path switch
         {
             ["api"] => FindAggregated(wanted, isCore: true) ?? DescribeCoreGroup(http.Connection),
-            ["apis"] => FindAggregated(wanted, isCore: false) ?? Find("apis", json => json.WriteGroups(Named)),
+            ["apis"] => FindAggregated(wanted, isCore: false) ?? Find(
+                "apis", json => json.WriteGroups(groups.ByApiService.Where(static group => group.Name.Length > 0))),
             ["apis", var name] when Named.FirstOrDefault(group => group.Name == name) is { } group =>
                 Find($"apis/{name}", json => json.WriteGroup(group)),
             ["api" or "apis", ..] parts => FindVersion(string.Join('/', parts)),

@@ -18,12 +18,24 @@ internal sealed class ServedGroups
                 .Select(static group => new ServedGroup(group.Key,
                 [
                     .. group.OrderByDescending(static version => version.Priority)
-                        .ThenByDescending(static version => VersionOrder.Rank(version.Name)),
+                        .ThenByDescending(static version => VersionOrder.Rank(version.Name))
+                        .ThenBy(static version => version.Name, StringComparer.Ordinal),
                 ])),
         ];
     }
 
     public IReadOnlyList<ServedGroup> All { get; }
+
+    /// <summary>
+    /// In the unaggregated list, groups of equal priority follow the names of their APIServices (kube-aggregator,
+    /// pkg/apis/apiregistration/v1/helper: SortedByGroupAndVersion).
+    /// </summary>
+    public IEnumerable<ServedGroup> ByApiService =>
+        All.SelectMany(static group => group.Versions, static (group, version) => (Group: group, Version: version))
+            .OrderByDescending(static pair => pair.Version.GroupPriority)
+            .ThenBy(static pair => $"{pair.Version.Name}.{pair.Group.Name}", StringComparer.Ordinal)
+            .Select(static pair => pair.Group)
+            .DistinctBy(static group => group.Name);
 
     public IEnumerable<ServedGroupVersion> Versions() => All.SelectMany(group => group.Versions);
 
