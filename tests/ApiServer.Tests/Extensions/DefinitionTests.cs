@@ -229,6 +229,24 @@ public sealed class DefinitionTests
     }
 
     [Test]
+    public async Task Operations_OfACustomKind_HaveUpstreamsParametersAndTypes()
+    {
+        JsonNode definition = Define("ops", Size);
+        definition.Version(1)["selectableFields"] = JsonNode.Parse("""[{"jsonPath":".spec.size"}]""");
+        await _server.InstallAsync(definition);
+        JsonNode document = await _server.GetAsync("/openapi/v3/apis/ops.test/v1");
+        JsonNode path = document["paths"]!["/apis/ops.test/v1/namespaces/{namespace}/widgets/{name}"]!;
+        static string NamesOf(JsonNode? owner) =>
+            string.Join(' ', owner!["parameters"]!.AsArray().Select(static parameter => parameter!["name"]));
+        Assert.That((NamesOf(path), NamesOf(path["get"])), Is.EqualTo(("name namespace pretty", "resourceVersion")));
+        Assert.That(
+            path["put"]!["requestBody"]!["content"]!.AsObject().Select(static type => type.Key),
+            Is.EqualTo(new[] { "application/json", "application/yaml" }));
+        JsonNode list = document["components"]!["schemas"]!["test.ops.v1.WidgetList"]!;
+        Assert.That((string?)list["x-kubernetes-selectable-fields"]![0]!["fieldPath"], Is.EqualTo("spec.size"));
+    }
+
+    [Test]
     public async Task Watch_FromAVersion_IgnoresAContinueToken_AndNamesTheMatchThatItSupports()
     {
         string watch = $"{TestDefinitions.Path}?watch=1&timeoutSeconds=1";

@@ -4,12 +4,17 @@ using Keelson.Objects.Tables;
 
 namespace Keelson.ApiServer.Handlers.OpenApi;
 
-/// <summary>An operation at a path.</summary>
+/// <summary>
+/// An operation at a path (apiserver, pkg/endpoints/installer.go). Those of custom kinds are described differently
+/// (apiextensions-apiserver, pkg/controller/openapi/builder).
+/// </summary>
 /// <param name="Verb">In Kubernetes' words: "update".</param>
 internal sealed record ApiOperation(ResourcePath Path, string Verb)
 {
-    /// <summary>Query parameters of lists and watches that deletecollection lacks.</summary>
-    private static readonly string[] WatchParameters = ["watch", "allowWatchBookmarks", "sendInitialEvents"];
+    /// <summary>Query parameters of lists and watches that deletecollection of built-in kinds lacks.</summary>
+    private static readonly string[] WatchParameters = ["watch", "allowWatchBookmarks"];
+
+    public bool IsCustom => Path.Owner.Custom is not null;
 
     /// <summary>The HTTP method in lower case.</summary>
     public string Method => Verb switch
@@ -27,6 +32,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     public IReadOnlyList<int> SuccessCodes => Path.IsConnection ? [200] : Verb switch
     {
         "create" => [200, 201, 202],
+        "patch" when IsCustom => [200],
         "update" or "patch" => [200, 201],
         "delete" => [200, 202],
         _ => [200],
@@ -40,6 +46,7 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     {
         "create" or "update" => Definition.Of(Path.Subject),
         "patch" => new Definition.Plain(DefinitionNames.Patch),
+        "deletecollection" when IsCustom => null,
         "delete" or "deletecollection" => Definition.Of(DeleteOptions.Table),
         _ => null,
     };
@@ -59,6 +66,8 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
         : Verb switch
         {
             "list" => ListOptions.Table.Fields,
+            "get" when IsCustom => ListOptions.Table.Fields.Where(option => option.Name == "resourceVersion"),
+            "deletecollection" when IsCustom => ListOptions.Table.Fields,
             "create" => CreateOptions.Table.Fields,
             "update" => UpdateOptions.Table.Fields,
             "patch" => PatchOptions.Table.Fields,

@@ -119,12 +119,6 @@ internal sealed class CustomSchemas(SpecificationVersion version)
             AddImplicit(root);
         }
 
-        if (declared?.SelectableFields is { Count: > 0 } selectable)
-        {
-            root.Members["x-kubernetes-selectable-fields"] = new DocumentList(
-                [.. selectable.Select(static field => Of(("fieldPath", Text(field.JsonPath.TrimStart('.')))))]);
-        }
-
         output.Clear();
         Documents.Write(json, root);
         byte[] written = output.Written.ToArray();

@@ -62,6 +62,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             case Definition.Custom { Kind: var kind }:
                 Custom.WriteTo(json, kind);
                 WriteKinds(kind.Name, [kind.ApiVersion]);
+                WriteSelectable(kind);
                 Include(Definition.Of(ObjectMeta.Table));
                 break;
             case Definition.ListOf list:
@@ -122,6 +123,18 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         });
         json.Texts("required", ["items"]);
         WriteKinds(kind.ListName, [kind.ApiVersion]);
+        WriteSelectable(kind);
+    }
+
+    private void WriteSelectable(KindDescription kind)
+    {
+        if (kind.Custom is not null && kind.SelectableFields.Length > 0)
+        {
+            json.Array(
+                "x-kubernetes-selectable-fields",
+                kind.SelectableFields,
+                field => json.Object(() => json.Text("fieldPath", field.Name)));
+        }
     }
 
     private void WriteTypeMeta(KindDescription? kind)

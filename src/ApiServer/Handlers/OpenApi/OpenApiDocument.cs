@@ -22,8 +22,10 @@ internal static class OpenApiDocument
             json.Text(isV2 ? "swagger" : "openapi", isV2 ? "2.0" : "3.0.0");
             json.Object("info", () =>
             {
-                json.Text("title", "Kubernetes");
-                json.Text("version", definitions.Served.ToGitVersion());
+                bool isCustom = described.SelectMany(static each => each.Resources)
+                    .All(static resource => resource.Kind.Custom is not null);
+                json.Text("title", isCustom ? "Kubernetes CRD Swagger" : "Kubernetes");
+                json.Text("version", isCustom ? "v0.1.0" : definitions.Served.ToGitVersion());
             });
             json.Object("paths", () =>
             {

@@ -1,59 +1,75 @@
 using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.Json;
-using Keelson.Objects.Tables;
 
 namespace Keelson.ApiServer.Handlers.OpenApi;
 
 /// <summary>Writes the operations of each path.</summary>
 internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, DefinitionWriter definitions)
 {
+    private const string StrategicPatch = "application/strategic-merge-patch+json";
+
     private static readonly string[] AnyType = ["*/*"];
+    private static readonly string[] CustomTypes = [MediaRange.Json, MediaRange.Yaml];
+
+    private static readonly string[] WatchTypes =
+        [$"{MediaRange.Json};stream=watch", $"{MediaRange.Protobuf};stream=watch"];
 
     private static readonly string[] PatchTypes =
-    [
-        "application/apply-patch+yaml", "application/json-patch+json", "application/merge-patch+json",
-        "application/strategic-merge-patch+json",
-    ];
+        ["application/json-patch+json", "application/merge-patch+json", StrategicPatch, "application/apply-patch+yaml"];
 
-    private static readonly (string Name, string Description)[] PathParameters =
+    private static readonly Parameter Pretty = new("pretty", "If true, the response is indented.", "query", "string");
+
+    private static readonly Parameter[] PathParameters =
     [
-        ("name", "The object's name."), ("namespace", "Where the objects live."),
-        ("path", "What is asked for behind the object."),
+        new("name", "The object's name.", "path", "string"),
+        new("namespace", "Where the objects live.", "path", "string"),
+        new("path", "What is asked for behind the object.", "path", "string"),
     ];
 
     private bool IsV2 => version == SpecificationVersion.Two;
 
+    /// <summary>Parameters that all its operations have belong to the path (kube-openapi, pkg/builder).</summary>
     public void Write(ResourcePath path) => json.Object(path.Text, () =>
     {
-        IEnumerable<(string Name, string Description)> parameters =
-            PathParameters.Where(place => path.Has($"{{{place.Name}}}"));
-        json.Array("parameters", parameters, place => json.Object(() =>
+        ApiOperation[] operations = [.. path.Verbs.Select(verb => new ApiOperation(path, verb))];
+        Parameter[] common =
+            [.. operations.Select(ParametersOf).Aggregate(static (left, right) => left.Intersect(right))];
+        json.Array("parameters", Sort(common), parameter => json.Object(() => WriteParameter(parameter)));
+        foreach (ApiOperation operation in operations)
         {
-            WriteParameter(place.Name, place.Description, "path", "string");
-            json.Property("required");
-            json.Bool(true);
-        }));
-        foreach (string verb in path.Verbs)
-        {
-            var operation = new ApiOperation(path, verb);
-            json.Object(operation.Method, () => Write(operation));
+            json.Object(operation.Method, () => Write(operation, [.. Sort(ParametersOf(operation).Except(common))]));
         }
     });
 
+    private static IEnumerable<Parameter> Sort(IEnumerable<Parameter> parameters) =>
+        parameters.OrderBy(static parameter => parameter.Name, StringComparer.Ordinal);
+
     /// <summary>Custom kinds have no protobuf.</summary>
-    private static string[] ResultTypes(ApiOperation operation) =>
+    private static string[] ResultTypes(ApiOperation operation) => operation.IsCustom
+        ? CustomTypes
+        : [.. Negotiation.Types, .. operation.Verb == "list" ? WatchTypes : []];
+
+    /// <summary>kubectl sends a strategic merge patch if it is listed, and custom kinds have none.</summary>
+    private static string[] BodyTypes(ApiOperation operation) => operation.Verb == "patch"
+        ? [.. PatchTypes.Where(type => !operation.IsCustom || type != StrategicPatch)]
+        : operation.IsCustom ? CustomTypes : AnyType;
+
+    private IEnumerable<Parameter> ParametersOf(ApiOperation operation) =>
     [
-        .. Negotiation.Types.Where(type =>
-            operation.Path.Owner.Custom is null || !type.EndsWith("protobuf", StringComparison.Ordinal)),
+        .. PathParameters.Where(place => operation.Path.Has($"{{{place.Name}}}")),
+        .. operation.Path.IsConnection ? [] : new[] { Pretty },
+        .. operation.Parameters.Where(option => option.KnownSince <= definitions.Served).Select(static field =>
+            new Parameter(field.Name, field.Documentation, "query", ScalarForm.Of(field.Type).Type)),
     ];
 
-    private void Write(ApiOperation operation)
+    private void Write(ApiOperation operation, Parameter[] parameters)
     {
-        KindDescription subject = operation.Path.Subject;
+        KindDescription subject = operation.IsCustom ? operation.Path.Owner : operation.Path.Subject;
         json.Text("operationId", OperationIds.Of(operation));
         json.Texts("tags", [OperationIds.TagOf(operation.Path.Owner)]);
-        WriteRequest(operation);
+        WriteRequest(operation, parameters);
         json.Object("responses", () =>
         {
             foreach (int code in operation.SuccessCodes)
@@ -72,39 +88,32 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         });
     }
 
-    private void WriteRequest(ApiOperation operation)
+    private void WriteRequest(ApiOperation operation, Parameter[] parameters)
     {
-        // kubectl sends a strategic merge patch if it is listed, and custom kinds have none.
-        string[] types = operation.Verb != "patch" ? AnyType
-            : operation.Path.Owner.Custom is null ? PatchTypes
-            : PatchTypes[..^1];
         if (IsV2)
         {
-            json.Texts("consumes", types);
+            json.Texts("consumes", BodyTypes(operation));
             json.Texts("produces", operation.Result is null ? AnyType : ResultTypes(operation));
+            json.Texts("schemes", ["https"]);
         }
 
-        json.Property("parameters");
-        json.BeginArray();
-        foreach (FieldRow field in operation.Parameters.Where(option => option.KnownSince <= definitions.Served))
+        Definition? body = operation.Body;
+        List<Action> all = [.. parameters.Select<Parameter, Action>(parameter => () => WriteParameter(parameter))];
+        if (IsV2 && body is not null)
         {
-            json.Separate();
-            json.Object(() =>
-                WriteParameter(field.Name, field.Documentation, "query", ScalarForm.Of(field.Type).Type));
+            all.Insert(0, () => WriteV2Body(body, operation));
         }
 
-        if (IsV2 && operation.Body is { } old)
+        if (all.Count > 0)
         {
-            json.Separate();
-            json.Object(() => WriteV2Body(old, operation));
+            json.Array("parameters", all, write => json.Object(write));
         }
 
-        json.EndArray();
-        if (!IsV2 && operation.Body is { } body)
+        if (!IsV2 && body is not null)
         {
             json.Object("requestBody", () =>
             {
-                WriteContent(types, body);
+                WriteContent(BodyTypes(operation), body);
                 WriteRequired(operation);
             });
         }
@@ -129,18 +138,31 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         }
     }
 
-    private void WriteParameter(string name, string description, string place, string type)
+    private void WriteParameter(Parameter parameter)
     {
-        json.Text("name", name);
-        json.Text("in", place);
-        json.Text("description", description);
+        json.Text("name", parameter.Name);
+        json.Text("in", parameter.Place);
+        json.Text("description", parameter.Description);
+        if (parameter.Place == "path")
+        {
+            json.Property("required");
+            json.Bool(true);
+        }
+
+        void WriteType()
+        {
+            json.Text("type", parameter.Type);
+            json.Property("uniqueItems");
+            json.Bool(true);
+        }
+
         if (IsV2)
         {
-            json.Text("type", type);
+            WriteType();
             return;
         }
 
-        json.Object("schema", () => json.Text("type", type));
+        json.Object("schema", WriteType);
     }
 
     private void WriteResponse(int code, ApiOperation operation) =>
@@ -178,4 +200,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             });
         }
     });
+
+    /// <param name="Place">"path" or "query".</param>
+    private sealed record Parameter(string Name, string Description, string Place, string Type);
 }

@@ -91,6 +91,9 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
                 case "responses":
                     Nest(9, () => WriteNamed(1, part.Value, response => Nest(1, () => WriteResponse(response))));
                     break;
+                case "schemes":
+                    Texts(10, part.Value);
+                    break;
                 default:
                     WriteExtension(13, part);
                     break;
@@ -139,6 +142,7 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
             Text(3, parameter.GetProperty("description"));
             Text(4, parameter.GetProperty("name"));
             Text(isQuery ? 6 : 5, parameter.GetProperty("type"));
+            output.Bool(isQuery ? 20 : 19, parameter.GetProperty("uniqueItems").GetBoolean());
         }));
     }
 
