@@ -72,7 +72,7 @@ public sealed class ConversionTests
     [TestCase("uid", "failed: expected response.uid=")]
     [TestCase("failure", "failed: no way")]
     [TestCase("none", "returned 0 objects, expected 1")]
-    [TestCase("name", "returned invalid object at index 0: must have the same name: a != other")]
+    [TestCase("name", "returned invalid object: must have the same name: a != other")]
     [TestCase("version", "invalid groupVersion (expected version.test/v1, received v9)")]
     [TestCase("label", "metadata.labels: Invalid value: \"no key\"")]
     public async Task Answer_ThatIsWrong_FailsTheWrite(string error, string expected)
@@ -106,6 +106,7 @@ public sealed class ConversionTests
             JsonNode first = response["convertedObjects"]![0]!;
             first["spec"] = new JsonObject();
             first["metadata"]!["finalizers"] = new JsonArray("a.b/c");
+            first["metadata"]!["generation"] = "malformed";
         });
         using var body = new StringContent(Widget("lossy", "a", """{"new":"1"}""", "v2"), null, "application/json");
         using HttpResponseMessage response = await _server.Admin.PostAsync(Widgets("lossy", "v2"), body);
@@ -144,11 +145,12 @@ public sealed class ConversionTests
         return converted;
     }
 
-    private async Task<JsonNode> ApplyAsync(int code, string version, string query, string spec)
+    private async Task<JsonNode> ApplyAsync(
+        int code, string version, string query, string spec, string group = "applied")
     {
-        using var body = new StringContent(Widget("applied", "a", spec, version), null, "application/apply-patch+yaml");
+        using var body = new StringContent(Widget(group, "a", spec, version), null, "application/apply-patch+yaml");
         using HttpResponseMessage response =
-            await _server.Admin.PatchAsync($"{Widgets("applied", version)}/a?{query}", body);
+            await _server.Admin.PatchAsync($"{Widgets(group, version)}/a?{query}", body);
         JsonNode reply = await TestApiServer.ReadAsync(response);
         Assert.That((int)response.StatusCode, Is.EqualTo(code), reply.ToJsonString());
         return reply;
@@ -168,7 +170,8 @@ public sealed class ConversionTests
                     [.. request["objects"]!.AsArray().Select(item => Convert(item, target))]),
             };
             spoil(response);
-            review["response"] = response;
+            // As a webhook does that fills in what it was sent.
+            review["response"]!.ReplaceWith(response);
             return call.Response.WriteAsync(review.ToJsonString());
         });
         JsonNode definition = Define(group, """{"old":{"type":"string"}}""", """{"new":{"type":"string"}}""");

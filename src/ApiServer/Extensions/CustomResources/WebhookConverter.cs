@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -5,7 +6,9 @@ using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Patches;
 using Keelson.Objects.Rules;
+using Keelson.Objects.Schemas;
 using Keelson.Validation;
 
 namespace Keelson.ApiServer.Extensions.CustomResources;
@@ -20,6 +23,8 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
     private const int ResponseBytesMax = 32 << 20;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private static readonly string[] UsedMetadata = ["name", "namespace", "uid", "labels", "annotations"];
 
     private readonly WebhookAddress _address = WebhookAddress.Of(webhook.ClientConfig!);
 
@@ -53,38 +58,64 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
 
     private static CustomObject Take(RawJson? response, CustomObject original, KindDescription target, int index)
     {
+        string part = $"object at index {index}";
         try
         {
             ReadOnlySpan<byte> json = response is null ? "{}"u8 : response.Utf8.Span;
             TypeMeta type = TypeMeta.Read(json);
             Expect(target.ApiVersion, type.ApiVersion, "invalid groupVersion (expected {0}, received {1})");
             Expect(target.Name, type.Kind, "invalid kind (expected {0}, received {1})");
-            var converted = (CustomObject)ObjectJson.Read(target, json);
-            converted.Metadata = Restore(original.Metadata, converted.Metadata);
+            CustomObject converted = Read(target, json);
+            (ObjectMeta before, ObjectMeta after) = (original.Metadata, converted.Metadata);
+            part = index == 0 ? "object" : part;
+            Expect(before.Name, after.Name, "must have the same name: {0} != {1}");
+            Expect(before.Namespace, after.Namespace, "must have the same namespace: {0} != {1}");
+            Expect(before.Uid, after.Uid, "must have the same UID: {0} != {1}");
+            part = index == 0 ? "metadata" : $"metadata in {part}";
+            converted.Metadata = Restore(before, after);
             return converted;
         }
         catch (ObjectFormatException exception)
         {
-            throw new ObjectFormatException($"returned invalid object at index {index}: {exception.Message}");
+            throw new ObjectFormatException($"returned invalid {part}: {exception.Message}");
+        }
+    }
+
+    /// <summary>The metadata that is ignored may be malformed.</summary>
+    private static CustomObject Read(KindDescription target, ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return (CustomObject)ObjectJson.Read(target, json);
+        }
+        catch (ObjectFormatException)
+        {
+            DocumentNode value = DocumentNode.Parse(json);
+            if ((value as DocumentObject)?.Find("metadata") is not DocumentObject { Members: var members })
+            {
+                throw;
+            }
+
+            Array.ForEach([.. members.Keys.Except(UsedMetadata)], name => members.Remove(name));
+            return (CustomObject)ObjectJson.Read(target, Encoding.UTF8.GetBytes(Documents.TextOf(value)));
         }
     }
 
     private static ObjectMeta Restore(ObjectMeta original, ObjectMeta converted)
     {
-        Expect(original.Name, converted.Name, "must have the same name: {0} != {1}");
-        Expect(original.Namespace, converted.Namespace, "must have the same namespace: {0} != {1}");
-        Expect(original.Uid, converted.Uid, "must have the same UID: {0} != {1}");
+        ObjectMeta restored = original.Clone();
+        (restored.Labels, restored.Annotations) = (converted.Labels, converted.Annotations);
+        // Errors that the webhook did not make are for the validation of the object to report.
+        if (restored.DeepEquals(original))
+        {
+            return restored;
+        }
+
         var errors = new FieldFaults();
         LabelRules.Check(converted.Labels, FieldPath.Of("metadata", "labels"), errors);
         ObjectMetaRules.CheckAnnotations(converted.Annotations, FieldPath.Of("metadata", "annotations"), errors);
-        if (errors.All is [var first, ..])
-        {
-            throw new ObjectFormatException($"{first.Field}: {first.Message}");
-        }
-
-        ObjectMeta restored = original.Clone();
-        (restored.Labels, restored.Annotations) = (converted.Labels, converted.Annotations);
-        return restored;
+        string text = string.Join(", ", errors.All.Select(static error => $"{error.Field}: {error.Message}"));
+        return errors.Count == 0 ? restored : throw new ObjectFormatException(errors.Count > 1 ? $"[{text}]" : text);
     }
 
     private static void Expect(string wanted, string found, string format)
@@ -109,6 +140,9 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
                 json.Text("desiredAPIVersion", target.ApiVersion);
                 json.Array("objects", values, value => ObjectJson.Write(json, value));
             });
+            // Upstream sends an empty response, which a webhook may fill in and return.
+            json.Property("response");
+            json.Raw("""{"uid":"","convertedObjects":null,"result":{"metadata":{}}}"""u8);
         });
         byte[] review = output.Written.ToArray();
         output.Release();
@@ -133,7 +167,7 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         bool isStrict = _apiVersion == ConversionReview.Definition.ApiVersion;
         string? error = isStrict && type != new TypeMeta(_apiVersion, ConversionReview.Definition.Name)
                 ? $"expected webhook response of {_apiVersion}, Kind=ConversionReview, "
-                    + $"got {type.ApiVersion}, Kind={type.Kind}"
+                    + $"got {(type.ApiVersion.Contains('/') ? "" : "/")}{type.ApiVersion}, Kind={type.Kind}"
             : response is null ? "no response provided"
             : isStrict && response.Uid != uid ? $"expected response.uid=\"{uid}\", got \"{response.Uid}\""
             : response.Result.StatusValue == "Success" ? null

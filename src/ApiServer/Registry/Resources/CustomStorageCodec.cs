@@ -146,9 +146,7 @@ internal sealed class CustomStorageCodec(KindDescription kind, CustomVersions ve
                 return null;
             }
 
-            CustomObject value = versions.Read(stored.Value.Span);
-            value.Metadata.ResourceVersion = Text(stored.ModRevision);
-            return value;
+            return versions.Read(stored.Value.Span);
         }
         catch (ObjectFormatException)
         {

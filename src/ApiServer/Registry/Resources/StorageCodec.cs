@@ -302,7 +302,7 @@ internal class StorageCodec
         value.Metadata.Name.Length > 0 ? value : throw new ObjectFormatException("it has no metadata.name");
 
     /// <summary>The result of a dry run has no version.</summary>
-    protected static string Text(Revision revision) =>
+    private static string Text(Revision revision) =>
         revision.Value == 0 ? "" : revision.Value.ToString(CultureInfo.InvariantCulture);
 
     private static KubernetesObject WithoutVersion(KubernetesObject value)
