@@ -71,6 +71,7 @@ public sealed class ConversionTests
 
     [TestCase("uid", "failed: expected response.uid=")]
     [TestCase("failure", "failed: no way")]
+    [TestCase("status", "failed: not now")]
     [TestCase("none", "returned 0 objects, expected 1")]
     [TestCase("name", "returned invalid object: must have the same name: a != other")]
     [TestCase("version", "invalid groupVersion (expected version.test/v1, received v9)")]
@@ -84,6 +85,7 @@ public sealed class ConversionTests
             {
                 "uid" => response["uid"] = "other",
                 "failure" => response["result"] = JsonNode.Parse("""{"status":"Failure","message":"no way"}"""),
+                "status" => response["code"] = 500,
                 "none" => response["convertedObjects"] = new JsonArray(),
                 "name" => first["metadata"]!["name"] = "other",
                 "version" => first["apiVersion"] = "v9",
@@ -170,6 +172,12 @@ public sealed class ConversionTests
                     [.. request["objects"]!.AsArray().Select(item => Convert(item, target))]),
             };
             spoil(response);
+            if (response["code"] is { } code)
+            {
+                (call.Response.StatusCode, call.Response.ContentType) = ((int)code, "application/json");
+                return call.Response.WriteAsync("""{"kind":"Status","status":"Failure","message":"not now"}""");
+            }
+
             // As a webhook does that fills in what it was sent.
             review["response"]!.ReplaceWith(response);
             return call.Response.WriteAsync(review.ToJsonString());
