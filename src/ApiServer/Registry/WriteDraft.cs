@@ -16,7 +16,8 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
     public async ValueTask<ApiResult<KubernetesObject>> MakeAsync(KubernetesObject? before)
     {
         KubernetesObject? shown = before is null ? null : FromStored(before);
-        ApiResult<KubernetesObject> asked = intent.Apply is { } applied ? await ApplyAsync(applied, shown)
+        ServerSideApply? apply = intent.Apply is { } applied ? new(applied, new ManagedWrite(request, now)) : null;
+        ApiResult<KubernetesObject> asked = apply is not null ? await ApplyAsync(apply, shown)
             : shown is null ? intent.Create!()
             : intent.Change!(shown);
         if (!asked.IsOK)
@@ -25,7 +26,12 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         }
 
         KubernetesObject value = asked.Value;
-        ObjectDefaults.Apply(value, request.Version);
+        // A default that the storage version cannot hold would make every repeated apply a change.
+        if (apply is not { IsUnchanged: true } || shown is not CustomObject)
+        {
+            ObjectDefaults.Apply(value, request.Version);
+        }
+
         request.Kind.Strategy.Normalize(value);
         if (shown is null)
         {
@@ -105,11 +111,9 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
     }
 
     /// <summary>apiserver, pkg/endpoints/handlers/patch.go: applyPatch.</summary>
-    private async ValueTask<ApiResult<KubernetesObject>> ApplyAsync(
-        AppliedConfiguration applied, KubernetesObject? shown)
+    private async ValueTask<ApiResult<KubernetesObject>> ApplyAsync(ServerSideApply apply, KubernetesObject? shown)
     {
-        ApiResult<KubernetesObject> merged =
-            await new ServerSideApply(applied, new ManagedWrite(request, now)).RunAsync(shown);
+        ApiResult<KubernetesObject> merged = await apply.RunAsync(shown);
         if (!merged.IsOK || shown is not null)
         {
             return merged;

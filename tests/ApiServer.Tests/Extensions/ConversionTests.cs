@@ -69,6 +69,15 @@ public sealed class ConversionTests
         Assert.That((string?)read["spec"]!["new"], Is.EqualTo("3"));
     }
 
+    [Test]
+    public async Task Apply_Repeated_IsNoChange_ThoughADefaultOfItsVersionIsNotStored()
+    {
+        await _server.InstallAsync(Define("again", "{}", """{"size":{"type":"integer","default":1}}"""));
+        JsonNode first = await ApplyAsync(201, "v2", "fieldManager=a", "{}", "again");
+        JsonNode second = await ApplyAsync(200, "v2", "fieldManager=a", "{}", "again");
+        Assert.That(second["metadata"]!.ToJsonString(), Is.EqualTo(first["metadata"]!.ToJsonString()));
+    }
+
     [TestCase("uid", "failed: expected response.uid=")]
     [TestCase("failure", "failed: no way")]
     [TestCase("status", "failed: not now")]

@@ -21,6 +21,9 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
     private readonly ManagerId _name = new(write.Manager, write.Subresource, UpdatedVersion: null);
 
+    /// <summary>The run has changed at most the field managers.</summary>
+    public bool IsUnchanged { get; private set; }
+
     /// <param name="stored">Null if the object is to be created.</param>
     public async ValueTask<ApiResult<KubernetesObject>> RunAsync(KubernetesObject? stored)
     {
@@ -83,7 +86,8 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         }
 
         value ??= Decode(next.Value);
-        own.Time = JsonValues.AreEqual(live, next.Value) ? own.Time : write.Now;
+        IsUnchanged = JsonValues.AreEqual(live, next.Value);
+        own.Time = IsUnchanged ? own.Time : write.Now;
         value.Metadata.ManagedFields = managers.ToEntries();
         LastApplied.Renew(value, applied, write);
         return value;
