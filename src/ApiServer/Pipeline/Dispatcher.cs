@@ -151,6 +151,7 @@ internal sealed class Dispatcher
             .. kinds.All.Where(static kind => kind.Phase != KindPhase.Installing).Select(kind =>
                 new ServedResource(kind.Description, [.. _handlers.Names], kind.Has)
                 {
+                    ReturnsDeleted = kind.Strategy.ReturnsDeleted,
                     // OpenAPI keeps all operations.
                     IsTerminating = isForDiscovery && kind.Phase == KindPhase.Terminating,
                 }),

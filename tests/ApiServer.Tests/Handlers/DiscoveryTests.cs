@@ -61,6 +61,16 @@ public sealed class DiscoveryTests
         Assert.That(body["paths"]!["/api/v1/namespaces/{namespace}/configmaps"], Is.Not.Null);
     }
 
+    [TestCase("pods", "Pod")]
+    [TestCase("secrets", "Status")]
+    public async Task OpenApi_NamesWhatADeletionReturns(string resource, string kind)
+    {
+        (_, JsonNode body) = await _server.SendAsync(HttpMethod.Get, "/openapi/v3/api/v1");
+        JsonNode delete = body["paths"]![$"/api/v1/namespaces/{{namespace}}/{resource}/{{name}}"]!["delete"]!;
+        JsonNode schema = delete["responses"]!["200"]!["content"]!["application/json"]!["schema"]!;
+        Assert.That((string?)schema["$ref"], Does.EndWith($".{kind}"));
+    }
+
     // HttpClient follows the redirect and gets the document from its new URL.
     [Test]
     public async Task OpenApi_ByAnOldAddress_LeadsToTheNewOne()

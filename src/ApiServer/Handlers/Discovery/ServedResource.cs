@@ -34,6 +34,9 @@ internal sealed class ServedResource
     /// <summary>Its definition is being deleted. The subresources keep their verbs.</summary>
     public bool IsTerminating { get; init; }
 
+    /// <summary>A deletion responds with the object instead of a Status.</summary>
+    public bool ReturnsDeleted { get; init; }
+
     public IReadOnlyList<string> Verbs =>
         IsTerminating ? [.. _verbs.Where(static verb => verb is not ("create" or "patch" or "update"))] : _verbs;
 

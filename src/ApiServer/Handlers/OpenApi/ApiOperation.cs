@@ -55,6 +55,8 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     public Definition? Result => Path.IsConnection || IsLog ? null : Verb switch
     {
         "list" => new Definition.ListOf(Path.Owner),
+        // Upstream promises a Status for namespaces, and generated clients have that signature.
+        "delete" when Path.ReturnsDeleted && Path.Owner != Namespace.Definition => Definition.Of(Path.Subject),
         "delete" or "deletecollection" => Definition.Of(Status.Table),
         _ => Definition.Of(Path.Subject),
     };

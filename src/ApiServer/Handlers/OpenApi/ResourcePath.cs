@@ -14,6 +14,9 @@ internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnl
     /// <summary>Set for a subresource.</summary>
     public ServedSubresource? Subresource { get; init; }
 
+    /// <inheritdoc cref="ServedResource.ReturnsDeleted"/>
+    public bool ReturnsDeleted { get; init; }
+
     /// <summary>The kind of requests and responses: that of the subresource, or the owner.</summary>
     public KindDescription Subject => Subresource?.Kind ?? Owner;
 
@@ -37,7 +40,7 @@ internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnl
         [
             new(everywhere, kind, kind.IsNamespaced ? [.. resource.Verbs.Intersect(["list"])] : []),
             new(collection, kind, [.. resource.Verbs.Intersect(CollectionVerbs)]),
-            new(single, kind, [.. resource.Verbs.Intersect(ObjectVerbs)]),
+            new(single, kind, [.. resource.Verbs.Intersect(ObjectVerbs)]) { ReturnsDeleted = resource.ReturnsDeleted },
         ];
         return own.Where(path => path.Verbs.Count > 0)
             .Concat(resource.Subresources.SelectMany(subresource => Under(single, kind, subresource)));
