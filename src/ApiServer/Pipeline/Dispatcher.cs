@@ -118,6 +118,11 @@ internal sealed class Dispatcher
                 : StatusErrors.NotFound(kind.Description, info.Name);
         }
 
+        if (info is { IsOldWatch: true, Subresource.Length: > 0 })
+        {
+            return StatusErrors.NoSuchPath;
+        }
+
         bool isHead = HttpMethods.IsHead(call.Http.Request.Method) && info.Subresource != "proxy";
         if (isHead || _handlers.Find(kind, info) is not { } handler)
         {

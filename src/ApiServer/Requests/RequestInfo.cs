@@ -22,6 +22,9 @@ internal sealed record RequestInfo
     /// <summary>The path names a collection, not an object.</summary>
     public bool IsCollection { get; init; }
 
+    /// <summary>The path has the deprecated form /api/v1/watch/pods.</summary>
+    public bool IsOldWatch { get; init; }
+
     /// <summary>
     /// Empty for all namespaces and for cluster-scoped objects. For authorization, a Namespace object counts as being
     /// in itself.
@@ -63,6 +66,7 @@ internal sealed record RequestInfo
     /// </summary>
     public bool IsVerbOf(KindDescription kind) => Verb switch
     {
+        not "watch" when IsOldWatch => false,
         _ when Subresource.Length > 0 => Verb != "watch",
         "list" => IsCollection,
         "create" or "deletecollection" => IsCollection && kind.IsNamespaced == Namespace.Length > 0,

@@ -51,6 +51,7 @@ internal static class RequestPath
             Path = "",
             IsResource = true,
             IsCollection = target.Length == 0,
+            IsOldWatch = isOldWatch,
             Verb = isOldWatch ? VerbOfOldWatch(method) : VerbOf(method, target.Length == 0, isWatch),
             Namespace = ns,
             Resource = parts[0],

@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+
+namespace Keelson.ApiServer.Tests.Handlers;
+
+/// <summary>Goal: each way to ask for a watch gets the response that kube-apiserver gives.</summary>
+public sealed class WatchRequestTests
+{
+    private const string Maps = "/api/v1/namespaces/default/configmaps";
+    private const string OldMaps = "/api/v1/watch/namespaces/default/configmaps";
+
+    private TestApiServer _server = null!;
+
+    [OneTimeSetUp]
+    public async Task StartServer()
+    {
+        _server = await TestApiServer.StartAsync();
+        await _server.SendAsync(HttpMethod.Post, Maps, """{"metadata":{"name":"a","labels":{"mine":""}}}""");
+        await _server.SendAsync(HttpMethod.Post, Maps, """{"metadata":{"name":"b","labels":{"mine":""}}}""");
+    }
+
+    [OneTimeTearDown]
+    public async Task StopServer() => await _server.DisposeAsync();
+
+    [TestCase("DELETE", $"{OldMaps}/a", 405)]
+    [TestCase("PATCH", $"{OldMaps}/a", 405)]
+    [TestCase("PATCH", "/api/v1/watch/namespaces/default/status", 404)]
+    public async Task OldPath_OnlyWatchesWholeObjects(string method, string path, int code) =>
+        Assert.That((await _server.SendAsync(new HttpMethod(method), path, "{}")).Code, Is.EqualTo(code));
+
+    private async Task<JsonNode[]> WatchAsync(string path) =>
+    [
+        .. (await _server.Admin.GetStringAsync(path).WaitAsync(TimeSpan.FromSeconds(30)))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => JsonNode.Parse(line)!),
+    ];
+}
