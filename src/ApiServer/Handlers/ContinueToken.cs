@@ -51,7 +51,8 @@ internal sealed record ContinueToken(long Revision, string LastKey)
                 throw new FormatException(Error);
             }
 
-            return new ContinueToken(revision, start.TrimEnd(NextKeySuffix));
+            // The key begins with a slash if kube-apiserver served the page from its watch cache.
+            return new ContinueToken(revision, start.TrimStart('/').TrimEnd(NextKeySuffix));
         }
         catch (Exception exception)
             when (exception is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)

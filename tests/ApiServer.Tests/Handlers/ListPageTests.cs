@@ -37,6 +37,13 @@ public sealed class ListPageTests
     }
 
     [Test]
+    public async Task Token_OfUpstreamsWatchCache_ContinuesAfterItsKey()
+    {
+        string token = new ContinueToken(-1, "/c1").Write();
+        Assert.That(NamesIn(await ListAsync($"limit=1&continue={token}")), Is.EqualTo(["c10"]));
+    }
+
+    [Test]
     public async Task Pages_AddUpToTheListAtTheirRevision(
         [Values("", "labelSelector=group", "labelSelector=group%3D3", "labelSelector=group!%3D3",
             "fieldSelector=metadata.name!%3Dc7", "labelSelector=group+in+(1,2,4)&fieldSelector=metadata.name!%3Dc1")]
