@@ -14,6 +14,9 @@ internal interface IObjectSource
 
     bool HasMore { get; }
 
+    /// <summary>Objects that the source leaves out come after its last one.</summary>
+    bool IsFollowed => false;
+
     /// <summary>Objects from the beginning of the last piece to the end of the list; null if unknown.</summary>
     long? Remaining { get; }
 

@@ -21,6 +21,10 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
 
     private bool IsFull => parameters.Limit > 0 && _items == parameters.Limit;
 
+    /// <summary>The list names its only object (apiserver, registry/generic/registry: ListPredicate).</summary>
+    private bool IsSingle => parameters is { Continue: null, Selection.Name.Length: > 0 }
+        && (call.Info.Namespace.Length > 0 || !kind.Description.IsNamespaced);
+
     /// <summary>Another pass over the same objects, which converts them as the serializer needs.</summary>
     public ListCursor Restart(Serializer serializer) =>
         new(call with { Serializer = serializer }, kind, parameters, source.Restart());
@@ -52,7 +56,7 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
 
     public ListMetadata BuildMetadata()
     {
-        if (!IsFull || !_hasMore)
+        if (!IsFull || !_hasMore || IsSingle)
         {
             return new ListMetadata(source.Revision);
         }
@@ -77,7 +81,8 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
             _lastKey = IsFull ? Encoding.UTF8.GetString(stored.Key.Span) : _lastKey;
         }
 
-        _hasMore = index < page.Values.Count || source.HasMore;
+        // A full page has a token if any object follows, even one that does not match (apiserver, pkg/storage/cacher).
+        _hasMore = index < page.Values.Count || source.HasMore || source.IsFollowed;
     }
 
     private bool IsSelected(StoredValue stored) => source.IsSelected || parameters.Selection.IsEmpty

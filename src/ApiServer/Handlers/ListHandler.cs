@@ -123,12 +123,11 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
         }
 
         List<SelectorAttributes> entries = [];
-        snapshot.Collect(
-            scope.IsNode ? ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace) : scope.Value,
-            selection,
-            entries);
+        string prefix = scope.IsNode ? ObjectKeys.PrefixOf(kind.Description, call.Info.Namespace) : scope.Value;
+        snapshot.Collect(prefix, selection, entries);
+        bool isFollowed = entries is [.., var last] && snapshot.IsFollowed(last.Key, prefix);
         return entries.Count <= Math.Max(ObjectStorage.KeysPerTxnMax, (index.Snapshot?.Count ?? 0) / FewDivisor)
-            ? new IndexSelection(entries, snapshot.Revision > reached ? snapshot.Revision : reached)
+            ? new IndexSelection(entries, snapshot.Revision > reached ? snapshot.Revision : reached, isFollowed)
             : null;
     }
 }

@@ -17,6 +17,8 @@ internal sealed class SelectedObjects(ObjectStorage storage, IndexSelection choi
 
     public bool HasMore => _next < choice.Entries.Count;
 
+    public bool IsFollowed => choice.IsFollowed;
+
     public long? Remaining => null;
 
     public async ValueTask<ApiResult<RangeReply>> ReadNextAsync()

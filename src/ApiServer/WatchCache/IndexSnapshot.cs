@@ -86,6 +86,16 @@ internal sealed class IndexSnapshot
         }
     }
 
+    /// <summary>Whether the key after an existing one has a prefix.</summary>
+    public bool IsFollowed(string key, string prefix)
+    {
+        int leaf = FindLeaf(key);
+        int next = Find(_leaves[leaf], key) + 1;
+        return next < _leaves[leaf].Length
+            ? HasPrefix(_leaves[leaf][next], prefix)
+            : leaf + 1 < _leaves.Count && HasPrefix(_leaves[leaf + 1][0], prefix);
+    }
+
     private static bool HasPrefix(SelectorAttributes attributes, string prefix) =>
         attributes.Key.StartsWith(prefix, StringComparison.Ordinal);
 

@@ -44,6 +44,28 @@ public sealed class ListPageTests
     }
 
     [Test]
+    public async Task FullPage_WithASelector_HasATokenIfAnyObjectFollows()
+    {
+        async Task<bool> HasTokenAsync(string query) =>
+            (await ListAsync($"limit=1&{query}"))["metadata"]!["continue"] is not null;
+
+        const string Others = "/api/v1/namespaces/kube-public/configmaps";
+        await _server.SendAsync(HttpMethod.Post, Others, """{"metadata":{"name":"a"}}""");
+        await _server.SendAsync(HttpMethod.Post, ConfigMaps, """{"metadata":{"name":"y","labels":{"y":""}}}""");
+        (_, JsonNode last) =
+            await _server.SendAsync(HttpMethod.Post, ConfigMaps, """{"metadata":{"name":"z","labels":{"z":""}}}""");
+        string exact = $"resourceVersion={(string?)last["metadata"]!["resourceVersion"]}";
+        bool[] found =
+        [
+            await HasTokenAsync("labelSelector=y"),
+            await HasTokenAsync("labelSelector=z"),
+            await HasTokenAsync($"fieldSelector=metadata.name%3Dy&{exact}"),
+        ];
+        await _server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}?labelSelector=!group");
+        Assert.That(found, Is.EqualTo([true, false, false]));
+    }
+
+    [Test]
     public async Task Pages_AddUpToTheListAtTheirRevision(
         [Values("", "labelSelector=group", "labelSelector=group%3D3", "labelSelector=group!%3D3",
             "fieldSelector=metadata.name!%3Dc7", "labelSelector=group+in+(1,2,4)&fieldSelector=metadata.name!%3Dc1")]
