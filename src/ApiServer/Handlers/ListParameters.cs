@@ -12,6 +12,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
 {
     private const string Exact = "Exact";
     private const string NotOlderThan = "NotOlderThan";
+    private const string InitialEvents = "sendInitialEvents";
 
     /// <summary>0 if the client names none, or accepts any.</summary>
     public Revision Version { get; private init; }
@@ -30,16 +31,15 @@ internal sealed record ListParameters(SelectionPredicate Selection)
 
     public ContinueToken? Continue { get; private init; }
 
-    /// <summary>Null if the client does not say.</summary>
+    /// <summary>Null if the client does not say, and there is no default.</summary>
     public bool? SendsInitialEvents { get; private init; }
 
     public static ApiResult<ListParameters> Read(ApiCall call, KindDescription kind)
     {
         string version = call.Query("resourceVersion");
         string match = call.Query("resourceVersionMatch");
-        bool isWatch = call.Info.Verb == "watch";
-        string next = isWatch ? "" : call.Query("continue");
-        if (Check(call, isWatch) is { Count: > 0 } causes)
+        string next = call.Info.Verb == "watch" ? "" : call.Query("continue");
+        if (Check(call) is { Count: > 0 } causes)
         {
             return StatusErrors.InvalidOptions(causes);
         }
@@ -76,9 +76,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
                 IsExact = match == Exact || (match.Length == 0 && limit > 0 && revision.Value > 0),
                 Limit = version == "0" ? 0 : Math.Max(0, limit),
                 Continue = next.Length == 0 ? null : ContinueToken.Read(next),
-                SendsInitialEvents = call.Query("sendInitialEvents").Length == 0
-                    ? null
-                    : call.IsTrue("sendInitialEvents"),
+                SendsInitialEvents = ReadInitialEvents(call),
             };
         }
         catch (FormatException exception)
@@ -86,6 +84,15 @@ internal sealed record ListParameters(SelectionPredicate Selection)
             return StatusErrors.BadRequest(exception.Message);
         }
     }
+
+    /// <summary>
+    /// A watch without a version has them by default, and so gets the bookmark at their end. That takes the parameter
+    /// "watch", which the old paths do not need (apimachinery, meta/internalversion/defaults.go).
+    /// </summary>
+    private static bool? ReadInitialEvents(ApiCall call) =>
+        call.Http.Request.Query.ContainsKey(InitialEvents) ? call.IsTrue(InitialEvents)
+        : call.IsTrue("watch") && call.Query("resourceVersion") is "" or "0" ? true
+        : null;
 
     /// <summary>The request's selectors, restricted to the name for which it was authorized.</summary>
     /// <exception cref="FormatException">A selector is invalid for this kind.</exception>
@@ -99,22 +106,23 @@ internal sealed record ListParameters(SelectionPredicate Selection)
             : throw new FormatException("fieldSelector metadata.name doesn't match requested name");
     }
 
-    private static List<StatusCause> Check(ApiCall call, bool isWatch)
+    private static List<StatusCause> Check(ApiCall call)
     {
         string match = call.Query("resourceVersionMatch");
-        string initial = call.Query("sendInitialEvents");
+        bool hasInitial = call.Http.Request.Query.ContainsKey(InitialEvents);
         List<StatusCause> causes = [];
         void Forbid(bool holds, string field, string why) => causes.AddRange(holds
             ? [new StatusCause { Reason = "FieldValueForbidden", Message = $"Forbidden: {why}", Field = field }]
             : []);
-        if (isWatch)
+        // Upstream checks an old path without the parameter "watch" as a list. Initial events stay allowed there.
+        if (call.Info.Verb == "watch" && (hasInitial || call.IsTrue("watch")))
         {
-            Forbid(match.Length > 0 && initial.Length == 0, "resourceVersionMatch",
+            Forbid(match.Length > 0 && !hasInitial, "resourceVersionMatch",
                 "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
-            Forbid(initial.Length > 0 && match != NotOlderThan, "resourceVersionMatch",
+            Forbid(hasInitial && match != NotOlderThan, "resourceVersionMatch",
                 $"sendInitialEvents requires setting resourceVersionMatch to {NotOlderThan}");
             // A watch that begins with the existing objects has a match by default. Others ignore the token.
-            bool hasMatch = match.Length > 0 || (initial.Length == 0 && call.Query("resourceVersion") is "" or "0");
+            bool hasMatch = match.Length > 0 || (!hasInitial && call.Query("resourceVersion") is "" or "0");
             Forbid(hasMatch && call.Query("continue").Length > 0, "resourceVersionMatch",
                 "resourceVersionMatch is forbidden when continue is provided");
             if (match is not ("" or NotOlderThan))
@@ -131,7 +139,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
             "resourceVersionMatch is forbidden when continue is provided");
         Forbid(match == Exact && call.Query("resourceVersion") == "0", "resourceVersionMatch",
             "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"");
-        Forbid(initial.Length > 0, "sendInitialEvents", "sendInitialEvents is forbidden for list");
+        Forbid(hasInitial, InitialEvents, "sendInitialEvents is forbidden for list");
         if (match is not ("" or Exact or NotOlderThan))
         {
             causes.Add(Unsupported(match, $"\"{Exact}\", \"{NotOlderThan}\", \"\""));

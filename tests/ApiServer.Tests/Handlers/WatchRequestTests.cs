@@ -27,6 +27,18 @@ public sealed class WatchRequestTests
     public async Task OldPath_OnlyWatchesWholeObjects(string method, string path, int code) =>
         Assert.That((await _server.SendAsync(new HttpMethod(method), path, "{}")).Code, Is.EqualTo(code));
 
+    [TestCase($"{Maps}?watch=1", true)]
+    [TestCase($"{Maps}?watch=1&resourceVersion=0", true)]
+    [TestCase($"{Maps}?watch=1&sendInitialEvents=&resourceVersionMatch=NotOlderThan", true)]
+    [TestCase($"{OldMaps}?continue=ignored", false)]
+    public async Task Watch_WithoutAVersion_MarksTheEndOfTheExistingObjects(string path, bool isMarked)
+    {
+        JsonNode[] events = await WatchAsync($"{path}&labelSelector=mine&allowWatchBookmarks=1&timeoutSeconds=1");
+        Assert.That(
+            events.Select(static item => item["object"]!["metadata"]!["annotations"]?.ToJsonString()),
+            Is.EqualTo<string?[]>(isMarked ? [null, null, """{"k8s.io/initial-events-end":"true"}"""] : [null, null]));
+    }
+
     private async Task<JsonNode[]> WatchAsync(string path) =>
     [
         .. (await _server.Admin.GetStringAsync(path).WaitAsync(TimeSpan.FromSeconds(30)))
