@@ -22,12 +22,9 @@ internal sealed class ResourceWatchHandler(ObjectStorage storage, Cacher cacher)
 
         // A watch may begin at a future version. But initial events must be as new as the version that the client has
         // seen elsewhere.
-        if (parameters.Value is { SendsInitialEvents: true, Version.Value: > 0 }
-            && await Freshness.WaitAsync(cacher, parameters.Value.Version, call.Cancellation) is { } timedOut)
-        {
-            return timedOut;
-        }
-
+        StatusError? timedOut = parameters.Value is { SendsInitialEvents: true, Version.Value: > 0 }
+            ? await Freshness.WaitAsync(cacher, parameters.Value.Version, call.Cancellation)
+            : null;
         long seconds = parameters.Value.TimeoutSeconds > 0
             ? Math.Min(parameters.Value.TimeoutSeconds, int.MaxValue)
             : SecondsMin + Random.Shared.Next(SecondsMin);
@@ -35,6 +32,7 @@ internal sealed class ResourceWatchHandler(ObjectStorage storage, Cacher cacher)
         return new WatchResponse(source, call, parameters.Value)
         {
             EndsAt = cacher.Now + (seconds * 1000),
+            Failure = timedOut,
         };
     }
 }

@@ -27,6 +27,11 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// <summary>In the watch cache's milliseconds.</summary>
     public required long EndsAt { get; init; }
 
+    /// <summary>
+    /// Why the watch cannot begin. Once its parameters are valid, errors are events (apiserver, pkg/storage/cacher).
+    /// </summary>
+    public StatusError? Failure { get; init; }
+
     private Serializer Serializer => call.Serializer;
 
     private ObjectEncoder Encoder => field ??= new(call, _frames);
@@ -59,6 +64,12 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private async Task FollowAsync(WatchSignal watcher, PipeWriter output, CancellationToken cancellation)
     {
+        if (Failure is not null)
+        {
+            await FailAsync(Failure, output, cancellation);
+            return;
+        }
+
         source.Position = parameters.Version;
         bool sendsExisting = parameters.SendsInitialEvents ?? parameters.Version.Value == 0;
         if (sendsExisting && !await SendExistingAsync(output, cancellation))
@@ -77,8 +88,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             cancellation.ThrowIfCancellationRequested();
             if ((FindExpiry(first) ?? await source.ReadAsync()) is { } error)
             {
-                Serializer.WriteError(_frames, error);
-                await FlushAsync(output, cancellation);
+                await FailAsync(error, output, cancellation);
                 return;
             }
 
@@ -111,8 +121,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         {
             if (await WriteExistingAsync(pages, reader) is { } error)
             {
-                Serializer.WriteError(_frames, error);
-                await FlushAsync(output, cancellation);
+                await FailAsync(error, output, cancellation);
                 return false;
             }
 
@@ -253,6 +262,12 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
 
         return isWritten;
+    }
+
+    private async Task FailAsync(StatusError error, PipeWriter output, CancellationToken cancellation)
+    {
+        Serializer.WriteError(_frames, error);
+        await FlushAsync(output, cancellation);
     }
 
     /// <summary>False if the client has disconnected.</summary>

@@ -39,6 +39,16 @@ public sealed class WatchRequestTests
             Is.EqualTo<string?[]>(isMarked ? [null, null, """{"k8s.io/initial-events-end":"true"}"""] : [null, null]));
     }
 
+    [Test]
+    public async Task InitialEvents_OfAFutureVersion_FailWithAnEvent()
+    {
+        JsonNode[] events = await WatchAsync(
+            $"{Maps}?watch=1&sendInitialEvents=1&resourceVersionMatch=NotOlderThan&resourceVersion=99999");
+        Assert.That(
+            events.Select(static item => ((string?)item["type"], (int?)item["object"]!["code"])),
+            Is.EqualTo([("ERROR", 504)]));
+    }
+
     private async Task<JsonNode[]> WatchAsync(string path) =>
     [
         .. (await _server.Admin.GetStringAsync(path).WaitAsync(TimeSpan.FromSeconds(30)))
