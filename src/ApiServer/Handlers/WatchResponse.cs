@@ -6,6 +6,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Etcd;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Handlers;
@@ -38,17 +39,21 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private SelectionPredicate Selection => parameters.Selection;
 
-    public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
+    public override Task SendAsync(HttpContext http, CancellationToken cancellation) =>
+        WebSocketHandshake.IsRequested(http)
+            ? WebSocketEvents.RunAsync(
+                http, Serializer, (socket, token) => RunAsync(http, new EventOutput(socket), token), cancellation)
+            : RunAsync(http, null, cancellation);
+
+    /// <param name="socket">Null to send the events in the body.</param>
+    private async Task RunAsync(HttpContext http, EventOutput? socket, CancellationToken cancellation)
     {
         var watcher = new WatchSignal(source.Scope) { Port = http.Connection.RemotePort };
         source.Cache.Log.Register(watcher);
         try
         {
             await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
-            http.Response.ContentType = Serializer.StreamContentType;
-            // Clients wait for the headers, not for the first event.
-            await http.Response.BodyWriter.FlushAsync(cancellation);
-            await FollowAsync(watcher, http.Response.BodyWriter, cancellation);
+            await FollowAsync(watcher, socket ?? await BeginBodyAsync(http.Response, cancellation), cancellation);
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
@@ -62,7 +67,15 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
     }
 
-    private async Task FollowAsync(WatchSignal watcher, PipeWriter output, CancellationToken cancellation)
+    private async ValueTask<EventOutput> BeginBodyAsync(HttpResponse response, CancellationToken cancellation)
+    {
+        response.ContentType = Serializer.StreamContentType;
+        // Clients wait for the headers, not for the first event.
+        await response.BodyWriter.FlushAsync(cancellation);
+        return new EventOutput(response.BodyWriter);
+    }
+
+    private async Task FollowAsync(WatchSignal watcher, EventOutput output, CancellationToken cancellation)
     {
         if (Failure is not null)
         {
@@ -113,7 +126,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             : null;
 
     /// <summary>Sends the existing objects as ADDED events. Returns false if the stream has ended.</summary>
-    private async ValueTask<bool> SendExistingAsync(PipeWriter output, CancellationToken cancellation)
+    private async ValueTask<bool> SendExistingAsync(EventOutput output, CancellationToken cancellation)
     {
         IObjectSource pages = await source.OpenExistingAsync();
         var reader = new AttributesReader(source.Kind.Description, Selection);
@@ -164,7 +177,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// Sends events in pieces, because the backlog may be large. Returns false if the stream has ended.
     /// </summary>
     private async ValueTask<bool> SendEventsAsync(
-        WatchSignal watcher, PipeWriter output, CancellationToken cancellation)
+        WatchSignal watcher, EventOutput output, CancellationToken cancellation)
     {
         for (int next = 0; next < source.Events.Count;)
         {
@@ -264,14 +277,14 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         return isWritten;
     }
 
-    private async Task FailAsync(StatusError error, PipeWriter output, CancellationToken cancellation)
+    private async Task FailAsync(StatusError error, EventOutput output, CancellationToken cancellation)
     {
         Serializer.WriteError(_frames, error);
         await FlushAsync(output, cancellation);
     }
 
     /// <summary>False if the client has disconnected.</summary>
-    private async ValueTask<bool> FlushAsync(PipeWriter output, CancellationToken cancellation)
+    private async ValueTask<bool> FlushAsync(EventOutput output, CancellationToken cancellation)
     {
         if (_frames.Length == 0)
         {

@@ -1,3 +1,5 @@
+using System.Net.WebSockets;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace Keelson.ApiServer.Tests.Handlers;
@@ -47,6 +49,30 @@ public sealed class WatchRequestTests
         Assert.That(
             events.Select(static item => ((string?)item["type"], (int?)item["object"]!["code"])),
             Is.EqualTo([("ERROR", 504)]));
+    }
+
+    [TestCase("application/json", WebSocketMessageType.Text, "{\"type\":\"ADDED\"")]
+    [TestCase("application/vnd.kubernetes.protobuf", WebSocketMessageType.Binary, "\n\u0005ADDED")]
+    public async Task Watch_OverWebSocket_SendsAMessageForEachEvent(
+        string accept, WebSocketMessageType type, string start)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var client = new ClientWebSocket();
+        client.Options.AddSubProtocol("base64.binary.k8s.io");
+        client.Options.SetRequestHeader("Accept", accept);
+        var place = new Uri($"wss://{_server.Admin.BaseAddress!.Authority}{Maps}?watch=1&labelSelector=mine");
+        await client.ConnectAsync(place, _server.Admin, timeout.Token);
+        Assert.That(client.SubProtocol, Is.EqualTo("base64.binary.k8s.io"));
+        byte[] block = new byte[4096];
+        for (int events = 0; events < 2; events++)
+        {
+            WebSocketReceiveResult read = await client.ReceiveAsync(block, timeout.Token);
+            Assert.That((read.MessageType, read.EndOfMessage), Is.EqualTo((type, true)));
+            Assert.That(Encoding.Latin1.GetString(block, 0, start.Length), Is.EqualTo(start));
+        }
+
+        await client.CloseAsync(WebSocketCloseStatus.NormalClosure, null, timeout.Token);
+        Assert.That(client.CloseStatus, Is.EqualTo(WebSocketCloseStatus.NormalClosure));
     }
 
     private async Task<JsonNode[]> WatchAsync(string path) =>
