@@ -26,7 +26,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
     /// <summary>0 for no limit.</summary>
     public long Limit { get; private init; }
 
-    /// <summary>Duration of a watch; 0 if the client does not say.</summary>
+    /// <summary>Duration of a watch; 0 if the client does not say. A negative one is over at once.</summary>
     public long TimeoutSeconds { get; private init; }
 
     public ContinueToken? Continue { get; private init; }
@@ -69,7 +69,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
             return new ListParameters(Select(call, kind))
             {
                 Version = revision,
-                TimeoutSeconds = Math.Max(0, seconds),
+                TimeoutSeconds = Math.Clamp(seconds, -1, int.MaxValue),
                 MayBeStale = version == "0",
                 // A version together with a limit asks for pages of one list (apiserver, etcd3/store.go:
                 // resolveGetListRev).

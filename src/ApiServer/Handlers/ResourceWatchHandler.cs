@@ -25,8 +25,8 @@ internal sealed class ResourceWatchHandler(ObjectStorage storage, Cacher cacher)
         StatusError? timedOut = parameters.Value is { SendsInitialEvents: true, Version.Value: > 0 }
             ? await Freshness.WaitAsync(cacher, parameters.Value.Version, call.Cancellation)
             : null;
-        long seconds = parameters.Value.TimeoutSeconds > 0
-            ? Math.Min(parameters.Value.TimeoutSeconds, int.MaxValue)
+        long seconds = parameters.Value.TimeoutSeconds != 0
+            ? parameters.Value.TimeoutSeconds
             : SecondsMin + Random.Shared.Next(SecondsMin);
         var source = new WatchSource(storage, cacher, kind, call, parameters.Value.Selection);
         return new WatchResponse(source, call, parameters.Value)

@@ -20,10 +20,14 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// <summary>Bytes sent at a time.</summary>
     private const int PieceBytes = 64 << 10;
 
+    /// <summary>The watch cache's deadlines are up to a second late, so a watch this short has its own timer.</summary>
+    private const int ShortSecondsMax = 60;
+
     private readonly PooledBuffer _frames = new();
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
     private long _bookmarkAt;
     private Revision _bookmarked;
+    private volatile bool _isTimedOut;
 
     /// <summary>In the watch cache's milliseconds.</summary>
     public required long EndsAt { get; init; }
@@ -39,6 +43,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private SelectionPredicate Selection => parameters.Selection;
 
+    private bool IsOver => _isTimedOut || source.Cacher.Now >= EndsAt;
+
     public override Task SendAsync(HttpContext http, CancellationToken cancellation) =>
         WebSocketHandshake.IsRequested(http)
             ? WebSocketEvents.RunAsync(
@@ -53,6 +59,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         try
         {
             await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
+            using ITimer? timer = parameters.TimeoutSeconds is > 0 and <= ShortSecondsMax ? StartTimer(watcher) : null;
             await FollowAsync(watcher, socket ?? await BeginBodyAsync(http.Response, cancellation), cancellation);
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
@@ -66,6 +73,16 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             _frames.Release();
         }
     }
+
+    private ITimer StartTimer(WatchSignal watcher) => source.Time.CreateTimer(
+        _ =>
+        {
+            _isTimedOut = true;
+            watcher.Wake();
+        },
+        null,
+        TimeSpan.FromMilliseconds(Math.Max(0, EndsAt - source.Cacher.Now)),
+        Timeout.InfiniteTimeSpan);
 
     private async ValueTask<EventOutput> BeginBodyAsync(HttpResponse response, CancellationToken cancellation)
     {
@@ -95,7 +112,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         _bookmarkAt = BookmarksOf(watcher).FirstAfter(source.Cacher.Now);
         Revision first = source.Position;
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
-        for (long last = long.MaxValue; source.Cacher.Now < EndsAt && source.Position.Value < last;)
+        for (long last = long.MaxValue; !IsOver && source.Position.Value < last;)
         {
             last = source.Kind.IsWithdrawn ? Math.Min(last, source.Cacher.Reached.Value) : last;
             cancellation.ThrowIfCancellationRequested();

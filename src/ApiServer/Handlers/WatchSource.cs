@@ -23,6 +23,8 @@ internal sealed class WatchSource(
 
     public Cacher Cacher => cacher;
 
+    public TimeProvider Time => storage.Time;
+
     public ServedKind Kind => kind;
 
     public KindCache Cache { get; } = cacher.CacheOf(kind);

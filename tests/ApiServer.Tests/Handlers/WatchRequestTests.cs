@@ -75,6 +75,10 @@ public sealed class WatchRequestTests
         Assert.That(client.CloseStatus, Is.EqualTo(WebSocketCloseStatus.NormalClosure));
     }
 
+    [Test]
+    public async Task Watch_WithANegativeTimeout_IsOver() =>
+        Assert.That(await WatchAsync($"{Maps}?watch=1&labelSelector=none&timeoutSeconds=-1"), Is.Empty);
+
     private async Task<JsonNode[]> WatchAsync(string path) =>
     [
         .. (await _server.Admin.GetStringAsync(path).WaitAsync(TimeSpan.FromSeconds(30)))
