@@ -32,6 +32,20 @@ internal static class JsonEvents
         End(json);
     }
 
+    /// <summary>Writes a bookmark as an empty object of its kind, with the fields that are never left out.</summary>
+    public static void WriteObject(JsonWriter json, KindDescription kind, Bookmark bookmark)
+    {
+        if (kind.Custom is not null)
+        {
+            WriteObject(json, new TypeMeta(kind.ApiVersion, kind.Name), bookmark);
+            return;
+        }
+
+        var empty = (KubernetesObject)ObjectJson.Read(kind, "{}"u8);
+        empty.Metadata = bookmark.ToMetadata();
+        ObjectJson.Write(json, empty);
+    }
+
     /// <summary>Writes a bookmark's object, which has a kind and a version only.</summary>
     public static void WriteObject(JsonWriter json, TypeMeta type, Bookmark bookmark)
     {

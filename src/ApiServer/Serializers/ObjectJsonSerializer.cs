@@ -50,10 +50,12 @@ internal sealed class ObjectJsonSerializer : Serializer
     }
 
     public override void WriteBookmark(
-        PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents) => JsonEvents.WriteBookmark(
-        output,
-        new TypeMeta(kind.Description.ApiVersion, kind.Description.Name),
-        new Bookmark(revision, endsInitialEvents));
+        PooledBuffer output, ServedKind kind, Revision revision, bool endsInitialEvents)
+    {
+        JsonWriter json = JsonEvents.Begin(output, "BOOKMARK");
+        JsonEvents.WriteObject(json, kind.Description, new Bookmark(revision, endsInitialEvents));
+        JsonEvents.End(json);
+    }
 
     public override void WriteError(PooledBuffer output, StatusError error) => JsonEvents.WriteError(output, error);
 

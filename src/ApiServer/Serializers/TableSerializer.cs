@@ -54,12 +54,15 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
         JsonWriter json = JsonEvents.Begin(output, "BOOKMARK");
         Begin(json, kind);
         BeginRow(json, value);
-        JsonEvents.WriteObject(
-            json,
-            includeObject == "Object"
-                ? new TypeMeta(kind.Description.ApiVersion, kind.Description.Name)
-                : new TypeMeta(apiVersion, MetadataSerializer.Form),
-            bookmark);
+        if (includeObject == "Object")
+        {
+            JsonEvents.WriteObject(json, kind.Description, bookmark);
+        }
+        else
+        {
+            JsonEvents.WriteObject(json, new TypeMeta(apiVersion, MetadataSerializer.Form), bookmark);
+        }
+
         json.EndObject();
         End(json, new ListMetadata(revision));
         JsonEvents.End(json);

@@ -79,6 +79,13 @@ public sealed class WatchRequestTests
     public async Task Watch_WithANegativeTimeout_IsOver() =>
         Assert.That(await WatchAsync($"{Maps}?watch=1&labelSelector=none&timeoutSeconds=-1"), Is.Empty);
 
+    [Test]
+    public async Task Bookmark_HasTheFieldsOfAnEmptyObject()
+    {
+        JsonNode[] events = await WatchAsync("/api/v1/pods?watch=1&allowWatchBookmarks=1&timeoutSeconds=1");
+        Assert.That(events.Single()["object"]!["spec"]?.ToJsonString(), Is.EqualTo("""{"containers":null}"""));
+    }
+
     private async Task<JsonNode[]> WatchAsync(string path) =>
     [
         .. (await _server.Admin.GetStringAsync(path).WaitAsync(TimeSpan.FromSeconds(30)))
