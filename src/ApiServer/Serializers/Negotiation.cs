@@ -53,7 +53,8 @@ internal sealed class Negotiation(TimeProvider time)
     public ApiResult<Serializer> Choose(string accept, ResponseShape shape, string includeObject)
     {
         MediaRange[] ranges = Read(accept);
-        if (!Array.Exists(ranges, static range => range.IsAny || Offered.Contains(range.Type)))
+        // The routes of built-in kinds refuse an unknown type in their own words.
+        if (!shape.HasNoProtobuf && !Array.Exists(ranges, static range => range.IsAny || Offered.Contains(range.Type)))
         {
             return StatusErrors.NotAcceptable(
                 shape.IsStream || shape.IsList == true ? [.. Offered, .. OfferedStreams] : Offered);
@@ -85,7 +86,11 @@ internal sealed class Negotiation(TimeProvider time)
             }
         }
 
-        return StatusErrors.NoSuchForm(shape.IsStream ? OfferedStreams : Offered);
+        // Upstream first chooses a format as for a list, and only then one that can be streamed.
+        ResponseShape whole = shape with { IsStream = false };
+        bool isOnlyForLists =
+            Array.Exists(ranges, range => range.Takes(MediaRange.Yaml) && CanHave(range, MediaRange.Yaml, whole));
+        return StatusErrors.NoSuchForm(isOnlyForLists ? OfferedStreams : Offered);
     }
 
     /// <summary>Parses a header, or takes the result from the cache.</summary>

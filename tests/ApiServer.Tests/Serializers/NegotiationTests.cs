@@ -48,6 +48,13 @@ public sealed class NegotiationTests
             : Is.Null);
     }
 
+    [TestCase(Protobuf)]
+    [TestCase("application/cbor")]
+    public void Choose_ForACustomKindsStream_NamesTheTypesOfLists(string accept) => Assert.That(
+        new Negotiation(new TestTime()).Choose(accept, new ResponseShape(true) { HasNoProtobuf = true }, "")
+            .Error?.Message,
+        Is.EqualTo($"only the following media types are accepted: {Json}, {Yaml}, {Protobuf}"));
+
     [TestCase("text/html")]
     [TestCase("application/*")]
     public void Choose_OfUnknownTypes_SaysWhichThereAre(string accept)
