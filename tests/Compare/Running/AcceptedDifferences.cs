@@ -85,7 +85,7 @@ internal static partial class AcceptedDifferences
         if (step.Method != "POST" && step.Resource.Contains("/replicationcontrollers/"))
         {
             (response["warnings"] as JsonArray)?.RemoveAll(static text =>
-                text!.ToString().Contains("spec.template") || text.ToString().Contains("(Projected)"));
+                text!.ToString().Contains("spec.template") || text.ToString().Contains("\"volume \\\""));
         }
     }
 

@@ -119,9 +119,9 @@ internal static partial class UpstreamDefects
     private static bool NamesWebhookService(string message) =>
         message.Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>With a selector, a full page may have a token although the next one is empty.</summary>
+    /// <summary>With a selector for the namespace, a full page may have a token although the next one is empty.</summary>
     private static bool EndsPageOtherwise(Exchange x) =>
-        x.ExpectedCode == 200 && x.Step.Path.Contains("Selector=")
+        x.ExpectedCode == 200 && x.Step.Path.Contains("Selector=metadata.namespace")
         && (x.Expected.TextAt("body.metadata.continue") is "") != (x.Actual.TextAt("body.metadata.continue") is "")
         && NamesIn(x.Expected).SequenceEqual(NamesIn(x.Actual));
 
