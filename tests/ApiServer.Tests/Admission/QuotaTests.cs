@@ -76,6 +76,19 @@ public sealed class QuotaTests
     }
 
     [Test]
+    public async Task Charge_IsManagedByTheServer()
+    {
+        await LimitAsync("q", "'pods':'2','secrets':'2'");
+        await ExpectAsync(HttpMethod.Post, $"{Core}/pods", Pod("p", ""));
+        JsonNode quota = await ExpectAsync(HttpMethod.Get, $"{Core}/resourcequotas/q");
+        JsonNode entry = quota["metadata"]!["managedFields"]!.AsArray()
+            .Single(static each => (string?)each!["manager"] == "kube-apiserver")!;
+        Assert.That(
+            $"{entry["subresource"]} {entry["fieldsV1"]!.ToJsonString()}",
+            Is.EqualTo("""status {"f:status":{"f:used":{"f:pods":{}}}}"""));
+    }
+
+    [Test]
     public async Task Update_IsChargedWhatItAdds()
     {
         await LimitAsync("q", "'services':'1','services.nodeports':'1'");

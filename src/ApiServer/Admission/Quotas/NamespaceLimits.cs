@@ -26,5 +26,5 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
     public IAdmissionPlugin Require(ResourceQuotaConfiguration settings) => new RequiredQuotas(_quotas, settings);
 
     /// <summary>Quotas are checked last, when nothing changes the object any more.</summary>
-    public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, _classes, next);
+    public IClaimWriter Before(IClaimWriter next) => new QuotaWriter(storage, _quotas, _classes, next, time);
 }

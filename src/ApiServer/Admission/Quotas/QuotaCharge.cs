@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Quotas;
@@ -26,7 +27,7 @@ internal static class QuotaCharge
     /// <returns>The quotas that change, as they are afterwards.</returns>
     /// <param name="pod">As for <see cref="QuotaCounter.Of"/>.</param>
     public static ApiResult<List<ResourceQuota>> Of(
-        AdmissionRequest request, IEnumerable<ResourceQuota> quotas, QuotaCounter counter, Pod? pod)
+        AdmissionRequest request, IEnumerable<ResourceQuota> quotas, QuotaCounter counter, Pod? pod, DateTimeOffset now)
     {
         KubernetesObject value = request.Value;
         // The status of a claim reports what has happened already.
@@ -41,7 +42,7 @@ internal static class QuotaCharge
         return canRefuse && error is not null
             ? request.Forbid(error)
             : charges.Where(static charge => charge.Added.Count > 0)
-                .Select(static charge => Charge(charge.Quota, charge.Added)).ToList();
+                .Select(charge => Charge(charge.Quota, charge.Added, now)).ToList();
     }
 
     private static IEnumerable<string> LimitedBy(ResourceQuota quota, KubernetesObject value, QuotaCounter counter) =>
@@ -85,7 +86,7 @@ internal static class QuotaCharge
             string.Join(',', exceeded.Select(resource => $"{resource}={amounts[resource]}"));
     }
 
-    private static ResourceQuota Charge(ResourceQuota quota, Dictionary<string, Quantity> added)
+    private static ResourceQuota Charge(ResourceQuota quota, Dictionary<string, Quantity> added, DateTimeOffset now)
     {
         ResourceQuota next = quota.Clone();
         foreach ((string resource, Quantity amount) in added)
@@ -93,6 +94,7 @@ internal static class QuotaCharge
             next.Status.Used![resource] = QuotaUsage.Add(next.Status.Used[resource], amount);
         }
 
+        FieldManager.Record(next, quota, FieldManager.Server, "status", now);
         return next;
     }
 }

@@ -18,7 +18,11 @@ namespace Keelson.ApiServer.Admission.Quotas;
 /// <param name="known">Says which namespaces have quotas.</param>
 /// <param name="next">Does the write.</param>
 internal sealed class QuotaWriter(
-    ObjectStorage storage, ObjectCache<ResourceQuota> known, ObjectCache<DeviceClass> classes, IClaimWriter next)
+    ObjectStorage storage,
+    ObjectCache<ResourceQuota> known,
+    ObjectCache<DeviceClass> classes,
+    IClaimWriter next,
+    TimeProvider time)
     : IClaimWriter
 {
     private readonly PendingQuotas _pending = new(storage);
@@ -98,7 +102,8 @@ internal sealed class QuotaWriter(
         using RangeReply found = read.Value;
         IEnumerable<ResourceQuota> quotas = found.Values.SelectMany(
             stored => known.Decode(stored.Value, stored.ModRevision, Encoding.UTF8.GetString(stored.Key.Span)));
-        return QuotaCharge.Of(admitted, quotas, CounterFor(admitted.Value), await FindPodAsync(admitted));
+        Pod? pod = await FindPodAsync(admitted);
+        return QuotaCharge.Of(admitted, quotas, CounterFor(admitted.Value), pod, time.GetUtcNow());
     }
 
     private async ValueTask<ApiResult<WriteOutcome>> WriteAsync(

@@ -12,6 +12,9 @@ namespace Keelson.ApiServer.Registry.ManagedFields;
 /// </summary>
 internal static class FieldManager
 {
+    /// <summary>The manager of what the server writes by itself.</summary>
+    public const string Server = "kube-apiserver";
+
     /// <summary>Sets the managedFields of the object that a client sent.</summary>
     /// <param name="value">With its defaults.</param>
     /// <param name="before">The stored object; null for a creation.</param>
@@ -76,16 +79,32 @@ internal static class FieldManager
     }
 
     /// <summary>For an object that is only sent back, such as a review.</summary>
-    public static void RecordUnstored(KubernetesObject value, string manager, DateTimeOffset now)
+    public static void RecordUnstored(KubernetesObject value, string manager, DateTimeOffset now) =>
+        Record(value, before: null, manager, subresource: "", now);
+
+    /// <summary>For a write that does not go through the writer, of a kind that has one version.</summary>
+    public static void Record(
+        KubernetesObject value, KubernetesObject? before, string manager, string subresource, DateTimeOffset now)
     {
-        var managers = new ManagerList();
-        managers.Update(
-            new ManagerId(manager, "", value.Kind.ApiVersion),
-            FieldChanges.Between((KubernetesObject)ObjectJson.Read(value.Kind, "{}"u8), value)
-                .Through(ResetFields.Of(value.Kind, "")),
-            MergeType.Of(value.Kind.Schema),
-            now);
-        value.Metadata.ManagedFields = managers.ToEntries();
+        try
+        {
+            ManagerList managers = ManagerList.Read(before?.Metadata.ManagedFields);
+            if (managers.Count > 0 || before is null)
+            {
+                managers.Update(
+                    new ManagerId(manager, subresource, value.Kind.ApiVersion),
+                    FieldChanges.Between(before ?? (KubernetesObject)ObjectJson.Read(value.Kind, "{}"u8), value)
+                        .Through(ResetFields.Of(value.Kind, subresource)),
+                    MergeType.Of(value.Kind.Schema),
+                    DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds()));
+            }
+
+            value.Metadata.ManagedFields = managers.ToEntries();
+        }
+        catch (ObjectFormatException)
+        {
+            value.Metadata.ManagedFields = null;
+        }
     }
 
     private static bool HaveSameTimes(List<ManagedFieldsEntry> left, List<ManagedFieldsEntry> right) =>
