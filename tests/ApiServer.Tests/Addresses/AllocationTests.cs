@@ -38,6 +38,7 @@ public sealed class AllocationTests
         JsonNode address = await _services.ReadAsync($"{TestServices.Addresses}/{AddressesOf(service).Single()}");
         Assert.That((string?)address["spec"]!["parentRef"]!["name"], Is.EqualTo("web"));
         Assert.That(VersionOf(address), Is.EqualTo(VersionOf(service)));
+        Assert.That((string?)address["metadata"]!["managedFields"]?[0]!["manager"], Is.EqualTo("kube-apiserver"));
     }
 
     [TestCase(Named, "provided IP is already allocated")]

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.CoreV1;
@@ -102,6 +103,7 @@ internal sealed class KubernetesService(
         var request = new WriteRequest(services.Kind, DefaultNamespace, Name)
         {
             User = UserInfo.Server,
+            Manager = FieldManager.Server,
             Cancellation = cancellation,
         };
         ApiResult<WriteResult> written = found.Value.Value is null

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -56,10 +57,11 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         });
     }
 
-    /// <summary>Sets the server's metadata on a new object: uid, creation time and generation.</summary>
+    /// <summary>Sets the server's metadata on a new object: uid, creation time, generation and manager.</summary>
     public T Stamp(T value)
     {
         lifecycle.Stamp(value, Kind.Strategy);
+        FieldManager.Record(value, before: null, FieldManager.Server, "", lifecycle.Now());
         return value;
     }
 
@@ -87,6 +89,7 @@ internal sealed class StoredObjects<T>(ObjectStorage storage, ServedKinds kinds,
         }
 
         value.Metadata.Generation += before is not null && Kind.Strategy.HasGeneration ? 1 : 0;
+        FieldManager.Record(value, before, FieldManager.Server, "", lifecycle.Now());
         var write = new ObjectWrite(KeyOf(ns, name), stored?.ModRevision ?? default, StorageCodec.Encode(value));
         return (await storage.WriteAsync(write, cancellation)).Error;
     }
