@@ -158,6 +158,7 @@ internal static class ObjectBody
     /// <summary>apiVersion and kind of a built-in kind may be missing, but must not differ from the path.</summary>
     private static StatusError? Mismatch(KindDescription kind, TypeMeta type) =>
         (type.ApiVersion.Length > 0 || kind.Custom is not null) && type.ApiVersion != kind.ApiVersion
+            && !IsBetaEviction(kind, type)
             ? StatusErrors.BadRequest(
                 $"the API version in the data ({type.ApiVersion}) does not match the expected API version "
                 + $"({kind.ApiVersion})")
@@ -165,6 +166,10 @@ internal static class ObjectBody
             ? StatusErrors.BadRequest(
                 $"the kind in the data ({type.Kind}) does not match the expected kind ({kind.Name})")
         : null;
+
+    /// <summary>It has the same fields, and older tools for draining nodes still send it.</summary>
+    private static bool IsBetaEviction(KindDescription kind, TypeMeta type) =>
+        type.ApiVersion == "policy/v1beta1" && kind == Objects.PolicyV1.Eviction.Definition;
 
     private static StatusError Unreadable(KindDescription kind, string why) => StatusErrors.BadRequest(
         $"{kind.Name} in version \"{kind.Version}\" cannot be handled as a {kind.Name}: {why}");

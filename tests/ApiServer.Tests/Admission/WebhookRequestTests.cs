@@ -51,6 +51,8 @@ public sealed class WebhookRequestTests : AdmissionFixture
     [TestCase("DELETE", $"{Default}/serviceaccounts", null, "DELETE serviceaccounts/  ServiceAccount DeleteOptions")]
     [TestCase("POST", $"{Default}/pods/p/eviction", """{"metadata":{"name":"p"}}""",
         "CREATE pods/eviction Eviction  CreateOptions")]
+    [TestCase("POST", $"{Default}/pods/p/eviction", """{"apiVersion":"policy/v1beta1","metadata":{"name":"p"}}""",
+        "CREATE pods/eviction Eviction  CreateOptions")]
     [TestCase("POST", $"{Default}/pods/p/binding", """{"metadata":{"name":"p"}}""",
         "CREATE pods/binding Binding  CreateOptions")]
     [TestCase("POST", $"{Default}/bindings", """{"metadata":{"name":"p"}}""",
