@@ -45,7 +45,7 @@ internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter wri
 
         Warnings.Add(call.Http, kind.Strategy.WarnOnDelete(options.Value));
 
-        WriteRequest write = request.Value.With(options.Value);
+        WriteRequest write = request.Value.With(options.Value) with { Path = new(kind, "") { IsCollection = true } };
         var metadata = new MetadataSerializer("meta.k8s.io/v1") { IsMetadataOnly = true };
         StatusError? error = await DeleteAllAsync(listed.Cursor.Restart(metadata), options.Value, write);
         // A full store compacts within seconds, just when deletions matter most. The request's timeout ends this loop.

@@ -102,6 +102,16 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task CollectionDelete_HasNoName_OutsideOfTheOldObject()
+    {
+        await AddAsync(Validating, "v", Rule("deployments"));
+        await SendAsync("DELETE", $"{Deployments}?dryRun=All");
+        Assert.That(
+            Requests.Select(static request => $"{request["name"]}|{request["oldObject"]!["metadata"]!["name"]}"),
+            Is.EqualTo(["|d"]));
+    }
+
+    [Test]
     public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
     {
         await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"e"},{{PodSpec}} }""");

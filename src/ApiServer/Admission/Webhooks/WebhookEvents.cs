@@ -34,7 +34,7 @@ internal sealed class WebhookEvents(MatchServices services, RandomNames names)
     public void ReportExemption(Webhook hook, AdmissionAttributes attributes)
     {
         string resource = $"{attributes.Path.Kind.Description.Plural}/{attributes.Path.Subresource}".TrimEnd('/');
-        string name = $"{attributes.Write.Namespace}/{attributes.Name}".TrimStart('/');
+        string name = $"{attributes.Write.Namespace}/{attributes.ObjectName}".TrimStart('/');
         Report(
             hook,
             "WebhookBypassed",
