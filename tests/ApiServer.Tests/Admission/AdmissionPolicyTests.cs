@@ -107,6 +107,17 @@ public sealed class AdmissionPolicyTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Messages_OfValidationsThatPass_CountAgainstTheBudget()
+    {
+        const string Costly =
+            """{"expression":"true","messageExpression":"string(object.type.contains(object.type))"}""";
+        await BindAsync($$""" "validations":[{{string.Join(',', Enumerable.Repeat(Costly, 14))}}] """);
+        Reply reply =
+            await SendAsync("POST", Secrets, $$"""{"metadata":{"name":"s"},"type":"{{new string('t', 9000)}}"}""");
+        Assert.That(reply.Message, Does.Contain($"{Denied}failed messageExpression: validation failed due to running"));
+    }
+
+    [Test]
     public async Task Expression_ThatWouldRunForMinutes_IsStopped()
     {
         string loops = "true";

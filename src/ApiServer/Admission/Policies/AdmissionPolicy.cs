@@ -75,13 +75,16 @@ internal sealed class AdmissionPolicy
         }
 
         Annotate(audit, notes);
-        // Only the messages that are needed are composed.
+        // Upstream composes all messages, and fails every validation if they exceed the budget. 0.3 did neither.
+        bool isLenient = input.Versioned.Attributes.Write.IsLenient;
         CelValue[]? messages = await input.EvaluateAsync(
-            [.. _messages.Select((one, index) => results[index] == CelBool.False ? one : null)], budget);
+            [.. _messages.Select((one, index) => !isLenient || results[index] == CelBool.False ? one : null)], budget);
+        bool failsAll = messages is null && !isLenient;
         return
         [
-            .. results.Index().Where(static entry => entry.Item != CelBool.True).Select(entry =>
+            .. results.Index().Where(entry => failsAll || entry.Item != CelBool.True).Select(entry =>
                 (entry.Item is CelError error ? PolicyFinding.OfError(error.Message)
+                    : failsAll ? PolicyFinding.OfError($"failed messageExpression: {ExpressionInput.OverBudget}")
                     : Refuse(entry.Index, messages?[entry.Index])) with { Index = entry.Index }),
             .. notes.OfType<CelError>().Select(static error =>
                 PolicyFinding.OfError(error.Message) with { IsDenial = true }),

@@ -26,7 +26,7 @@ internal sealed record PolicyFinding(string Message, string Reason)
 
     /// <summary>The value of the metric label.</summary>
     public string ErrorType => !IsError ? "no_error"
-        : Message == ExpressionInput.OverBudget ? "out_of_budget"
+        : Message.EndsWith(ExpressionInput.OverBudget, StringComparison.Ordinal) ? "out_of_budget"
         : Message.StartsWith("compilation", StringComparison.Ordinal) ? "compile_error"
         : "invalid_error";
 
