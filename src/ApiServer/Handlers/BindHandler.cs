@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -21,20 +22,21 @@ internal sealed class BindHandler(ServedKind pods, PodBinding binding, SentDocum
             return request.Error;
         }
 
-        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Binding.Definition);
+        ApiResult<AdmissionAttributes> body = await sent.ReadAsync(call, kind, request.Value, Binding.Definition);
         if (!body.IsOK)
         {
             return body.Error;
         }
 
-        string name = body.Value.Metadata.Name;
+        var value = (Binding)body.Value.Value!;
+        string name = value.Metadata.Name;
         if (call.Info.Name.Length > 0 && name != call.Info.Name)
         {
             return StatusErrors.BadRequest("name in URL does not match name in Binding object");
         }
 
-        ApiResult<WriteResult> bound =
-            await binding.BindAsync((Binding)body.Value, request.Value with { Name = name, Path = null });
+        ApiResult<WriteResult> bound = await sent.ValidateAsync(body.Value) is { } refusal ? refusal
+            : await binding.BindAsync(value, request.Value with { Name = name, Path = null });
         return bound.IsOK ? StatusResponses.Created : bound.Error;
     }
 }

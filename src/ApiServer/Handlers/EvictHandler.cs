@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -18,19 +19,22 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
             return request.Error;
         }
 
-        ApiResult<KubernetesObject> body = await sent.ReadAsync(call, kind, request.Value, Eviction.Definition);
+        ApiResult<AdmissionAttributes> body = await sent.ReadAsync(call, kind, request.Value, Eviction.Definition);
         if (!body.IsOK)
         {
             return body.Error;
         }
 
-        if (body.Value.Metadata.Name != call.Info.Name)
+        var value = (Eviction)body.Value.Value!;
+        if (value.Metadata.Name != call.Info.Name)
         {
             return StatusErrors.BadRequest("name in URL does not match name in Eviction object");
         }
 
-        DeleteOptions options = ((Eviction)body.Value).DeleteOptions ?? new DeleteOptions();
+        DeleteOptions options = value.DeleteOptions ?? new DeleteOptions();
+        options.DryRun = request.Value.IsDryRun && options.DryRun is null or [] ? ["All"] : options.DryRun;
         StatusError? error = (call.IsLenient ? null : RefuseUnsafe(options, call.Info.Name))
+            ?? await sent.ValidateAsync(body.Value)
             ?? RequestOptions.Check(options)
             ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });
         return error is null ? StatusResponses.Created : error;

@@ -36,7 +36,7 @@ internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAd
         ApiDocument options = Read(request, call.Info);
         var attributes =
             new AdmissionAttributes(write, new(kind, call.Info.Subresource), "CONNECT") { Value = options };
-        if (await review.ReviewAsync(attributes) is { } refusal)
+        if ((await review.MutateAsync(attributes) ?? await review.ValidateAsync(attributes)) is { } refusal)
         {
             return refusal;
         }

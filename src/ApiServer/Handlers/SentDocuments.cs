@@ -1,29 +1,53 @@
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.Objects.AuthenticationV1;
 
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Reads bindings, evictions and requests for tokens, and passes them to webhooks and policies.</summary>
-internal sealed class SentDocuments(IAttributesAdmission review)
+internal sealed class SentDocuments(IAttributesAdmission review, TimeProvider time)
 {
     /// <summary>
-    /// Webhooks must not see the writes that carry out the document as well, so those must have no <c>Path</c>.
+    /// The document is the result's value, after mutation. Webhooks must not see the writes that carry it out as well,
+    /// so those must have no <c>Path</c>.
     /// </summary>
-    public async ValueTask<ApiResult<KubernetesObject>> ReadAsync(
+    public async ValueTask<ApiResult<AdmissionAttributes>> ReadAsync(
         ApiCall call, ServedKind asked, WriteRequest request, KindDescription kind)
     {
         ApiResult<KubernetesObject> body = await ObjectBody.ReadAsync(call, kind);
         if (!body.IsOK)
         {
-            return body;
+            return body.Error;
         }
 
-        var attributes =
-            new AdmissionAttributes(request, new(asked, call.Info.Subresource), "CREATE") { Value = body.Value };
+        ObjectDefaults.Apply(body.Value);
+        if (body.Value is Objects.PolicyV1.Eviction)
+        {
+            // In the other two, the uid is a precondition.
+            ObjectLifecycle.Wipe(body.Value.Metadata);
+        }
+
+        // Only a request for a token is sent back.
+        if (body.Value is TokenRequest || !review.IsEmpty)
+        {
+            string manager =
+                ManagerNames.Of(call.Query("fieldManager"), call.Http.Request.Headers.UserAgent.ToString());
+            FieldManager.Record(body.Value, before: null, manager, call.Info.Subresource, time.GetUtcNow());
+        }
+
+        var attributes = new AdmissionAttributes(
+            request with { IsLenient = call.IsLenient }, new(asked, call.Info.Subresource), "CREATE")
+        {
+            Value = body.Value,
+        };
         StatusError? refusal =
-            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.ReviewAsync(attributes);
-        return refusal is null ? (KubernetesObject)attributes.Value : refusal;
+            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.MutateAsync(attributes);
+        return refusal is null ? attributes : refusal;
     }
+
+    /// <summary>Comes after the handler's own checks of the document. Null if the request may go on.</summary>
+    public ValueTask<StatusError?> ValidateAsync(AdmissionAttributes attributes) => review.ValidateAsync(attributes);
 }

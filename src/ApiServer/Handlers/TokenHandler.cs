@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Registry.Resources;
@@ -15,21 +16,21 @@ internal sealed class TokenHandler(TokenIssuer issuer, ObjectReader objects, Sen
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
         ApiResult<WriteRequest> write = call.ReadWrite(kind);
-        ApiResult<KubernetesObject> body =
+        ApiResult<AdmissionAttributes> body =
             write.IsOK ? await sent.ReadAsync(call, kind, write.Value, TokenRequest.Definition) : write.Error;
         if (!body.IsOK)
         {
             return body.Error;
         }
 
-        if (NodeUser.TryRead(call.User, out string node)
-            && await CheckAsync(node, (TokenRequest)body.Value, call) is { } refusal)
+        var request = (TokenRequest)body.Value.Value!;
+        if (NodeUser.TryRead(call.User, out string node) && await CheckAsync(node, request, call) is { } refusal)
         {
             return refusal;
         }
 
         ApiResult<KubernetesObject> issued = await issuer.IssueAsync(
-            (TokenRequest)body.Value, call.Info.Namespace, call.Info.Name, call.Cancellation);
+            request, call.Info.Namespace, call.Info.Name, () => sent.ValidateAsync(body.Value), call.Cancellation);
         return issued.IsOK
             ? new NegotiatedResponse(issued.Value) { Code = StatusCodes.Status201Created }
             : issued.Error;

@@ -82,8 +82,14 @@ public sealed class WebhookRequestTests : AdmissionFixture
     public async Task TokenRequest_IsShownWithItsDefaults()
     {
         await AddAsync(Validating, "v", Rule("*/token"));
-        await CreateAsync($"{Default}/serviceaccounts/s/token", "{}");
-        Assert.That((int?)Requests.Single()["object"]!["spec"]!["expirationSeconds"], Is.EqualTo(3600));
+        JsonNode made = await CreateAsync($"{Default}/serviceaccounts/s/token", "{}");
+        JsonNode shown = Requests.Single()["object"]!;
+        Assert.That((int?)shown["spec"]!["expirationSeconds"], Is.EqualTo(3600));
+        Assert.That(
+            shown["spec"]!["audiences"]?.ToJsonString(), Is.EqualTo(made["spec"]!["audiences"]!.ToJsonString()));
+        Assert.That(
+            $"{shown["metadata"]!["name"]} {made["metadata"]!["managedFields"]?[0]!["subresource"]}",
+            Is.EqualTo("s token"));
     }
 
     [TestCase("", 30)]

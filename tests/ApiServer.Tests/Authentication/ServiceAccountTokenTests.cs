@@ -90,7 +90,8 @@ public sealed class ServiceAccountTokenTests
         var storage = new ObjectStorage(_server.Store, TimeProvider.System);
         var request = new TokenRequest { Spec = { BoundObjectRef = new() { Kind = "Pod", ApiVersion = "v1" } } };
         request.Spec.BoundObjectRef.Name = name;
-        await new TokenIssuer(storage, signer, time).IssueAsync(request, "default", name, CancellationToken.None);
+        await new TokenIssuer(storage, signer, time)
+            .IssueAsync(request, "default", name, static () => default, CancellationToken.None);
         (_, JsonNode marked) = await _server.SendAsync(
             HttpMethod.Delete, $"/api/v1/namespaces/default/{plural}/{name}?gracePeriodSeconds={graceSeconds}");
         var end = (DateTimeOffset)marked["metadata"]!["deletionTimestamp"]!;

@@ -27,8 +27,13 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
     public TokenSigner Signer => signer;
 
     /// <summary>Completes the request with a token.</summary>
+    /// <param name="admit">Is called once the request has its account and audiences, and may refuse it.</param>
     public async ValueTask<ApiResult<KubernetesObject>> IssueAsync(
-        TokenRequest request, string ns, string name, CancellationToken cancellation)
+        TokenRequest request,
+        string ns,
+        string name,
+        Func<ValueTask<StatusError?>> admit,
+        CancellationToken cancellation)
     {
         request.Spec.ExpirationSeconds ??= DefaultSeconds;
         ApiResult<KubernetesObject> account =
@@ -44,7 +49,14 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
             return other;
         }
 
-        if (CheckLifetime(request.Spec.ExpirationSeconds!.Value) is { } error)
+        (request.Metadata.Namespace, request.Metadata.Name, request.Metadata.Uid) = (ns, name, uid);
+        request.Metadata.CreationTimestamp = time.GetUtcNow();
+        if (request.Spec.Audiences is not { Count: > 0 })
+        {
+            request.Spec.Audiences = [.. signer.Options.Audiences];
+        }
+
+        if ((CheckLifetime(request.Spec.ExpirationSeconds!.Value) ?? await admit()) is { } error)
         {
             return error;
         }
@@ -148,27 +160,18 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
     private TokenRequest Complete(TokenRequest request, TokenClaims claims)
     {
         ServiceAccountOptions options = signer.Options;
-        if (request.Spec.Audiences is not { Count: > 0 })
-        {
-            request.Spec.Audiences = [.. options.Audiences];
-        }
-
+        List<string> audiences = request.Spec.Audiences!;
         DateTimeOffset now = time.GetUtcNow();
         long seconds = Math.Min(
             request.Spec.ExpirationSeconds!.Value,
             options.LifetimeMax > TimeSpan.Zero ? (long)options.LifetimeMax.TotalSeconds : long.MaxValue);
         request.Spec.ExpirationSeconds = seconds;
         bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is { Kind: "Pod" }
-            && request.Spec.Audiences.TrueForAll(options.Audiences.Contains);
+            && audiences.TrueForAll(options.Audiences.Contains);
         claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
-        request.Metadata.Name = claims.Account.Name;
-        request.Metadata.Namespace = claims.Namespace;
-        request.Metadata.Uid = claims.Account.Uid;
-        request.Metadata.CreationTimestamp = now;
         request.Status = new TokenRequestStatus
         {
-            Token = signer.Sign(
-                claims, request.Spec.Audiences, isLong ? ExtendedLifetime : TimeSpan.FromSeconds(seconds)),
+            Token = signer.Sign(claims, audiences, isLong ? ExtendedLifetime : TimeSpan.FromSeconds(seconds)),
             ExpirationTimestamp = now.AddSeconds(seconds),
         };
         return request;

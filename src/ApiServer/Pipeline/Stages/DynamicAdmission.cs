@@ -66,6 +66,8 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
         _mutations.Policies, _mutations.Bindings,
     ];
 
+    public bool IsEmpty => !Mutates && !Validates;
+
     private bool Mutates => _webhooks.Mutating.All.Length > 0 || !_mutations.IsEmpty;
 
     private bool Validates => _webhooks.Validating.All.Length > 0 || !_policies.IsEmpty;
@@ -89,16 +91,11 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         Validates && Submit(request) is { } attributes ? ValidateAsync(attributes) : default;
 
-    public async ValueTask<StatusError?> ReviewAsync(AdmissionAttributes attributes)
-    {
-        if (attributes.Value is KubernetesObject sent)
-        {
-            ObjectDefaults.Apply(sent);
-        }
+    ValueTask<StatusError?> IAttributesAdmission.MutateAsync(AdmissionAttributes attributes) =>
+        Mutates ? MutateAsync(attributes) : default;
 
-        return (Mutates ? await MutateAsync(attributes) : null)
-            ?? (Validates ? await ValidateAsync(attributes) : null);
-    }
+    ValueTask<StatusError?> IAttributesAdmission.ValidateAsync(AdmissionAttributes attributes) =>
+        Validates ? ValidateAsync(attributes) : default;
 
     private static AdmissionAttributes? Submit(AdmissionRequest request) =>
         request.Write.PathKind.Group == ValidatingAdmissionPolicy.Definition.Group
