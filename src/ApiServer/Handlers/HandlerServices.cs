@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Storage;
@@ -12,6 +13,9 @@ internal sealed record HandlerServices(ObjectStorage Storage, Cacher Cacher, Obj
     public required TokenIssuer Tokens { get; init; }
 
     public required IAttributesAdmission Review { get; init; }
+
+    /// <summary>Null if the plugin is disabled.</summary>
+    public NamespaceLifecycle? Namespaces { get; init; }
 
     public required NodeClient Nodes { get; init; }
 

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Admission;
+using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
@@ -8,7 +9,8 @@ using Keelson.Objects.AuthenticationV1;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Reads bindings, evictions and requests for tokens, and passes them to webhooks and policies.</summary>
-internal sealed class SentDocuments(IAttributesAdmission review, TimeProvider time)
+/// <param name="namespaces">Null if the plugin is disabled.</param>
+internal sealed class SentDocuments(IAttributesAdmission review, NamespaceLifecycle? namespaces, TimeProvider time)
 {
     /// <summary>
     /// The document is the result's value, after mutation. Webhooks must not see the writes that carry it out as well,
@@ -43,8 +45,9 @@ internal sealed class SentDocuments(IAttributesAdmission review, TimeProvider ti
         {
             Value = body.Value,
         };
-        StatusError? refusal =
-            ObjectIdentity.Apply(body.Value.Metadata, request.Namespace) ?? await review.MutateAsync(attributes);
+        StatusError? refusal = ObjectIdentity.Apply(body.Value.Metadata, request.Namespace)
+            ?? (namespaces is null ? null : await namespaces.EnterAsync(attributes))
+            ?? await review.MutateAsync(attributes);
         return refusal is null ? attributes : refusal;
     }
 

@@ -130,7 +130,8 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
         {
             return $"{podKey} (kept by its disruption budget)";
         }
-        catch (ApiException exception) when (exception.IsNotFound || exception.IsConflict)
+        catch (ApiException exception)
+            when (exception.IsNotFound || exception.IsConflict || exception.IsNamespaceTerminating)
         {
             return podKey;
         }

@@ -44,6 +44,24 @@ public sealed class NamespaceTests
     }
 
     [Test]
+    public async Task Namespace_Deleted_TakesNoBindingEvictionOrTokenRequest()
+    {
+        const string Path = $"{Namespaces}/closing";
+        const string Body = """{"metadata":{"name":"a"},"target":{"name":"n"}}""";
+        await ExpectAsync(201, HttpMethod.Post, Namespaces, """{"metadata":{"name":"closing"}}""");
+        await ExpectAsync(201, HttpMethod.Post, $"{Path}/serviceaccounts", Body);
+        await ExpectAsync(201, HttpMethod.Post, $"{Path}/pods", """
+            {"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}
+            """);
+        await ExpectAsync(200, HttpMethod.Delete, Path);
+        foreach (string part in (string[])["pods/a/binding", "bindings", "pods/a/eviction", "serviceaccounts/a/token"])
+        {
+            JsonNode status = await ExpectAsync(403, HttpMethod.Post, $"{Path}/{part}", Body);
+            Assert.That((string?)status["details"]!["causes"]![0]!["reason"], Is.EqualTo("NamespaceTerminating"));
+        }
+    }
+
+    [Test]
     public async Task Namespace_Deleted_TakesNothingNewAndGoesOnceItIsFinal()
     {
         const string Path = $"{Namespaces}/ending";

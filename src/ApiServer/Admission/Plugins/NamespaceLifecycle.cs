@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
@@ -22,7 +23,27 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request.IsDelete ? new(CheckDeletion(request.Value))
         : request.IsCreate && request.Write.Namespace.Length > 0 ? EnterAsync(request)
+        : request.Write is { Subresource: "binding", IsLenient: false } ? EnterAsync(request)
         : default;
+
+    /// <summary>
+    /// For a creation that stores no object, such as an eviction. A pod's binding is left to the condition of its
+    /// write, which saves schedulers a read.
+    /// </summary>
+    public async ValueTask<StatusError?> EnterAsync(AdmissionAttributes sent)
+    {
+        if (sent.Write.IsLenient || sent.Path.Subresource == "binding")
+        {
+            return null;
+        }
+
+        string name = sent.Write.Namespace;
+        ApiResult<KubernetesObject> read =
+            await new ObjectReader(storage).ReadAsync(Kind, "", name, sent.Write.Cancellation);
+        return read.Value is Namespace { Status.Phase: Terminating }
+            ? RefuseTerminating(sent.Forbid, name)
+            : read.Error;
+    }
 
     private static StatusError? CheckDeletion(KubernetesObject value) =>
         value is Namespace { Metadata.Name: "default" or "kube-system" or "kube-public" }
@@ -30,10 +51,10 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
                 Kind.Group, Kind.Plural, value.Metadata.Name, "this namespace may not be deleted")
             : null;
 
-    private static StatusError RefuseTerminating(AdmissionRequest request, string ns)
+    private static StatusError RefuseTerminating(Func<string, StatusError> forbid, string ns)
     {
         string why = $"unable to create new content in namespace {ns} because it is being terminated";
-        return request.Forbid(why) with
+        return forbid(why) with
         {
             Causes =
             [
@@ -54,7 +75,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
         request.FoundNamespace = found.Value;
         return !found.IsOK ? found.Error
             : found.Value.Value is not { } ns ? StatusErrors.NotFound(Kind, name)
-            : ns.Status.Phase == Terminating ? RefuseTerminating(request, name)
+            : ns.Status.Phase == Terminating ? RefuseTerminating(request.Forbid, name)
             : null;
     }
 }

@@ -35,6 +35,7 @@ internal sealed class AdmissionStage : IDisposable
         _file = new AdmissionFile(options.Admission);
         _caller = new WebhookCaller(objects, names, time) { Connect = options.ProxyConnect };
         _priority = new PodPriority(objects, time);
+        Namespaces = options.Admission.Runs("NamespaceLifecycle") ? new NamespaceLifecycle(objects) : null;
         Topologies = new PodTopologyLabels(objects);
         var matching = new MatchServices(objects, storage.Kinds, time, logger)
         {
@@ -72,6 +73,9 @@ internal sealed class AdmissionStage : IDisposable
 
     public CustomResourceServer Definitions { get; }
 
+    /// <summary>Null if the plugin is disabled.</summary>
+    public NamespaceLifecycle? Namespaces { get; }
+
     public PodTopologyLabels Topologies { get; }
 
     public NamespaceLimits Quotas { get; }
@@ -94,7 +98,7 @@ internal sealed class AdmissionStage : IDisposable
             new LeaseFencing(objects),
             .. Named("NamespaceAutoProvision", () =>
                 new NamespaceAutoProvision(objects, storage.BuiltIn, () => Writer)),
-            .. Named("NamespaceLifecycle", () => new NamespaceLifecycle(objects)),
+            .. Named("NamespaceLifecycle", () => Namespaces!),
             .. options.Admission.AllowsPrivileged ? [] : new[] { new DenyPrivileged() },
             .. Named("NamespaceExists", () => new NamespaceExists(objects)),
             Definitions.Plugin,

@@ -37,6 +37,7 @@ internal sealed class HandlerStage : IAsyncDisposable
         {
             Tokens = new TokenIssuer(storage.Objects, filters.Signer, time),
             Review = admission.Dynamic,
+            Namespaces = admission.Namespaces,
             Nodes = Nodes,
             Proxy = _proxy,
         };
