@@ -31,9 +31,19 @@ internal static class Deletion
         return error is null ? null : StatusErrors.ConflictOfKind(value.Kind, metadata.Name, error);
     }
 
-    /// <summary>The options with the grace period that a first deletion gives the object, if it has one.</summary>
-    public static DeleteOptions WithGracePeriod(DeleteOptions options, KubernetesObject value, ObjectStrategy strategy)
+    /// <summary>
+    /// The options with what upstream adds before admission: a namespace's uid, and the grace period that a first
+    /// deletion gives the object.
+    /// </summary>
+    public static DeleteOptions EffectiveOptions(DeleteOptions options, KubernetesObject value, ObjectStrategy strategy)
     {
+        if (value is Objects.CoreV1.Namespace)
+        {
+            DeleteOptions pinned = options.Clone();
+            (pinned.Preconditions ??= new()).Uid = value.Metadata.Uid;
+            return pinned;
+        }
+
         if (value.Metadata.DeletionTimestamp is not null
             || strategy.GracePeriodOf(value, options.GracePeriodSeconds) is not { } period)
         {
@@ -46,9 +56,10 @@ internal static class Deletion
     }
 
     /// <summary>The object is terminating already, and the options do not shorten that.</summary>
-    public static bool IsPending(ObjectMeta metadata, DeleteOptions options) =>
-        metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: > 0 }
-        && !(options.GracePeriodSeconds < metadata.DeletionGracePeriodSeconds);
+    public static bool IsPending(KubernetesObject value, DeleteOptions options) =>
+        value.Metadata is { DeletionTimestamp: not null, DeletionGracePeriodSeconds: var period }
+        && (value is Objects.CoreV1.Namespace { Spec.Finalizers.Count: > 0 }
+            || (period > 0 && !(options.GracePeriodSeconds < period)));
 
     /// <summary>Marks an object for a deletion. Returns true if it can be removed at once.</summary>
     public static bool Apply(

@@ -139,15 +139,14 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
     {
         AdmissionRequest admitted = attempt.Admitted;
         ObjectStrategy strategy = admitted.Write.Kind.Strategy;
-        StatusError? error =
-            await admission.MutateAsync(admitted) ?? Deletion.Check(admitted.Value, options.Preconditions);
-        admitted.Deletion = Deletion.WithGracePeriod(options, admitted.Value, strategy);
-        if (error is not null || (!attempt.IsUnreadable && Deletion.IsPending(admitted.Value.Metadata, options)))
+        StatusError? error = Deletion.Check(admitted.Value, options.Preconditions);
+        if (error is not null || (!attempt.IsUnreadable && Deletion.IsPending(admitted.Value, options)))
         {
             return error;
         }
 
-        error = await admission.ValidateAsync(admitted);
+        admitted.Deletion = Deletion.EffectiveOptions(options, admitted.Value, strategy);
+        error = await admission.MutateAsync(admitted) ?? await admission.ValidateAsync(admitted);
         long? period = admitted.Value.Metadata.DeletionGracePeriodSeconds;
         attempt.Removes =
             error is null && (attempt.IsUnreadable || lifecycle.PrepareDelete(admitted.Value, options, strategy));

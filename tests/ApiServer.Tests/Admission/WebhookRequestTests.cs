@@ -118,6 +118,27 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Deletion_ThatIsPendingOrMissesItsPrecondition_IsNotShown()
+    {
+        await CreateAsync($"{Default}/pods", """
+            {"metadata":{"name":"twice"},"spec":{"nodeName":"n","containers":[{"name":"a","image":"a"}]} }
+            """);
+        await CreateAsync("/api/v1/namespaces", """{"metadata":{"name":"twice"}}""");
+        await AddAsync(Mutating, "m", Rule("*", "DELETE"));
+        foreach (string path in (string[])[$"{Default}/pods/twice", "/api/v1/namespaces/twice"])
+        {
+            await SendAsync("DELETE", path, """{"preconditions":{"uid":"other"}}""");
+            await SendAsync("DELETE", path);
+            await SendAsync("DELETE", path);
+        }
+
+        Assert.That(
+            Requests.Select(
+                static request => $"{request["kind"]!["kind"]} {request["options"]!["gracePeriodSeconds"]}"),
+            Is.EqualTo(["Pod 30", "Namespace "]));
+    }
+
+    [Test]
     public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
     {
         await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"e"},{{PodSpec}} }""");
