@@ -115,6 +115,8 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         else
         {
             admitted.Value = Restrict(admitted.Value, before, request);
+            // Validating admission sees the version also in an update that names none.
+            admitted.Value.Metadata.ResourceVersion = before.Metadata.ResourceVersion;
             FieldManager.KeepTimes(admitted.Value, before);
         }
 

@@ -139,6 +139,15 @@ public sealed class WebhookRequestTests : AdmissionFixture
     }
 
     [Test]
+    public async Task Update_WithoutAVersion_IsShownWithTheStoredOne()
+    {
+        await AddAsync(Validating, "v", Rule("*/scale"));
+        await SendAsync(
+            "PUT", $"{Deployments}/d/scale?dryRun=All", """{"metadata":{"name":"d"},"spec":{"replicas":8}}""");
+        Assert.That((string?)Requests.Single()["object"]!["metadata"]!["resourceVersion"], Is.Not.Null);
+    }
+
+    [Test]
     public async Task Eviction_IsNoDeletionAndNoUpdate_AndLogsAreNoConnection()
     {
         await CreateAsync($"{Default}/pods", $$"""{"metadata":{"name":"e"},{{PodSpec}} }""");
