@@ -11,6 +11,7 @@ internal static class Warnings
     private const int CharactersMax = 256;
 
     private const int AllCharactersMax = 4 * 1024;
+    private const string Prefix = "299 - \"";
 
     public static void Add(HttpContext http, IEnumerable<string> texts)
     {
@@ -28,14 +29,39 @@ internal static class Warnings
             return;
         }
 
-        // A long warning is truncated only if it would exceed the limit for all warnings.
-        int before = http.Response.Headers.Warning.Sum(warning => warning?.Length ?? 0);
-        text = text.Length <= CharactersMax || before + text.Length <= AllCharactersMax ? text : text[..CharactersMax];
-        if (before + text.Length <= AllCharactersMax)
+        string quoted =
+            text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        string header = $"{Prefix}{quoted}\"";
+        IHeaderDictionary headers = http.Response.Headers;
+        if (headers.Warning.Sum(LengthOf) + LengthOf(header) > AllCharactersMax)
         {
-            string quoted =
-                text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
-            http.Response.Headers.Append("Warning", $"299 - \"{quoted}\"");
+            // Long warnings are truncated only now, the earlier ones too, so that more of them fit.
+            headers.Warning = headers.Warning.Select(Truncate).ToArray();
+            if (headers.Warning.Sum(LengthOf) >= AllCharactersMax)
+            {
+                return;
+            }
+
+            header = Truncate(header);
         }
+
+        headers.Append("Warning", header);
+    }
+
+    private static int LengthOf(string? header) => Measure(header!, int.MaxValue).Characters;
+
+    private static string Truncate(string? header) =>
+        Measure(header!, CharactersMax).End is var end && end < header!.Length - 1 ? $"{header[..end]}\"" : header!;
+
+    /// <summary>Counts the characters of a header's text, up to a limit, and finds where they end.</summary>
+    private static (int Characters, int End) Measure(string header, int limit)
+    {
+        (int characters, int end) = (0, Prefix.Length);
+        for (; end < header.Length - 1 && characters < limit; characters++)
+        {
+            end += header[end] == '\\' || char.IsSurrogatePair(header, end) ? 2 : 1;
+        }
+
+        return (characters, end);
     }
 }

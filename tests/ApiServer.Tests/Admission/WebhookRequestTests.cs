@@ -300,6 +300,17 @@ public sealed class WebhookRequestTests : AdmissionFixture
             Is.EqualTo([$"\"{text}\""]));
     }
 
+    [Test]
+    public async Task Warnings_BeyondTheLimit_AreAllTruncated()
+    {
+        string texts =
+            string.Join(',', Enumerable.Range(0, 20).Select(static index => $"\"{index}{new string('x', 400)}\""));
+        await AddAsync(Validating, "v", Rule("configmaps"), $"\"allowed\":true,\"warnings\":[{texts}]");
+        Assert.That(
+            (await SendAsync("POST", Maps, Unnamed)).Warnings.Select(static warning => warning.Trim('"').Length),
+            Is.EqualTo(Enumerable.Repeat(256, 16)));
+    }
+
     /// <summary>Rust's kube sends numbers, and some base64 encoders break lines. Go reads both.</summary>
     [TestCase(true)]
     [TestCase(false)]
