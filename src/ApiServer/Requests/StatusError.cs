@@ -16,6 +16,9 @@ internal sealed record StatusError(int Code, string Reason, string Message)
 
     public string Name { get; init; } = "";
 
+    /// <summary>Only a webhook's denial has one.</summary>
+    public string Uid { get; init; } = "";
+
     public IReadOnlyList<StatusCause> Causes { get; init; } = [];
 
     /// <summary>When the client should retry; 0 leaves that to the client.</summary>
@@ -47,6 +50,7 @@ internal sealed record StatusError(int Code, string Reason, string Message)
             Name = Name,
             Group = Group,
             Kind = Kind,
+            Uid = Uid,
             Causes = [.. Causes],
             RetryAfterSeconds = RetryAfterSeconds,
         },

@@ -311,6 +311,19 @@ public sealed class WebhookRequestTests : AdmissionFixture
             Is.EqualTo(Enumerable.Repeat(256, 16)));
     }
 
+    [Test]
+    public async Task Status_OfAFailedCall_ReachesTheClient()
+    {
+        Hook.Serve("/v", static (_, call) =>
+        {
+            (call.Response.StatusCode, call.Response.ContentType) = (403, "application/json");
+            return call.Response.Body.WriteAsync("""{"kind":"Status","status":"Failure","message":"why"}"""u8.ToArray())
+                .AsTask();
+        });
+        await RegisterAsync(Validating, "v", Rule("configmaps"));
+        Assert.That((await SendAsync("POST", Maps, Unnamed)).Message, Does.EndWith("failed to call webhook: why"));
+    }
+
     /// <summary>Rust's kube sends numbers, and some base64 encoders break lines. Go reads both.</summary>
     [TestCase(true)]
     [TestCase(false)]

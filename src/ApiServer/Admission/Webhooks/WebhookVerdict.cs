@@ -118,6 +118,7 @@ internal sealed record WebhookVerdict
             Name = status.Details?.Name ?? "",
             Group = status.Details?.Group ?? "",
             Kind = status.Details?.Kind ?? "",
+            Uid = status.Details?.Uid ?? "",
             Causes = status.Details?.Causes ?? [],
             RetryAfterSeconds = Math.Max(status.Details?.RetryAfterSeconds ?? 0, 0),
         };

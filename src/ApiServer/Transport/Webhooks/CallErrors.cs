@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using Keelson.Objects.ApiregistrationV1;
+using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Transport.Webhooks;
 
@@ -21,6 +23,22 @@ internal static class CallErrors
         HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
         var cause => cause.Message,
     };
+
+    /// <summary>Null unless the body is the Status of a failure (client-go, rest/request.go: Result.Error).</summary>
+    public static string? MessageIn(ReadOnlySpan<byte> body)
+    {
+        try
+        {
+            return TypeMeta.Read(body).Kind == Status.Definition.Name
+                && ObjectJson.Read(Status.Definition, body) is Status { StatusValue: "Failure" } status
+                    ? status.Message
+                    : null;
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>apimachinery, pkg/api/errors: NewGenericServerResponse.</summary>
     public static string Of(int code, string body) => code switch

@@ -6,8 +6,6 @@ using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Client.Connections;
-using Keelson.Objects.Json;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Transport.Webhooks;
 
@@ -82,22 +80,6 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         }
     }
 
-    /// <summary>The message of a body that is a failed Status (client-go, rest/request.go: Result.Error).</summary>
-    private static string? FindMessage(ReadOnlySpan<byte> body)
-    {
-        try
-        {
-            return TypeMeta.Read(body).Kind == Status.Definition.Name
-                && ObjectJson.Read(Status.Definition, body) is Status { StatusValue: "Failure" } status
-                ? status.Message
-                : null;
-        }
-        catch (ObjectFormatException)
-        {
-            return null;
-        }
-    }
-
     private static async Task<WebhookReply> ReadAsync(
         OutgoingReview call, HttpResponseMessage response, CancellationToken cancellation)
     {
@@ -111,8 +93,8 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
             bool isText =
                 response.Content.Headers.ContentType?.MediaType?.StartsWith("text/", StringComparison.Ordinal) ?? true;
             string shown = isText ? Encoding.UTF8.GetString(text, 0, length).Trim() : "unknown";
-            string? own = isText ? null : FindMessage(text.AsSpan(0, length));
-            return new(null, own ?? CallErrors.Of(code, shown)) { Code = code };
+            string why = CallErrors.MessageIn(text.AsSpan(0, length)) ?? CallErrors.Of(code, shown);
+            return new(null, why) { Code = code };
         }
 
         try
