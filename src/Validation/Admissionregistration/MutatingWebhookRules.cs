@@ -29,7 +29,10 @@ internal sealed class MutatingWebhookRules : RulesOf<MutatingWebhookConfiguratio
     {
         int start = errors.Count;
         WebhookRules.Check(HooksOf(value), HooksOf(before), errors);
-        CheckRest(value, start, errors);
+        // The description knows only the side effects that a new webhook may have.
+        MutatingWebhookConfiguration rest = value.Clone();
+        rest.Webhooks?.ForEach(static hook => hook.SideEffects = "None");
+        CheckRest(rest, start, errors);
     }
 
     private static List<ValidatingWebhook> HooksOf(MutatingWebhookConfiguration value) =>

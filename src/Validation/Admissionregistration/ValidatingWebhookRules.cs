@@ -15,6 +15,9 @@ internal sealed class ValidatingWebhookRules : RulesOf<ValidatingWebhookConfigur
     {
         int start = errors.Count;
         WebhookRules.Check(value.Webhooks ?? [], before.Webhooks ?? [], errors);
-        CheckRest(value, start, errors);
+        // The description knows only the side effects that a new webhook may have.
+        ValidatingWebhookConfiguration rest = value.Clone();
+        rest.Webhooks?.ForEach(static hook => hook.SideEffects = "None");
+        CheckRest(rest, start, errors);
     }
 }

@@ -1,4 +1,5 @@
 using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.Validation.Admissionregistration;
 
@@ -16,6 +17,7 @@ internal static class WebhookRules
             [.. before.SelectMany(static webhook => webhook.MatchConditions ?? [])
                 .Select(static condition => condition.Expression.Trim())];
         var compiler = new AdmissionCompiler(hasParams: false, stored.Contains) { Version = errors.Version };
+        var allowed = Allowances.Of(before);
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < hooks.Count; index++)
         {
@@ -35,10 +37,10 @@ internal static class WebhookRules
                 WebhookScopeRules.Check(hook.Rules![rule], field.Child("rules").At(rule), errors);
             }
 
-            CheckOne(hook, field, errors);
+            CheckOne(hook, allowed, field, errors);
             MatchRules.Check(hook.MatchConditions ?? [], compiler, field.Child("matchConditions"), errors);
-            CheckVersions(hook.AdmissionReviewVersions ?? [], field.Child("admissionReviewVersions"), errors);
-            if (hook.Name.Length > 0 && !names.Add(hook.Name))
+            CheckVersions(hook.AdmissionReviewVersions ?? [], allowed, field.Child("admissionReviewVersions"), errors);
+            if (hook.Name.Length > 0 && !names.Add(hook.Name) && !allowed.RepeatedNames)
             {
                 errors.Duplicate(field.Child("name"), hook.Name);
             }
@@ -50,17 +52,15 @@ internal static class WebhookRules
         : name.Split('.').Length < 3 ? ["should be a domain with at least three segments separated by dots"]
         : [];
 
-    private static void CheckOne(ValidatingWebhook hook, FieldPath field, FieldFaults errors)
+    private static void CheckOne(ValidatingWebhook hook, Allowances allowed, FieldPath field, FieldFaults errors)
     {
+        string[] effects = allowed.SideEffects ? ["None", "NoneOnDryRun", "Some", "Unknown"] : ["None", "NoneOnDryRun"];
         if (hook.SideEffects is null)
         {
-            errors.Required(field.Child("sideEffects"), "must specify one of None, NoneOnDryRun");
-        }
-        else if (hook.SideEffects is not ("None" or "NoneOnDryRun"))
-        {
-            errors.NotSupported(field.Child("sideEffects"), hook.SideEffects, "None", "NoneOnDryRun");
+            errors.Required(field.Child("sideEffects"), $"must specify one of {string.Join(", ", effects)}");
         }
 
+        MatchRules.CheckChoice(hook.SideEffects, field.Child("sideEffects"), errors, effects);
         if (hook.TimeoutSeconds is < 1 or > TimeoutSecondsMax)
         {
             errors.Invalid(
@@ -69,12 +69,12 @@ internal static class WebhookRules
                 $"the timeout value must be between 1 and {TimeoutSecondsMax} seconds");
         }
 
-        LabelRules.CheckSelector(hook.NamespaceSelector, field.Child("namespaceSelector"), errors);
-        LabelRules.CheckSelector(hook.ObjectSelector, field.Child("objectSelector"), errors);
+        LabelRules.CheckSelector(allowed.PartToCheck(hook.NamespaceSelector), field.Child("namespaceSelector"), errors);
+        LabelRules.CheckSelector(allowed.PartToCheck(hook.ObjectSelector), field.Child("objectSelector"), errors);
         WebhookClientRules.Check(hook.ClientConfig, field.Child("clientConfig"), errors);
     }
 
-    private static void CheckVersions(List<string> versions, FieldPath field, FieldFaults errors)
+    private static void CheckVersions(List<string> versions, Allowances allowed, FieldPath field, FieldFaults errors)
     {
         if (versions.Count == 0)
         {
@@ -91,9 +91,40 @@ internal static class WebhookRules
                 seen.Add(versions[index]) ? Names.FaultsOfDns1035Label(versions[index]) : ["duplicate version"]);
         }
 
-        if (!versions.Exists(version => version is "v1" or "v1beta1"))
+        if (!allowed.UnknownVersions && !versions.Exists(IsKnown))
         {
             errors.Invalid(field, versions, $"must include at least one of {KnownVersions}");
         }
+    }
+
+    private static bool IsKnown(string version) => version is "v1" or "v1beta1";
+
+    /// <summary>What one stored webhook has from older versions of the API, all may have after an update.</summary>
+    private sealed record Allowances(bool SideEffects, bool RepeatedNames, bool UnknownVersions, bool LabelValues)
+    {
+        public static Allowances Of(List<ValidatingWebhook> before) => new(
+            before.Exists(static hook => hook.SideEffects is not ("None" or "NoneOnDryRun")),
+            before.DistinctBy(static hook => hook.Name).Count() < before.Count,
+            before.Exists(static hook => hook.AdmissionReviewVersions is [_, ..] all && !all.Exists(IsKnown)),
+            before.Exists(static hook => IsInvalid(hook.NamespaceSelector) || IsInvalid(hook.ObjectSelector)));
+
+        public LabelSelector? PartToCheck(LabelSelector? selector)
+        {
+            if (!LabelValues || selector is null)
+            {
+                return selector;
+            }
+
+            LabelSelector part = selector.Clone();
+            foreach (LabelSelectorRequirement expression in part.MatchExpressions ?? [])
+            {
+                expression.Values = expression.Values?.ConvertAll(static _ => "");
+            }
+
+            return part;
+        }
+
+        private static bool IsInvalid(LabelSelector? selector) =>
+            selector is not null && LabelRules.Read(selector) is null;
     }
 }
