@@ -81,7 +81,33 @@ internal static class TableEmitter
         Add(field.KnownSince > 0, $"KnownSince = {VersionsEmitter.Literal(field.KnownSince)}");
         Add(merging.IsSet, "IsSet = true");
         Add(merging.IsAtomic, "IsAtomic = true");
+        string[] values = [.. (field.PublishedValues ?? field.Checks.Allowed ?? []).Order(StringComparer.Ordinal)];
+        Add(values.Length > 0, $"PublishedValues = {CodeText.Literal(string.Join(',', values))}");
+        string? value = PublishedDefault(field);
+        Add(value is not null, $"PublishedDefault = {CodeText.Literal(value ?? "")}");
         Add(field.Documentation.Length > 0, $"Documentation = {CodeText.Literal(field.Documentation)}");
         return facts;
+    }
+
+    /// <summary>
+    /// As JSON. Upstream states the zero value of what Go cannot leave out, and only those other defaults that are
+    /// marked (kube-openapi, pkg/generators/openapi.go).
+    /// </summary>
+    private static string? PublishedDefault(DescribedField field)
+    {
+        bool isSingle = field.Shape == FieldShape.Single;
+        if (Scalar.Find(field.Type) is null)
+        {
+            return isSingle && field.Presence == Presence.Optional ? null : "{}";
+        }
+
+        string? own = field.IsDefaultPublished ? field.Default : null;
+        return isSingle && field.Presence != Presence.Always && !field.IsDefaultPublished ? null : field.Type switch
+        {
+            "string" or "strings" => $"\"{own}\"",
+            "bool" => own ?? "false",
+            "int32" or "int64" or "double" => own ?? "0",
+            _ => null,
+        };
     }
 }

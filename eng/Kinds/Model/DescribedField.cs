@@ -57,6 +57,12 @@ internal sealed record DescribedField : IDocumented
     /// <summary>Limits of the value.</summary>
     public FieldChecks Checks { get; init; } = FieldChecks.None;
 
+    /// <summary>The values that OpenAPI lists, if they are not those of the checks; empty for none.</summary>
+    public IReadOnlyList<string>? PublishedValues { get; init; }
+
+    /// <summary>OpenAPI states the default, or the zero value if there is none.</summary>
+    public bool IsDefaultPublished { get; init; }
+
     /// <summary>Limits of nested objects do not apply here.</summary>
     public bool IsUnchecked { get; init; }
 

@@ -226,6 +226,9 @@ internal sealed class DescriptionParser
             ("omitzero", []) => field with { OmitsZero = true },
             ("required", []) => field with { IsRequired = true },
             ("optional", []) => field with { IsRequired = false },
+            ("values", [_, ..]) => field with { PublishedValues = arguments },
+            ("open", []) => field with { PublishedValues = [] },
+            ("published", []) => field with { IsDefaultPublished = true },
             ("always", []) => field with { IsAlwaysWritten = true },
             ("replace", []) => field with { Merging = field.Merging with { IsReplaced = true } },
             ("merge", []) => field with { Merging = field.Merging with { PatchKey = "" } },
@@ -237,8 +240,8 @@ internal sealed class DescriptionParser
             _ => throw Error(
                 $"\"{word}\" says nothing about a field: expected default(VALUE), milli, off, nonempty, "
                 + "new(VERSION), since(VERSION), enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, "
-                + "omitzero, always, required, optional, merge, merge(KEY), retain, replace, keys(KEY,...), set or "
-                + "atomic"),
+                + "omitzero, always, required, optional, values(VALUE,...), open, published, merge, merge(KEY), "
+                + "retain, replace, keys(KEY,...), set or atomic"),
         };
     }
 

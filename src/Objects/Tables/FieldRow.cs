@@ -42,6 +42,12 @@ public sealed record FieldRow(string Name, FieldType Type)
     /// <summary>The first version whose types have the field; less than any if all have it.</summary>
     internal KubernetesVersion KnownSince { get; init; }
 
+    /// <summary>The enum in OpenAPI, separated by commas; for a list or map, that of its elements.</summary>
+    internal string? PublishedValues { get; init; }
+
+    /// <summary>The default in OpenAPI 3, as JSON; for a list or map, that of its elements.</summary>
+    internal string? PublishedDefault { get; init; }
+
     /// <summary>The field number in protobuf.</summary>
     internal int Number { get; init; }
 

@@ -19,7 +19,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Conditions = FieldPath.Of("status", "conditions");
 
-    private static readonly string[] Usages =
+    internal static readonly string[] Usages =
     [
         "any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment",
         "decipher only", "digital signature", "email protection", "encipher only", "ipsec end system",

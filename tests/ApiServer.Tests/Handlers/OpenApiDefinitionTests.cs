@@ -71,6 +71,21 @@ public sealed class OpenApiDefinitionTests
         }
     }
 
+    [TestCase("ContainerPort", "protocol", """{"type":"string","default":"TCP","enum":["SCTP","TCP","UDP"]}""")]
+    [TestCase("ContainerPort", "containerPort", """{"type":"integer","format":"int32","default":0}""")]
+    [TestCase("LocalObjectReference", "name", """{"type":"string","default":""}""")]
+    [TestCase("NamespaceStatus", "phase", """{"type":"string","enum":["Active","Terminating"]}""")]
+    [TestCase("PodSpec", "schedulerName", """{"type":"string"}""")]
+    [TestCase("ServiceSpec", "trafficDistribution", """{"type":"string"}""")]
+    [TestCase("Pod", "spec", """{"default":{},"allOf":[{"$ref":"#/components/schemas/io.k8s.api.core.v1.PodSpec"}]}""")]
+    public void Field_InVersion3_HasUpstreamsDefaultAndEnum(string type, string field, string expected)
+    {
+        JsonNode document = Parse(SpecificationVersion.Three, EveryKind.Recorded.Versions().Take(1));
+        JsonNode schema = document["components"]!["schemas"]![$"io.k8s.api.core.v1.{type}"]!;
+        JsonNode found = Canonical(schema["properties"]![field]!);
+        Assert.That(JsonNode.DeepEquals(found, JsonNode.Parse(expected)), found.ToJsonString());
+    }
+
     private static JsonNode Parse(SpecificationVersion form, IEnumerable<ServedGroupVersion> versions)
     {
         IEnumerable<string> builtIn = EveryKind.Recorded.Versions().Select(version => version.ApiVersion);
@@ -110,6 +125,8 @@ public sealed class OpenApiDefinitionTests
         foreach ((_, JsonNode? field) in result["properties"]?.AsObject() ?? [])
         {
             field!.AsObject().Remove("description");
+            // The reference file has no enums, unlike the document of a running server.
+            (field["items"] ?? field["additionalProperties"] ?? field).AsObject().Remove("enum");
         }
 
         return result;

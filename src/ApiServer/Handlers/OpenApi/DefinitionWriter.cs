@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -112,13 +113,17 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         json.Object("properties", () =>
         {
             WriteTypeMeta(kind);
-            json.Object("metadata", () => WriteDescribed(Definition.Of(ListMeta.Table), "Which state this is."));
+            string? empty = kind.Custom is null ? "{}" : null;
+            json.Object("metadata", () =>
+            {
+                WriteDefault(empty);
+                WriteDescribed(Definition.Of(ListMeta.Table), "Which state this is.");
+            });
             json.Object("items", () =>
             {
                 WriteDescription("The objects.");
                 json.Text("type", "array");
-                json.Property("items");
-                Refer(Definition.Of(kind));
+                json.Object("items", () => WriteElement(Definition.Of(kind), empty));
             });
         });
         json.Texts("required", ["items"]);
@@ -188,6 +193,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         if (Target(owner, field) is { } target)
         {
             string own = field.Documentation;
+            WriteDefault(DefaultOf(field));
             WriteDescribed(target, own.Length > 0 ? own : field.Object?.Documentation ?? "");
             return;
         }
@@ -213,18 +219,47 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     {
         if (Target(owner, field) is { } target)
         {
-            WriteReference(target);
+            WriteElement(target, DefaultOf(field));
             return;
         }
 
         if (field.Type == FieldType.Strings)
         {
             json.Text("type", "array");
-            json.Object("items", () => json.Text("type", "string"));
+            json.Object("items", () => WriteScalar(owner, field));
             return;
         }
 
+        WriteScalar(owner, field);
+    }
+
+    private void WriteScalar(TypeTable owner, FieldRow field)
+    {
         ScalarForm.Of(field.Type).Write(json);
+        WriteDefault(field.PublishedDefault);
+        json.Texts("enum", FieldEnums.Of(owner, field));
+    }
+
+    private void WriteElement(Definition definition, string? defaultValue)
+    {
+        if (defaultValue is null)
+        {
+            WriteReference(definition);
+            return;
+        }
+
+        WriteDefault(defaultValue);
+        WriteDescribed(definition, "");
+    }
+
+    /// <summary>Upstream removes all defaults from OpenAPI 2.</summary>
+    private void WriteDefault(string? value)
+    {
+        if (value is not null && version == SpecificationVersion.Three)
+        {
+            json.Property("default");
+            json.Raw(Encoding.UTF8.GetBytes(value));
+        }
     }
 
     private void WriteDescription(string text)
@@ -234,6 +269,9 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             json.Text("description", text);
         }
     }
+
+    /// <summary>Types with their own form of JSON have no default.</summary>
+    private static string? DefaultOf(FieldRow field) => field.Type == FieldType.Object ? field.PublishedDefault : null;
 
     /// <summary>Null if the field's schema is written in place.</summary>
     private static Definition? Target(TypeTable owner, FieldRow field) => field.Type switch
