@@ -85,6 +85,8 @@ public sealed class ConversionTests
     [TestCase("name", "returned invalid object: must have the same name: a != other")]
     [TestCase("version", "invalid groupVersion (expected version.test/v1, received v9)")]
     [TestCase("label", "metadata.labels: Invalid value: \"no key\"")]
+    [TestCase("null", "metadata.labels[a] must be a string, but is <nil> in converted object")]
+    [TestCase("beta", "got apiextensions.k8s.io/v1beta1, Kind=Other")]
     public async Task Answer_ThatIsWrong_FailsTheWrite(string error, string expected)
     {
         await InstallAsync(error, response =>
@@ -97,6 +99,8 @@ public sealed class ConversionTests
                 "status" => response["code"] = 500,
                 "none" => response["convertedObjects"] = new JsonArray(),
                 "name" => first["metadata"]!["name"] = "other",
+                "null" => first["metadata"]!["labels"] = new JsonObject { ["a"] = null },
+                "beta" => response["kind"] = "Other",
                 "version" => first["apiVersion"] = "v9",
                 _ => first["metadata"]!["labels"] = new JsonObject { ["no key"] = "" },
             };
@@ -188,13 +192,15 @@ public sealed class ConversionTests
             }
 
             // As a webhook does that fills in what it was sent.
+            review["kind"] = (string?)(response["kind"] ?? review["kind"]);
             review["response"]!.ReplaceWith(response);
             return call.Response.WriteAsync(review.ToJsonString());
         });
         JsonNode definition = Define(group, """{"old":{"type":"string"}}""", """{"new":{"type":"string"}}""");
         definition.Version(2)["selectableFields"] = JsonNode.Parse("""[{"jsonPath":".spec.new"}]""");
+        string reviewVersion = group == "beta" ? "v1beta1" : "v1";
         definition["spec"]!["conversion"] = JsonNode.Parse($$"""
-            {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],
+            {"strategy":"Webhook","webhook":{"conversionReviewVersions":["{{reviewVersion}}"],
              "clientConfig":{"url":"{{url}}","caBundle":"{{System.Convert.ToBase64String(_hook.Bundle)}}"} } }
             """);
         await _server.InstallAsync(definition);

@@ -72,6 +72,8 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
             Expect(before.Namespace, after.Namespace, "must have the same namespace: {0} != {1}");
             Expect(before.Uid, after.Uid, "must have the same UID: {0} != {1}");
             part = index == 0 ? "metadata" : $"metadata in {part}";
+            RefuseNulls("labels", after.Labels?.Values, json);
+            RefuseNulls("annotations", after.Annotations?.Values, json);
             converted.Metadata = Restore(before, after);
             return converted;
         }
@@ -98,6 +100,23 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
 
             Array.ForEach([.. members.Keys.Except(UsedMetadata)], name => members.Remove(name));
             return (CustomObject)ObjectJson.Read(target, Encoding.UTF8.GetBytes(Documents.TextOf(value)));
+        }
+    }
+
+    /// <summary>A null was read as an empty string, so only objects with one are read again.</summary>
+    private static void RefuseNulls(string field, IEnumerable<string>? values, ReadOnlySpan<byte> json)
+    {
+        if (values?.Contains("") != true || json.IndexOf("null"u8) < 0)
+        {
+            return;
+        }
+
+        var metadata = (DocumentNode.Parse(json) as DocumentObject)?.Find("metadata") as DocumentObject;
+        if (metadata?.Find(field) is DocumentObject { Members: var members }
+            && members.FirstOrDefault(static member => member.Value == DocumentScalar.Null).Key is { } key)
+        {
+            throw new ObjectFormatException(
+                $"metadata.{field}[{key}] must be a string, but is <nil> in converted object");
         }
     }
 
@@ -149,7 +168,7 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         return review;
     }
 
-    /// <summary>Webhooks of v1beta1 need not repeat the review's kind and uid.</summary>
+    /// <summary>Webhooks of v1beta1 may leave out the review's kind and apiVersion, and send any uid.</summary>
     private List<RawJson?> Open(byte[] body, string uid)
     {
         TypeMeta type;
@@ -165,7 +184,8 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         }
 
         bool isStrict = _apiVersion == ConversionReview.Definition.ApiVersion;
-        string? error = isStrict && type != new TypeMeta(_apiVersion, ConversionReview.Definition.Name)
+        bool Differs(string found, string wanted) => found != wanted && (isStrict || found.Length > 0);
+        string? error = Differs(type.ApiVersion, _apiVersion) || Differs(type.Kind, ConversionReview.Definition.Name)
                 ? $"expected webhook response of {_apiVersion}, Kind=ConversionReview, "
                     + $"got {(type.ApiVersion.Contains('/') ? "" : "/")}{type.ApiVersion}, Kind={type.Kind}"
             : response is null ? "no response provided"
