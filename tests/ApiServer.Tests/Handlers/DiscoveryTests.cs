@@ -42,6 +42,7 @@ public sealed class DiscoveryTests
     [TestCase("/openapi/v2")]
     [TestCase("/openapi/v3")]
     [TestCase("/openapi/v3/api/v1")]
+    [TestCase("/openapi/v3/apis/apps")]
     public async Task Document_ThatTheClientHas_IsNotSentAgain(string path)
     {
         using HttpResponseMessage first = await GetAsync(path, "application/json");
@@ -69,6 +70,15 @@ public sealed class DiscoveryTests
         JsonNode delete = body["paths"]![$"/api/v1/namespaces/{{namespace}}/{resource}/{{name}}"]!["delete"]!;
         JsonNode schema = delete["responses"]!["200"]!["content"]!["application/json"]!["schema"]!;
         Assert.That((string?)schema["$ref"], Does.EndWith($".{kind}"));
+    }
+
+    [Test]
+    public async Task OpenApi2_DefinesTheTokenAndSharedParameters()
+    {
+        (_, JsonNode body) = await _server.SendAsync(HttpMethod.Get, "/openapi/v2");
+        Assert.That((string?)body["securityDefinitions"]!["BearerToken"]!["name"], Is.EqualTo("authorization"));
+        string reference = (string)body["paths"]!["/api/v1/pods"]!["parameters"]![0]!["$ref"]!;
+        Assert.That((string?)body["parameters"]![reference.Split('/')[^1]]!["name"], Is.EqualTo("allowWatchBookmarks"));
     }
 
     // HttpClient follows the redirect and gets the document from its new URL.

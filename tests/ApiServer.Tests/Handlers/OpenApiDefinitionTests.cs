@@ -11,22 +11,6 @@ namespace Keelson.ApiServer.Tests.Handlers;
 /// </summary>
 public sealed class OpenApiDefinitionTests
 {
-    /// <summary>Used by paths or fields that this server does not have.</summary>
-    private static readonly string[] Absent =
-    [
-        // Responses of /api, /apis and /version, which are not part of our documents.
-        "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.GroupVersionForDiscovery",
-        "io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR",
-        "io.k8s.apimachinery.pkg.version.Info",
-        // Used by the deprecated paths under /watch/.
-        "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent",
-    ];
-
     private JsonObject _ours = null!;
 
     [OneTimeSetUp]
@@ -37,8 +21,7 @@ public sealed class OpenApiDefinitionTests
     public void Definitions_OfEveryKind_AreUpstreams()
     {
         JsonObject theirs = JsonNode.Parse(ReferenceFiles.Read("kubernetes-1.34-types.json"))!.AsObject();
-        Assert.That(
-            _ours.Select(pair => pair.Key), Is.EquivalentTo(theirs.Select(pair => pair.Key).Except(Absent)));
+        Assert.That(_ours.Select(pair => pair.Key), Is.EquivalentTo(theirs.Select(pair => pair.Key)));
         Assert.Multiple(() =>
         {
             foreach ((string name, JsonNode? definition) in _ours)
@@ -90,7 +73,11 @@ public sealed class OpenApiDefinitionTests
     {
         IEnumerable<string> builtIn = EveryKind.Recorded.Versions().Select(version => version.ApiVersion);
         CachedDocument document = CachedDocument.Make(json => OpenApiDocument.Write(
-            json, form, versions, new(json, form, builtIn) { Custom = new(form), Served = KubernetesVersion.V134 }));
+            json,
+            form,
+            versions,
+            new(json, form, builtIn) { Custom = new(form), Served = KubernetesVersion.V134 },
+            DiscoveryPath.Above(versions)));
         return JsonNode.Parse(document.Content.Span)!;
     }
 

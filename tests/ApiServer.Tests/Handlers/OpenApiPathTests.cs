@@ -18,14 +18,16 @@ public sealed class OpenApiPathTests
             Served = KubernetesVersion.V134,
         })).Content.Span)!["paths"]!.AsObject();
 
-    /// <summary>Each line of the file has a path, a kind and its operations.</summary>
+    /// <summary>Each line of the file has a path, a kind and its operations. It omits discovery and /watch/.</summary>
     [Test]
     public void Paths_OfEveryKind_AreUpstreams()
     {
         HashSet<string> versions = [.. EveryKind.Recorded.Versions().Select(version => $"/{version.Path}/")];
         IEnumerable<string> expected = ReferenceFiles.Read("kubernetes-1.34-paths.txt").Split('\n')
             .Where(line => versions.Any(version => line.StartsWith(version, StringComparison.Ordinal)));
-        Assert.That(Paths.Select(Describe), Is.EquivalentTo(expected));
+        IEnumerable<string> found =
+            Paths.Where(path => !path.Key.EndsWith('/') && !path.Key.Contains("/watch/")).Select(Describe);
+        Assert.That(found, Is.EquivalentTo(expected));
     }
 
     [TestCase("/api/v1/pods", "get", "listCoreV1PodForAllNamespaces")]
@@ -37,6 +39,10 @@ public sealed class OpenApiPathTests
     [TestCase("/apis/apps/v1/namespaces/{namespace}/deployments/{name}/scale", "put",
         "replaceAppsV1NamespacedDeploymentScale")]
     [TestCase("/apis/rbac.authorization.k8s.io/v1/clusterroles", "post", "createRbacAuthorizationV1ClusterRole")]
+    [TestCase("/api/v1/nodes/{name}/proxy", "head", "connectCoreV1HeadNodeProxy")]
+    [TestCase("/api/v1/watch/pods", "get", "watchCoreV1PodListForAllNamespaces")]
+    [TestCase("/api/v1/watch/namespaces/{namespace}/pods/{name}", "get", "watchCoreV1NamespacedPod")]
+    [TestCase("/apis/apps/v1/", "get", "getAppsV1APIResources")]
     public void Operation_IsCalledAsUpstream(string path, string method, string name) =>
         Assert.That((string?)Paths[path]![method]!["operationId"], Is.EqualTo(name));
 

@@ -21,13 +21,17 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
     {
         "create" => "post",
         "update" => "put",
-        "patch" => "patch",
+        "patch" or "head" or "options" => Verb,
         "delete" or "deletecollection" => "delete",
         _ => "get",
     };
 
     /// <summary>The value of x-kubernetes-action: "put", for example.</summary>
-    public string Action => Path.IsConnection ? "connect" : Verb is "list" or "deletecollection" ? Verb : Method;
+    public string Action => Path.IsConnection ? "connect" : IsListOrWatch || Verb == "deletecollection" ? Verb : Method;
+
+    public bool IsListOrWatch => Verb is "list" or "watch" or "watchlist";
+
+    public bool IsLog => Path.Subresource?.Name == "log";
 
     public IReadOnlyList<int> SuccessCodes => Path.IsConnection ? [200] : Verb switch
     {
@@ -38,8 +42,9 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
         _ => [200],
     };
 
-    /// <summary>The query parameters.</summary>
-    public IEnumerable<FieldRow> Parameters => Options.Where(option => option.Type != FieldType.Object);
+    /// <summary>The query parameters. Upstream omits Go structs, though it accepts sinceTime.</summary>
+    public IEnumerable<FieldRow> Parameters =>
+        Options.Where(option => option.Type is not (FieldType.Object or FieldType.Time));
 
     /// <summary>Null if the request has no body.</summary>
     public Definition? Body => Path.IsConnection ? null : Verb switch
@@ -51,9 +56,9 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
         _ => null,
     };
 
-    /// <summary>Null if the response is no object.</summary>
-    public Definition? Result => Path.IsConnection || IsLog ? null : Verb switch
+    public Definition Result => Path.IsConnection || IsLog ? Definition.Text : Verb switch
     {
+        "watch" or "watchlist" => Definition.Of(WatchEvent.Table),
         "list" => new Definition.ListOf(Path.Owner),
         // Upstream promises a Status for namespaces, and generated clients have that signature.
         "delete" when Path.ReturnsDeleted && Path.Owner != Namespace.Definition => Definition.Of(Path.Subject),
@@ -61,13 +66,11 @@ internal sealed record ApiOperation(ResourcePath Path, string Verb)
         _ => Definition.Of(Path.Subject),
     };
 
-    private bool IsLog => Path.Subresource?.Name == "log";
-
     private IEnumerable<FieldRow> Options => Path.IsConnection ? Path.Subject.Table.Fields
         : IsLog ? PodLogOptions.Table.Fields
         : Verb switch
         {
-            "list" => ListOptions.Table.Fields,
+            _ when IsListOrWatch => ListOptions.Table.Fields,
             "get" when IsCustom => ListOptions.Table.Fields.Where(option => option.Name == "resourceVersion"),
             "deletecollection" when IsCustom => ListOptions.Table.Fields,
             "create" => CreateOptions.Table.Fields,

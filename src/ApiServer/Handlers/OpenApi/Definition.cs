@@ -6,6 +6,9 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// <param name="Name">"io.k8s.api.core.v1.Pod", for example.</param>
 internal abstract record Definition(string Name)
 {
+    /// <summary>A response that is no object. Its schema has no name and is written in place.</summary>
+    public static Definition Text { get; } = new Plain("");
+
     public static Definition Of(TypeTable table) => new Described(table);
 
     public static Definition Of(KindDescription kind) => kind.Custom is null ? Of(kind.Table) : new Custom(kind);

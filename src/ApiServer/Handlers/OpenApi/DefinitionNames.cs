@@ -12,6 +12,7 @@ internal static class DefinitionNames
     public const string Quantity = "io.k8s.apimachinery.pkg.api.resource.Quantity";
     public const string IntOrString = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
     public const string RawExtension = "io.k8s.apimachinery.pkg.runtime.RawExtension";
+    public const string Version = "io.k8s.apimachinery.pkg.version.Info";
     public const string Time = $"{Meta}.Time";
     public const string MicroTime = $"{Meta}.MicroTime";
     public const string FieldsV1 = $"{Meta}.FieldsV1";

@@ -28,7 +28,16 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         version == SpecificationVersion.Two ? "#/definitions/" : "#/components/schemas/";
 
     /// <summary>Writes a reference; the schema will be written by <see cref="WriteAll"/>.</summary>
-    public void Refer(Definition definition) => json.Object(() => WriteReference(definition));
+    public void Refer(Definition definition) => json.Object(() =>
+    {
+        if (definition == Definition.Text)
+        {
+            json.Text("type", "string");
+            return;
+        }
+
+        WriteReference(definition);
+    });
 
     /// <summary>Writes the schemas; the last step of a document.</summary>
     public void WriteAll() => json.Object(() =>
@@ -98,11 +107,14 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             json.Text("x-kubernetes-map-type", "atomic");
         }
 
-        if (kind is not null)
+        if (table == DeleteOptions.Table || table == WatchEvent.Table)
         {
-            // DeleteOptions are accepted by every group and version.
-            bool isEverywhere = kind == DeleteOptions.Definition;
-            WriteKinds(kind.Name, isEverywhere ? apiVersions : [kind.ApiVersion]);
+            // These belong to every group and version.
+            WriteKinds(table.Name, apiVersions);
+        }
+        else if (kind is not null)
+        {
+            WriteKinds(kind.Name, [kind.ApiVersion]);
         }
     }
 

@@ -31,6 +31,8 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     /// <summary>Fields that only later versions have are left out.</summary>
     public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
 
+    private IEnumerable<DiscoveryPath> Others => DiscoveryPath.Above(groups.Versions());
+
     /// <summary>Null if the path is no OpenAPI document.</summary>
     /// <param name="remote">The versions of other servers. Requests for their documents are passed on to them.</param>
     public async ValueTask<Response?> FindAsync(
@@ -38,15 +40,20 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     {
         string path = (http.Request.Path.Value ?? "").TrimEnd('/');
         ServedGroupVersion? version = groups.Versions().FirstOrDefault(version => path == $"{Index}/{version.Path}");
-        if (path is not (V2Path or Index) && version is null)
+        DiscoveryPath? other = version is null && path.StartsWith($"{Index}/", StringComparison.Ordinal)
+            ? Others.FirstOrDefault(each => path == $"{Index}/{each.Path}")
+            : null;
+        if (path is not (V2Path or Index) && version is null && other is null)
         {
             return null;
         }
 
         MediaRange form = MediaRange.Parse(http.Request.Headers.Accept.ToString()).FirstOrDefault(
             range => range.TakesJson || (path == V2Path && SwaggerProtobuf.Is(range.Type)));
+        string hash = http.Request.Query["hash"].ToString();
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
-            : version is not null ? await FindVersionAsync(version, http.Request.Query["hash"].ToString(), cancellation)
+            : version is not null ? await FindVersionAsync(version, hash, cancellation)
+            : other is not null ? FindOther(other, hash)
             : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Handle()
             : await FindV2Async(form.TakesJson, cancellation);
     }
@@ -76,7 +83,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         }
 
         CachedDocument Make() => CachedDocument.Make(json =>
-            Write(json, SpecificationVersion.Two, groups.Versions(), custom));
+            Write(json, SpecificationVersion.Two, groups.Versions(), custom, Others));
         return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Handle();
     }
 
@@ -84,13 +91,12 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         JsonWriter json,
         SpecificationVersion version,
         IEnumerable<ServedGroupVersion> described,
-        CustomSchemas custom) =>
-        OpenApiDocument.Write(
-            json, version, described, new DefinitionWriter(json, version, _builtIn)
-            {
-                Custom = custom,
-                Served = Served,
-            });
+        CustomSchemas custom,
+        params IEnumerable<DiscoveryPath> others)
+    {
+        var definitions = new DefinitionWriter(json, version, _builtIn) { Custom = custom, Served = Served };
+        OpenApiDocument.Write(json, version, described, definitions, others);
+    }
 
     private void WriteIndex(JsonWriter json, IReadOnlyList<ServedGroupVersion> remote) =>
         json.Object(() => json.Object("paths", () =>
@@ -103,7 +109,29 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
                     json.Object(version.Path, () => json.Text("serverRelativeURL", url));
                 }
             }
+
+            foreach (DiscoveryPath other in Others)
+            {
+                json.Object(other.Path, () => json.Text("serverRelativeURL", UrlOf(other)));
+            }
         }));
+
+    private string UrlOf(DiscoveryPath other) => $"{Index}/{other.Path}?hash={HashOf(other.Path)}";
+
+    /// <summary>These documents are small and seldom read, so they are not kept.</summary>
+    private Response FindOther(DiscoveryPath other, string hash)
+    {
+        string current = HashOf(other.Path);
+        if (hash.Length > 0 && hash != current)
+        {
+            return new RedirectResponse(UrlOf(other));
+        }
+
+        const SpecificationVersion Three = SpecificationVersion.Three;
+        CachedDocument document = CachedDocument.Make(json => Write(json, Three, [], new(Three), other));
+        DocumentResponse response = (document with { Hash = current }).Handle();
+        return hash.Length > 0 ? new ImmutableResponse(response) : response;
+    }
 
     private string UrlOf(ServedGroupVersion version) => $"{Index}/{version.Path}?hash={HashOf(version)}";
 
@@ -143,12 +171,17 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     private string HashOf(ServedGroupVersion version) => _documents.Find($"hash of {version.Path}", () =>
     {
         CachedDocument served = CachedDocument.Make(json => new GroupDiscovery(json).WriteResources(version));
+        string hash = HashOf([served.Hash, .. KindsOf(version).Select(static kind => kind.Custom?.Source)]);
+        return served with { Content = default, Hash = hash };
+    }).Hash;
+
+    private string HashOf(params IEnumerable<string?> content)
+    {
         IEnumerable<string?> sources =
         [
-            served.Hash, $"{Served}", .. KindsOf(version).Select(static kind => kind.Custom?.Source),
+            .. content, $"{Served}",
             $"{typeof(TypeTable).Module.ModuleVersionId}", $"{typeof(OpenApiDocument).Module.ModuleVersionId}",
         ];
-        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources)));
-        return served with { Content = default, Hash = Convert.ToHexString(hash) };
-    }).Hash;
+        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources))));
+    }
 }

@@ -10,7 +10,7 @@ internal static class OperationIds
     {
         ResourcePath path = operation.Path;
         KindDescription kind = path.Owner;
-        string groupVersion = string.Concat(GroupWords(kind).Append(kind.Version).Select(Capitalize));
+        string groupVersion = GroupOf(kind) + Capitalize(kind.Version);
         string target = $"{(kind.IsNamespaced && !path.IsForAllNamespaces ? "Namespaced" : "")}{kind.Name}"
             + Capitalize(path.Subresource?.Name ?? "");
         if (path.IsConnection)
@@ -22,6 +22,7 @@ internal static class OperationIds
         return operation.Verb switch
         {
             "list" when path.IsForAllNamespaces => $"list{groupVersion}{target}ForAllNamespaces",
+            "watchlist" => $"watch{groupVersion}{target}List{(path.IsForAllNamespaces ? "ForAllNamespaces" : "")}",
             "get" => $"read{groupVersion}{target}",
             "update" => $"replace{groupVersion}{target}",
             "deletecollection" => $"delete{groupVersion}Collection{target}",
@@ -36,10 +37,13 @@ internal static class OperationIds
         return $"{words[0]}{string.Concat(words[1..].Select(Capitalize))}_{kind.Version}";
     }
 
+    /// <summary>"RbacAuthorization", for example.</summary>
+    public static string GroupOf(KindDescription kind) => string.Concat(GroupWords(kind).Select(Capitalize));
+
+    public static string Capitalize(string word) =>
+        word.Length == 0 ? "" : char.ToUpperInvariant(word[0]) + word[1..];
+
     private static string[] GroupWords(KindDescription kind) => kind.Group.Length == 0
         ? ["core"]
         : kind.Group.Replace(".k8s.io", "", StringComparison.Ordinal).Split('.', '-');
-
-    private static string Capitalize(string word) =>
-        word.Length == 0 ? "" : char.ToUpperInvariant(word[0]) + word[1..];
 }

@@ -28,6 +28,9 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         new("path", "What is asked for behind the object.", "path", "string"),
     ];
 
+    /// <summary>The parameters that OpenAPI 2 defines once, and their keys.</summary>
+    private readonly Dictionary<Parameter, string> _shared = [];
+
     private bool IsV2 => version == SpecificationVersion.Two;
 
     /// <summary>Parameters that all its operations have belong to the path (kube-openapi, pkg/builder).</summary>
@@ -43,16 +46,37 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         }
     });
 
+    public void Write(DiscoveryPath path) => json.Object($"/{path.Path}/", () => json.Object("get", () =>
+    {
+        json.Text("operationId", path.OperationId);
+        json.Texts("tags", [path.Tag]);
+        WriteMediaTypes(path.Result == Definition.Text ? [] : path.Types, path.Types);
+        WriteResponses([200], path.Result, path.Types);
+    }));
+
+    /// <summary>Writes the parameters that the paths have referred to.</summary>
+    public void WriteShared()
+    {
+        foreach ((Parameter parameter, string key) in _shared)
+        {
+            json.Object(key, () => WriteInPlace(parameter));
+        }
+    }
+
     private static IEnumerable<Parameter> Sort(IEnumerable<Parameter> parameters) =>
         parameters.OrderBy(static parameter => parameter.Name, StringComparer.Ordinal);
 
     /// <summary>Custom kinds have no protobuf.</summary>
-    private static string[] ResultTypes(ApiOperation operation) => operation.IsCustom
-        ? CustomTypes
-        : [.. Negotiation.Types, .. operation.Verb == "list" ? WatchTypes : []];
+    private static string[] ResultTypes(ApiOperation operation) => operation switch
+    {
+        { IsCustom: true } => CustomTypes,
+        { Path.IsConnection: true } => AnyType,
+        { IsLog: true } => ["text/plain", .. Negotiation.Types],
+        _ => [.. Negotiation.Types, .. operation.IsListOrWatch ? WatchTypes : []],
+    };
 
     /// <summary>kubectl sends a strategic merge patch if it is listed, and custom kinds have none.</summary>
-    private static string[] BodyTypes(ApiOperation operation) => operation.Verb == "patch"
+    private static string[] BodyTypes(ApiOperation operation) => operation.Action == "patch"
         ? [.. PatchTypes.Where(type => !operation.IsCustom || type != StrategicPatch)]
         : operation.IsCustom ? CustomTypes : AnyType;
 
@@ -70,15 +94,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         json.Text("operationId", OperationIds.Of(operation));
         json.Texts("tags", [OperationIds.TagOf(operation.Path.Owner)]);
         WriteRequest(operation, parameters);
-        json.Object("responses", () =>
-        {
-            foreach (int code in operation.SuccessCodes)
-            {
-                WriteResponse(code, operation);
-            }
-
-            json.Object("401", () => json.Text("description", "Unauthorized"));
-        });
+        WriteResponses(operation.SuccessCodes, operation.Result, ResultTypes(operation));
         json.Text("x-kubernetes-action", operation.Action);
         json.Object("x-kubernetes-group-version-kind", () =>
         {
@@ -88,15 +104,19 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         });
     }
 
-    private void WriteRequest(ApiOperation operation, Parameter[] parameters)
+    private void WriteMediaTypes(string[] consumed, string[] produced)
     {
         if (IsV2)
         {
-            json.Texts("consumes", BodyTypes(operation));
-            json.Texts("produces", operation.Result is null ? AnyType : ResultTypes(operation));
+            json.Texts("consumes", consumed);
+            json.Texts("produces", produced);
             json.Texts("schemes", ["https"]);
         }
+    }
 
+    private void WriteRequest(ApiOperation operation, Parameter[] parameters)
+    {
+        WriteMediaTypes(BodyTypes(operation), ResultTypes(operation));
         Definition? body = operation.Body;
         List<Action> all = [.. parameters.Select<Parameter, Action>(parameter => () => WriteParameter(parameter))];
         if (IsV2 && body is not null)
@@ -138,7 +158,24 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         }
     }
 
+    /// <summary>kubectl looks for dryRun and fieldValidation in place (kube-openapi, builder/parameters.go).</summary>
     private void WriteParameter(Parameter parameter)
+    {
+        if (!IsV2 || parameter.Name is "name" or "dryRun" or "fieldValidation")
+        {
+            WriteInPlace(parameter);
+            return;
+        }
+
+        if (!_shared.TryGetValue(parameter, out string? key))
+        {
+            _shared[parameter] = key = $"{parameter.Name}-{_shared.Count}";
+        }
+
+        json.Text("$ref", $"#/parameters/{key}");
+    }
+
+    private void WriteInPlace(Parameter parameter)
     {
         json.Text("name", parameter.Name);
         json.Text("in", parameter.Place);
@@ -165,7 +202,18 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
         json.Object("schema", WriteType);
     }
 
-    private void WriteResponse(int code, ApiOperation operation) =>
+    private void WriteResponses(IEnumerable<int> codes, Definition result, string[] types) =>
+        json.Object("responses", () =>
+        {
+            foreach (int code in codes)
+            {
+                WriteResponse(code, result, types);
+            }
+
+            json.Object("401", () => json.Text("description", "Unauthorized"));
+        });
+
+    private void WriteResponse(int code, Definition result, string[] types) =>
         json.Object(code.ToString(CultureInfo.InvariantCulture), () =>
     {
         json.Text("description", code switch
@@ -174,11 +222,6 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             201 => "Created",
             _ => "Accepted",
         });
-        if (operation.Result is not { } result)
-        {
-            return;
-        }
-
         if (IsV2)
         {
             json.Property("schema");
@@ -186,7 +229,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
             return;
         }
 
-        WriteContent(ResultTypes(operation), result);
+        WriteContent(types, result);
     });
 
     private void WriteContent(IEnumerable<string> types, Definition definition) => json.Object("content", () =>

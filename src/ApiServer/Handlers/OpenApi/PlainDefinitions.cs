@@ -28,10 +28,34 @@ internal static class PlainDefinitions
                 json.Text("description", "An object with any content.");
                 json.Text("type", "object");
                 break;
+            case DefinitionNames.Version:
+                WriteVersion(json, isV3);
+                break;
             default:
                 json.Text("description", "Any value.");
                 break;
         }
+    }
+
+    private static void WriteVersion(JsonWriter json, bool hasDefaults)
+    {
+        string[] required =
+        [
+            "major", "minor", "gitVersion", "gitCommit", "gitTreeState", "buildDate", "goVersion", "compiler",
+            "platform",
+        ];
+        string[] optional = ["emulationMajor", "emulationMinor", "minCompatibilityMajor", "minCompatibilityMinor"];
+        json.Text("description", "The server's version, and how it was built.");
+        json.Text("type", "object");
+        json.Texts("required", required);
+        json.Object("properties", () => Array.ForEach([.. required, .. optional], name => json.Object(name, () =>
+        {
+            json.Text("type", "string");
+            if (hasDefaults && required.Contains(name))
+            {
+                json.Text("default", "");
+            }
+        })));
     }
 
     /// <summary>OpenAPI 2 has no alternatives; it uses a string.</summary>

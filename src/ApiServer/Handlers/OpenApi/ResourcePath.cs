@@ -42,7 +42,11 @@ internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnl
             new(collection, kind, [.. resource.Verbs.Intersect(CollectionVerbs)]),
             new(single, kind, [.. resource.Verbs.Intersect(ObjectVerbs)]) { ReturnsDeleted = resource.ReturnsDeleted },
         ];
-        return own.Where(path => path.Verbs.Count > 0)
+        own = own.Where(path => path.Verbs.Count > 0);
+        bool hasWatchPaths = kind.Custom is null && resource.Verbs.Contains("watch");
+        ResourcePath Watch(ResourcePath path) => new(
+            path.Text.Insert(version.Path.Length + 1, "/watch"), kind, [path.Text == single ? "watch" : "watchlist"]);
+        return own.Concat(hasWatchPaths ? own.Select(Watch) : [])
             .Concat(resource.Subresources.SelectMany(subresource => Under(single, kind, subresource)));
     }
 
@@ -50,6 +54,12 @@ internal sealed record ResourcePath(string Text, KindDescription Owner, IReadOnl
     {
         var path =
             new ResourcePath($"{single}/{subresource.Name}", kind, subresource.Verbs) { Subresource = subresource };
-        return subresource.Name == "proxy" ? [path, path with { Text = $"{path.Text}/{{path}}" }] : [path];
+        if (subresource.Name != "proxy")
+        {
+            return [path];
+        }
+
+        path = path with { Verbs = [.. path.Verbs, "head", "options"] };
+        return [path, path with { Text = $"{path.Text}/{{path}}" }];
     }
 }

@@ -37,7 +37,18 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         });
         Nest(8, () => WriteNamed(2, document.GetProperty("paths"), WritePath));
         Nest(9, () => WriteNamed(1, document.GetProperty("definitions"), WriteSchema));
+        Nest(10, () => WriteNamed(1, document.GetProperty("parameters"), WriteParameter));
+        Nest(12, () => WriteNamed(1, document.GetProperty("security")[0], scopes => Texts(1, scopes)));
+        Nest(13, () => WriteNamed(1, document.GetProperty("securityDefinitions"), WriteApiKey));
     }
+
+    private void WriteApiKey(JsonElement scheme) => Nest(2, () =>
+    {
+        Text(1, scheme.GetProperty("type"));
+        Text(2, scheme.GetProperty("name"));
+        Text(3, scheme.GetProperty("in"));
+        Text(4, scheme.GetProperty("description"));
+    });
 
     private void WritePath(JsonElement path)
     {
@@ -56,6 +67,12 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
                     break;
                 case "delete":
                     Nest(5, () => WriteOperation(part.Value));
+                    break;
+                case "options":
+                    Nest(6, () => WriteOperation(part.Value));
+                    break;
+                case "head":
+                    Nest(7, () => WriteOperation(part.Value));
                     break;
                 case "patch":
                     Nest(8, () => WriteOperation(part.Value));
@@ -114,7 +131,9 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
     {
         foreach (JsonElement parameter in parameters.EnumerateArray())
         {
-            Nest(field, () => Nest(1, () => WriteParameter(parameter)));
+            Nest(field, parameter.TryGetProperty("$ref", out JsonElement reference)
+                ? () => Nest(2, () => Text(1, reference))
+                : () => Nest(1, () => WriteParameter(parameter)));
         }
     }
 
