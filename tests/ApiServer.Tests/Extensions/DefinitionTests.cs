@@ -42,8 +42,10 @@ public sealed class DefinitionTests
     [Test]
     public async Task Conditions_ShowTheInstallationAndTheDeletion()
     {
-        using var events = new StreamReader(await _server.Admin.GetStreamAsync(
-            $"{TestDefinitions.Path}?watch=1&timeoutSeconds=30&fieldSelector=metadata.name%3Dwidgets.life.test"));
+        string path = $"{TestDefinitions.Path}?fieldSelector=metadata.name%3Dwidgets.life.test";
+        string start = (string)(await _server.GetAsync(path))["metadata"]!["resourceVersion"]!;
+        using var events = new StreamReader(
+            await _server.Admin.GetStreamAsync($"{path}&watch=1&timeoutSeconds=30&resourceVersion={start}"));
         async Task<string?> NextAsync(string condition) =>
             ReasonOf(JsonNode.Parse((await events.ReadLineAsync())!)!["object"]!, condition);
         JsonNode definition = Define("life", Size);
