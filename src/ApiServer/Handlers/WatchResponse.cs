@@ -25,6 +25,10 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private readonly PooledBuffer _frames = new();
     private readonly bool _wantsBookmarks = call.IsTrue("allowWatchBookmarks");
+
+    /// <summary>The objects that are still to be sent as ADDED events.</summary>
+    private IObjectSource? _existing;
+
     private long _bookmarkAt;
     private Revision _bookmarked;
     private volatile bool _isTimedOut;
@@ -35,7 +39,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     /// <summary>
     /// Why the watch cannot begin. Once its parameters are valid, errors are events (apiserver, pkg/storage/cacher).
     /// </summary>
-    public StatusError? Failure { get; init; }
+    public StatusError? Failure { get; set; }
 
     private Serializer Serializer => call.Serializer;
 
@@ -45,22 +49,18 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private bool IsOver => _isTimedOut || source.Cacher.Now >= EndsAt;
 
-    public override Task SendAsync(HttpContext http, CancellationToken cancellation) =>
-        WebSocketHandshake.IsRequested(http)
-            ? WebSocketEvents.RunAsync(
-                http, Serializer, (socket, token) => RunAsync(http, new EventOutput(socket), token), cancellation)
-            : RunAsync(http, null, cancellation);
-
-    /// <param name="socket">Null to send the events in the body.</param>
-    private async Task RunAsync(HttpContext http, EventOutput? socket, CancellationToken cancellation)
+    public override async Task SendAsync(HttpContext http, CancellationToken cancellation)
     {
         var watcher = new WatchSignal(source.Scope) { Port = http.Connection.RemotePort };
         source.Cache.Log.Register(watcher);
         try
         {
-            await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
             using ITimer? timer = parameters.TimeoutSeconds is > 0 and <= ShortSecondsMax ? StartTimer(watcher) : null;
-            await FollowAsync(watcher, socket ?? await BeginBodyAsync(http.Response, cancellation), cancellation);
+            // A client that has the headers expects an event for each later write, so the start is fixed first.
+            Failure ??= await BeginAsync();
+            await (WebSocketHandshake.IsRequested(http)
+                ? FollowInSocketAsync(watcher, http, cancellation)
+                : FollowAsync(watcher, await BeginBodyAsync(http.Response, cancellation), cancellation));
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
@@ -92,23 +92,39 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         return new EventOutput(response.BodyWriter);
     }
 
+    /// <summary>Chooses the revision at which the watch begins. Null on success.</summary>
+    private async ValueTask<StatusError?> BeginAsync()
+    {
+        source.Position = parameters.Version;
+        if (parameters.SendsInitialEvents ?? parameters.Version.Value == 0)
+        {
+            // The first page decides the revision.
+            _existing = await source.OpenExistingAsync();
+            return _existing.HasMore ? await WriteExistingAsync(_existing) : null;
+        }
+
+        return source.Position.Value == 0 ? await source.BeginNowAsync() : null;
+    }
+
+    private Task FollowInSocketAsync(WatchSignal watcher, HttpContext http, CancellationToken cancellation) =>
+        WebSocketEvents.RunAsync(
+            http, Serializer, (socket, token) => FollowAsync(watcher, new EventOutput(socket), token), cancellation);
+
     private async Task FollowAsync(WatchSignal watcher, EventOutput output, CancellationToken cancellation)
     {
+        await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
         if (Failure is not null)
         {
             await FailAsync(Failure, output, cancellation);
             return;
         }
 
-        source.Position = parameters.Version;
-        bool sendsExisting = parameters.SendsInitialEvents ?? parameters.Version.Value == 0;
-        if (sendsExisting && !await SendExistingAsync(output, cancellation))
+        if (_existing is not null && !await SendExistingAsync(_existing, output, cancellation))
         {
             return;
         }
 
-        // Without a version and without initial events, the watch begins now.
-        source.Position = source.Position.Value == 0 ? source.Cacher.Reached : source.Position;
+        _existing = null;
         _bookmarkAt = BookmarksOf(watcher).FirstAfter(source.Cacher.Now);
         Revision first = source.Position;
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
@@ -143,20 +159,19 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             : null;
 
     /// <summary>Sends the existing objects as ADDED events. Returns false if the stream has ended.</summary>
-    private async ValueTask<bool> SendExistingAsync(EventOutput output, CancellationToken cancellation)
+    private async ValueTask<bool> SendExistingAsync(
+        IObjectSource pages, EventOutput output, CancellationToken cancellation)
     {
-        IObjectSource pages = await source.OpenExistingAsync();
-        var reader = new AttributesReader(source.Kind.Description, Selection);
         while (pages.HasMore)
         {
-            if (await WriteExistingAsync(pages, reader) is { } error)
+            if (!await FlushAsync(output, cancellation))
             {
-                await FailAsync(error, output, cancellation);
                 return false;
             }
 
-            if (!await FlushAsync(output, cancellation))
+            if (await WriteExistingAsync(pages) is { } error)
             {
+                await FailAsync(error, output, cancellation);
                 return false;
             }
         }
@@ -171,8 +186,9 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
     }
 
     /// <summary>Writes the next page; null on success.</summary>
-    private async ValueTask<StatusError?> WriteExistingAsync(IObjectSource pages, AttributesReader reader)
+    private async ValueTask<StatusError?> WriteExistingAsync(IObjectSource pages)
     {
+        var reader = new AttributesReader(source.Kind.Description, Selection);
         ApiResult<RangeReply> read = await call.Turns.RunAsync(pages, static pages => pages.ReadNextAsync());
         using RangeReply? page = read.Value;
         ApiResult<RangeReply> own = page is null ? read : await call.ConvertAsync(source.Kind, page);

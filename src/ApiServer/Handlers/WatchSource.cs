@@ -49,6 +49,14 @@ internal sealed class WatchSource(
     public ValueTask<IObjectSource> OpenExistingAsync() =>
         new ListHandler(storage, cacher).OpenAsync(call, kind, new ListParameters(selection));
 
+    /// <summary>Leaves out all writes that are complete, which the watch cache may not have seen yet.</summary>
+    public async ValueTask<StatusError?> BeginNowAsync()
+    {
+        ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
+        Position = now.IsOK ? now.Value.Revision : Position;
+        return now.Error;
+    }
+
     /// <summary>Reads the next events. Returns an error if the watch cannot continue.</summary>
     public async ValueTask<StatusError?> ReadAsync()
     {
