@@ -107,7 +107,7 @@ internal sealed partial class Aliases
     [GeneratedRegex(@"\b10\.96\.\d+\.\d+\b")]
     private static partial Regex ClusterIPs();
 
-    [GeneratedRegex(@"(?<=[Pp]ort\\*"":|value: |\d:)3[0-2]\d{3}\b")]
+    [GeneratedRegex(@"(?<=[Pp]ort(\\*"")?:|value: |\d:)3[0-2]\d{3}\b")]
     private static partial Regex NodePorts();
 
     /// <summary>
