@@ -1,6 +1,7 @@
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.Credentials;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Keelson.Controllers.Certificates;
 
@@ -34,7 +35,7 @@ internal static class SigningPlan
         SigningRequest? request = SigningRequest.Read(value.Spec.Request);
         string? error = request is null
             ? "spec.request is not a PEM-encoded certificate request"
-            : SignerPolicy.FindError(value.Spec, request) ?? request.FindSignatureError();
+            : SignerPolicy.FindError(value.Spec, request) ?? request.FindSignatureError(VerifyEd25519);
         if (error is null)
         {
             TimeSpan lifetime = LifetimeOf(value.Spec, cas.Lifetime);
@@ -50,6 +51,9 @@ internal static class SigningPlan
 
         return new Plan { Writes = [new Write.UpdateStatus(next)] };
     }
+
+    private static bool VerifyEd25519(byte[] key, byte[] message, byte[] signature) =>
+        Ed25519.Verify(signature, 0, key, 0, message, 0, message.Length);
 
     private static TimeSpan LifetimeOf(CertificateSigningRequestSpec spec, TimeSpan longest)
     {

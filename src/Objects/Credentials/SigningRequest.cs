@@ -14,7 +14,9 @@ internal sealed class SigningRequest
     /// <summary>The kinds of alternative names, by their tags (RFC 5280, section 4.2.1.6).</summary>
     public const int Email = 1, Dns = 2, Uri = 6, Address = 7;
 
-    private const string WrongSignature = "the request was not signed by its key";
+    public const string WrongSignature = "the request was not signed by its key";
+
+    private const string Ed25519Id = "1.3.101.112";
     private const string CommonNameId = "2.5.4.3";
     private const string CountryId = "2.5.4.6";
     private const string OrganizationId = "2.5.4.10";
@@ -47,6 +49,8 @@ internal sealed class SigningRequest
 
     public PublicKey Key { get; }
 
+    public bool IsEd25519 => Key.Oid.Value == Ed25519Id;
+
     /// <summary>The user. Of several, the last counts.</summary>
     public string CommonName => _subject.FindLast(static entry => entry.Id == CommonNameId).Text ?? "";
 
@@ -74,16 +78,22 @@ internal sealed class SigningRequest
     public bool HasNames(int tag) => _names.Exists(name => name.Tag == tag);
 
     /// <summary>Why the request does not prove that its author has the key; null if it does.</summary>
-    public string? FindSignatureError()
+    /// <param name="ed25519">Without it, such a signature cannot be verified.</param>
+    public string? FindSignatureError(SignatureVerifier? ed25519)
     {
         try
         {
+            if (IsEd25519 && ed25519 is not null)
+            {
+                return VerifyEd25519(ed25519) ? null : WrongSignature;
+            }
+
             CertificateRequest.LoadSigningRequestPem(_pem, HashAlgorithmName.SHA256);
             return null;
         }
         catch (NotSupportedException)
         {
-            return "the request's signature cannot be verified: use an RSA or ECDSA key";
+            return "the request's signature cannot be verified: use an RSA, ECDSA or Ed25519 key";
         }
         catch (CryptographicException)
         {
@@ -127,6 +137,18 @@ internal sealed class SigningRequest
             : new X509Extension(NamesId, writer.Encode(), critical: _subject.Count == 0);
     }
 
+    /// <summary>RFC 8410, sections 4 and 6. The constructor has checked the structure.</summary>
+    private bool VerifyEd25519(SignatureVerifier verify)
+    {
+        byte[] encoded = Convert.FromBase64String(_pem[PemEncoding.Find(_pem).Base64Data]);
+        AsnReader request = new AsnReader(encoded, AsnEncodingRules.DER).ReadSequence();
+        byte[] signed = request.ReadEncodedValue().ToArray();
+        return request.ReadSequence().ReadObjectIdentifier() == Ed25519Id
+            && request.ReadBitString(out _) is { Length: 64 } signature
+            && Key.EncodedKeyValue.RawData is { Length: 32 } key
+            && verify(key, signed, signature);
+    }
+
     /// <summary>Go puts several organizations into one set, which .NET's own reader refuses.</summary>
     private void ReadSubject(byte[] subject)
     {
@@ -161,7 +183,4 @@ internal sealed class SigningRequest
             }
         }
     }
-
-    /// <summary>False also for a key whose signatures .NET cannot verify, which another signer may support.</summary>
-    public bool HasWrongSignature() => FindSignatureError() == WrongSignature;
 }

@@ -8,7 +8,7 @@ namespace Keelson.Validation.Cluster;
 
 /// <summary>
 /// kubernetes, pkg/apis/certificates/validation: ValidateCertificateSigningRequestCreate,
-/// ValidateCertificateSigningRequestStatusUpdate. The request in PEM is not decoded.
+/// ValidateCertificateSigningRequestStatusUpdate. An Ed25519 signature is left to the API server.
 /// </summary>
 internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSigningRequest>
 {
@@ -145,7 +145,8 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         return PemBlock.FindAll(Encoding.UTF8.GetString(pem)).FirstOrDefault()?.Type != "CERTIFICATE REQUEST"
                 ? "PEM block type must be CERTIFICATE REQUEST"
             : SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
-            : !request.HasWrongSignature() ? null
+            : request.IsEd25519 || request.FindSignatureError(ed25519: null) is not { } error ? null
+            : error != SigningRequest.WrongSignature ? "x509: cannot verify signature: algorithm unimplemented"
             : request.Key.Oid.FriendlyName == "RSA" ? "crypto/rsa: verification error"
             : "x509: ECDSA verification failure";
     }

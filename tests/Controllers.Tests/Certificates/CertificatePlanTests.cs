@@ -18,6 +18,14 @@ public sealed class CertificatePlanTests
     private const string OfClient = "digital signature,client auth";
     private const string OfServer = "digital signature,key encipherment,server auth";
 
+    private const string Ed25519Request = """
+        -----BEGIN CERTIFICATE REQUEST-----
+        MIGNMEECAQAwDjEMMAoGA1UEAwwDYW5uMCowBQYDK2VwAyEAVu8bIQIspsZiWFNS
+        4jARluErBzhbQ7pZiYQczZBtamygADAFBgMrZXADQQDVudXtGpEHbebeNE2UIFwn
+        an/Usi9+TjrhHi5krSX3cROYfCBaMYoNuLbMZOfHa6lf+leJ9et+/Hj3MDmENUkD
+        -----END CERTIFICATE REQUEST-----
+        """;
+
     private static readonly X509Certificate2 CA =
         new CertificateRequest("CN=authority", RSA.Create(2048), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             .CreateSelfSigned(Samples.Now.AddDays(-1), Samples.Now.AddDays(400));
@@ -58,10 +66,19 @@ public sealed class CertificatePlanTests
         SigningPlan.Of(Request(signer, "CN=ann", OfClient).With(conditions), Signers, Samples.Now).Writes, Is.Empty);
 
     [Test]
-    public void RequestThatItsKeyDidNotSign_Fails()
+    public void RequestWithAnEd25519Key_IsSigned()
     {
         CertificateSigningRequest request = Request(Client, "CN=ann", OfClient).With("Approved");
-        string pem = Encoding.ASCII.GetString(request.Spec.Request!);
+        request.Spec.Request = Encoding.ASCII.GetBytes(Ed25519Request);
+        using X509Certificate2 issued = Read(Sign(request));
+        Assert.That((issued.Subject, issued.GetKeyAlgorithm()), Is.EqualTo(("CN=ann", "1.3.101.112")));
+    }
+
+    [Test]
+    public void RequestThatItsKeyDidNotSign_Fails([Values] bool isEd25519)
+    {
+        CertificateSigningRequest request = Request(Client, "CN=ann", OfClient).With("Approved");
+        string pem = isEd25519 ? Ed25519Request : Encoding.ASCII.GetString(request.Spec.Request!);
         byte[] bytes = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
         bytes[bytes.AsSpan().IndexOf("ann"u8)] = (byte)'i';
         request.Spec.Request = Encoding.ASCII.GetBytes(PemEncoding.WriteString("CERTIFICATE REQUEST", bytes));

@@ -1,6 +1,8 @@
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.Credentials;
 using Keelson.Objects.Rules;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace Keelson.ApiServer.Registry.Strategies;
 
@@ -73,6 +75,21 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
         return after;
     }
 
+    public override IReadOnlyList<FieldFault> Check(
+        KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    {
+        var errors = new FieldFaults();
+        byte[] pem = ((CertificateSigningRequest)value).Spec.Request ?? [];
+        if (before is null && SigningRequest.Read(pem) is { IsEd25519: true } signed
+            && signed.FindSignatureError(VerifyEd25519) is not null)
+        {
+            errors.Invalid(
+                FieldPath.Of("spec", "request"), Convert.ToBase64String(pem), "x509: Ed25519 verification failure");
+        }
+
+        return [.. errors.All, .. base.Check(value, before, request)];
+    }
+
     /// <summary>kubernetes, pkg/apis/certificates/validation: validateCertificateSigningRequestUpdate.</summary>
     public override IReadOnlyList<FieldFault> CheckSubresource(
         WriteRequest request, KubernetesObject value, KubernetesObject before)
@@ -96,6 +113,9 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
 
         return errors.All;
     }
+
+    private static bool VerifyEd25519(byte[] key, byte[] message, byte[] signature) =>
+        Ed25519.Verify(signature, 0, key, 0, message, 0, message.Length);
 
     private static List<CertificateSigningRequestCondition> ConditionsOf(KubernetesObject value) =>
         ((CertificateSigningRequest)value).Status.Conditions ?? [];
