@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.RegularExpressions;
 using Keelson.Objects.Patches;
 using Step = System.Func<
     Keelson.Objects.Patches.DocumentNode, System.Collections.Generic.IEnumerable<Keelson.Objects.Patches.DocumentNode>>;
@@ -7,7 +8,7 @@ using Step = System.Func<
 namespace Keelson.Objects.Custom;
 
 /// <summary>Reads a <see cref="JsonPath"/>.</summary>
-internal sealed class JsonPathText(string text)
+internal sealed partial class JsonPathText(string text)
 {
     private static readonly SearchValues<char> NameEnds = SearchValues.Create(" \t\r\n.,[]$@{}");
 
@@ -36,6 +37,41 @@ internal sealed class JsonPathText(string text)
 
         return new JsonPath(steps);
     }
+
+    /// <summary>Reads the text as a template, whose braces hold paths, words and literals. Null if it is one.</summary>
+    public string? FindTemplateError()
+    {
+        while ((_at = text.IndexOf('{', _at) + 1) > 0)
+        {
+            while (!Take("}"))
+            {
+                int start = _at;
+                _at += Operand().Match(text, _at).Length;
+                if (_at == start && ReadStep() is null)
+                {
+                    return DescribeError(text[start..]);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static string DescribeError(string rest) => rest switch
+    {
+        [] or ['\r' or '\n', ..] => "unclosed action",
+        ['"' or '\'', ..] => "unterminated quoted string",
+        ['+' or '-' or (>= '0' and <= '9'), ..] =>
+            $"cannot parse number {rest[..^rest.AsSpan(1).TrimStart(".0123456789").Length]}",
+        ['[', '?', '(', ..] => rest.Contains(")]", StringComparison.Ordinal) ? "invalid filter" : "unterminated filter",
+        ['[', ..] => rest.Contains(']') ? $"invalid array index {rest[1..rest.IndexOf(']')]}" : "unterminated array",
+        [var other, ..] =>
+            $"unrecognized character in action: U+{(int)other:X4}{(char.IsControl(other) ? "" : $" '{other}'")}",
+    };
+
+    /// <summary>A space, the root or current value, a string, a number or a word.</summary>
+    [GeneratedRegex("""\G([ @$]|(["']).*?(?<!\\)\2|[+-]?(?>[0-9]+\.?[0-9]*)(?!\.)|[\p{L}_][^ \t\r\n.,\[\]$@{}]*)""")]
+    private static partial Regex Operand();
 
     private static Step Member(string name) =>
         value => (value as DocumentObject)?.Find(name) is { } member ? [member] : [];

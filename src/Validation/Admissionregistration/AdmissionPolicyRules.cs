@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Objects.Custom;
 using PolicyValidation = Keelson.Objects.AdmissionregistrationV1.Validation;
 
 namespace Keelson.Validation.Admissionregistration;
@@ -229,7 +230,5 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
     [GeneratedRegex(@"\A[_a-zA-Z][_a-zA-Z0-9]*\z")]
     private static partial Regex Identifier();
 
-    /// <summary>Upstream reads it as a template, in which only text between braces is a path.</summary>
-    private static string? JsonPathError(string template) =>
-        template.LastIndexOf('{') > template.LastIndexOf('}') ? "unclosed action" : null;
+    private static string? JsonPathError(string path) => new JsonPathText($"{{{path}}}").FindTemplateError();
 }

@@ -13,6 +13,7 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
         WorkloadRules.CheckSelector(spec.Selector, "deployment", errors);
         ReplicaSetRules.CheckTemplate(spec.Selector, spec.Template, errors);
         CheckStrategy(spec.Strategy, WorkloadRules.Spec.Child("strategy"), errors);
+        CheckRollback(value.Metadata.Annotations?.GetValueOrDefault("deprecated.deployment.rollback.to"), errors);
         errors.InvalidIfNegative(WorkloadRules.Spec.Child("progressDeadlineSeconds"), spec.ProgressDeadlineSeconds);
         if (spec.ProgressDeadlineSeconds is { } seconds && seconds <= spec.MinReadySeconds)
         {
@@ -53,6 +54,23 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
             errors);
         ReplicaStatusRules.CheckAvailable(status.AvailableReplicas, status.ReadyReplicas, "readyReplicas", errors);
         ReplicaStatusRules.CheckCollisions(status.CollisionCount, before.Status.CollisionCount, errors);
+    }
+
+    /// <summary>The annotation stands for a field of the beta versions.</summary>
+    private static void CheckRollback(string? revision, FieldFaults errors)
+    {
+        if (string.IsNullOrEmpty(revision))
+        {
+            return;
+        }
+
+        FieldPath field = FieldPath.Of("spec", "rollback").Child("version");
+        if (!long.TryParse(revision, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number))
+        {
+            errors.Invalid(field, revision, "must be an integer");
+        }
+
+        errors.InvalidIfNegative(field, number);
     }
 
     private static void CheckStrategy(DeploymentStrategy strategy, FieldPath field, FieldFaults errors)

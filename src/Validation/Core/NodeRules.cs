@@ -13,6 +13,7 @@ internal sealed class NodeRules : RulesOf<Node>
     protected override void Check(Node value, FieldFaults errors)
     {
         CheckTaints(value, errors);
+        AvoidPodsRules.Check(value, errors);
         CheckAmounts(value.Status.Capacity, Status.Child("capacity"), errors);
         CheckAmounts(value.Status.Allocatable, Status.Child("allocatable"), errors);
     }
