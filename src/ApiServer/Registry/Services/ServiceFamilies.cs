@@ -58,10 +58,12 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static bool IsHeadlessSelectorless(ServiceSpec spec) =>
         spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
 
+    /// <summary>A selector decides the families of a headless service, unless it only prefers two.</summary>
     private bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
-        && (IsLenient || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
+        && (IsLenient || (spec.IpFamilyPolicy == Prefer && spec.Type == before.Type)
+            || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
         && (ServiceFields.AreEqual(spec.IpFamilies, before.IpFamilies) || InheritsFamilies(spec))
