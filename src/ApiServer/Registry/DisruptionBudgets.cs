@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -52,7 +53,7 @@ internal sealed class DisruptionBudgets(
         var write = new WriteRequest(kind, budget.Metadata.Namespace, budget.Metadata.Name)
         {
             Subresource = "status",
-            Manager = "kube-apiserver",
+            Manager = FieldManager.Server,
             User = request.User,
             IsDryRun = request.IsDryRun,
             Cancellation = request.Cancellation,

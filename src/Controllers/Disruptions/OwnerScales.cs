@@ -50,7 +50,8 @@ internal sealed class OwnerScales(
     };
 
     private static KindDescription? KindOf(OwnerReference owner, IEnumerable<KindDescription> among) =>
-        among.FirstOrDefault(kind => kind.Name == owner.Kind && kind.Group == GroupVersion.Parse(owner.ApiVersion).Group);
+        among.FirstOrDefault(
+            kind => kind.Name == owner.Kind && kind.Group == GroupVersion.Parse(owner.ApiVersion).Group);
 
     /// <summary>The replica sets of a deployment count as the deployment: during a rollout they want more.</summary>
     private KubernetesObject? FindWorkload(Pod pod) => FindOwner(pod) switch

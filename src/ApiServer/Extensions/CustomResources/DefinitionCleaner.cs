@@ -2,6 +2,7 @@ using System.Text;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
@@ -181,7 +182,7 @@ internal sealed class DefinitionCleaner(
             services.Write(CustomResourceDefinition.Definition, one.Name, stop) with
             {
                 Subresource = "status",
-                Manager = "kube-apiserver",
+                Manager = FieldManager.Server,
             });
         return written.IsOK || written.Error.Reason == "NotFound";
     }

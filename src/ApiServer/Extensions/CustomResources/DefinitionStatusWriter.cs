@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Registry;
+using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.ApiextensionsV1;
@@ -68,7 +69,7 @@ internal sealed class DefinitionStatusWriter(
             services.Write(CustomResourceDefinition.Definition, name, stop) with
             {
                 Subresource = "status",
-                Manager = "kube-apiserver",
+                Manager = FieldManager.Server,
             });
         if (written is { IsOK: false, Error.Reason: not "NotFound" })
         {

@@ -42,7 +42,7 @@ internal abstract class ObjectView
     /// <param name="before">The stored object; null for a creation.</param>
     public abstract ApiResult<KubernetesObject> ToStored(KubernetesObject served, KubernetesObject? before);
 
-    /// <summary>Fills in fields that the client must state in this form, although the stored one has defaults.</summary>
+    /// <summary>Fills in fields that clients must state in this form, although the stored one has defaults.</summary>
     /// <param name="value">In the stored form.</param>
     public virtual void PreventDefaults(KubernetesObject value)
     {
