@@ -28,24 +28,7 @@ internal static partial class AcceptedDifferences
                 RemoveConverted(all);
             }
 
-            // Kubernetes prints a paramRef's selector as a Go structure.
-            if (step.Resource.Contains("policybindings") && node["cells"] is JsonArray { Count: > 2 } binding
-                && !NamedParameter().IsMatch($"{binding[2]}"))
-            {
-                binding[2] = "selector";
-            }
-
-            // It prints a current metric without a value as a Go pointer.
-            if (step.Resource.Contains("/horizontalpodautoscalers") && node["cells"] is JsonArray { Count: > 2 } scaler)
-            {
-                scaler[2] = $"{scaler[2]}".Replace("<nil>", "<unknown>");
-            }
-
-            // Kubernetes gives these rows a cell without a column.
-            if (step.Resource.Contains("/ipaddresses") && node["cells"] is JsonArray { Count: 3 } cells)
-            {
-                cells.RemoveAt(2);
-            }
+            RemoveFromCells(step, node);
         }
 
         if (SyntaxError().IsMatch(response.TextAt("body.message")))
@@ -94,6 +77,28 @@ internal static partial class AcceptedDifferences
         UnknownFields().Replace(
             MapKeys().Replace(FloatKeys().Replace(Internals().Replace(error, ""), WithoutExponent), ".$1"),
             static fields => string.Join(", ", fields.Value.Split(", ").Order(StringComparer.Ordinal)));
+
+    private static void RemoveFromCells(Step step, JsonObject node)
+    {
+        // Kubernetes prints a paramRef's selector as a Go structure.
+        if (step.Resource.Contains("policybindings") && node["cells"] is JsonArray { Count: > 2 } binding
+            && !NamedParameter().IsMatch($"{binding[2]}"))
+        {
+            binding[2] = "selector";
+        }
+
+        // It prints a current metric without a value as a Go pointer.
+        if (step.Resource.Contains("/horizontalpodautoscalers") && node["cells"] is JsonArray { Count: > 2 } scaler)
+        {
+            scaler[2] = $"{scaler[2]}".Replace("<nil>", "<unknown>");
+        }
+
+        // Kubernetes gives these rows a cell without a column.
+        if (step.Resource.Contains("/ipaddresses") && node["cells"] is JsonArray { Count: 3 } cells)
+        {
+            cells.RemoveAt(2);
+        }
+    }
 
     /// <summary>Errors that only one of the servers adds to those of an object that is invalid anyway.</summary>
     private static bool IsSecondary(string error, string all) =>

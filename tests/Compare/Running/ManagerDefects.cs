@@ -127,9 +127,13 @@ internal static partial class ManagerDefects
             && DiffersOnlyInManagers(x);
     }
 
-    /// <summary>A write of a scale that leaves the replicas to their manager gives that one a second entry.</summary>
+    /// <summary>
+    /// A write of a scale that leaves the replicas to their manager moves them into a new entry, without a time.
+    /// </summary>
     public static bool SplitsManager(Exchange x) =>
-        x.Expected.At(Managers).Children().GroupBy(NameOf).Any(static entries => entries.Count() > 1)
+        x.Expected.At(Managers).Children().GroupBy(NameOf).Any(static entries => entries.Count() > 1
+            || (entries.First() is var only && only.TextAt("operation") == "Update" && only["time"] is null
+                && only.TextAt("subresource") != "scale"))
         && DiffersOnlyInManagers(x);
 
     private static string NameOf(JsonNode entry) =>

@@ -22,6 +22,10 @@ internal static partial class UpstreamDefects
         ("confuses a webhook service's name and namespace", static x => x.ExpectedCode == 422
             && NamesWebhookService(x.ExpectedMessage) && NamesWebhookService(x.ActualMessage)),
         ("stumbles over None as a second cluster IP", PassesSecondNone),
+        ("allocates a second cluster IP beside None", static x => x.IsMissing("Invalid value: [\"None\",\"10.96.255.")
+            && x.ActualMessage.Contains("[\"None\"]: may not change once set")),
+        ("returns fields that it would prune, if it stores nothing", EchoesUnpruned),
+        ("tests a string by its escapes", TestsEscapes),
         ("blames its scheme for a custom Scale", static x => x is { ExpectedCode: 400, ActualCode: 400 }
             && x.ExpectedMessage.StartsWith("no kind is registered for the type v1.Scale", StringComparison.Ordinal)),
         ("takes empty data for a change of an immutable object", RefusesEmptyData),
@@ -77,6 +81,35 @@ internal static partial class UpstreamDefects
         x.Step.Resource.EndsWith("/eviction", StringComparison.Ordinal)
         && x.Actual.TextAt("body.details.kind") == "DeleteOptions";
 
+    /// <summary>An applied object is pruned when it is stored, so not if it loses its last finalizer.</summary>
+    private static bool EchoesUnpruned(Exchange x)
+    {
+        if (x.Step is not { IsCustom: true, ContentType: Step.Apply }
+            || x.Expected.At("body.metadata.deletionTimestamp") is null
+            || x.Expected.At("body.metadata.finalizers").Children().Any())
+        {
+            return false;
+        }
+
+        JsonNode expected = x.Expected.DeepClone();
+        return Prune(expected.At("body.spec"), x.Actual.At("body.spec")) > 0
+            && Mismatch.Find(x.Step, expected, x.Actual).Count == 0;
+    }
+
+    /// <summary>Removes and counts the fields that the model lacks.</summary>
+    private static int Prune(JsonNode? value, JsonNode? model) => (value, model) switch
+    {
+        (JsonArray list, JsonArray kept) => list.Zip(kept, Prune).Sum(),
+        (JsonObject fields, JsonObject kept) => fields.ToList().Sum(field =>
+            !kept.ContainsKey(field.Key) && fields.Remove(field.Key) ? 1 : Prune(field.Value, kept[field.Key])),
+        _ => 0,
+    };
+
+    /// <summary>A JSON patch's test compares bytes, and Go has escaped these characters in the stored value.</summary>
+    private static bool TestsEscapes(Exchange x) =>
+        x.Step.ContentType == Step.JsonPatch && x.IsMissing("error in our request") && x.Step.Body.Children().Any(
+            static edit => edit.TextAt("op") == "test" && edit.At("value").Text().AsSpan().ContainsAny("<>&\\"));
+
     private static bool FailsOnCustomScale(Exchange x) =>
         x.Step.IsCustom && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal)
         && x.ExpectedMessage.StartsWith("failed to convert new", StringComparison.Ordinal);
@@ -109,7 +142,8 @@ internal static partial class UpstreamDefects
 
     /// <summary>It stores the traffic policy of an ExternalName, but shows it to hardly any request.</summary>
     private static bool StoresHiddenPolicy(Exchange x) =>
-        x.Expected.TextAt("body.spec.type") == "ExternalName" && x.RequestText.Contains("internalTrafficPolicy");
+        x.Expected.TextAt("body.spec.type") == "ExternalName"
+        && $"{x.RequestText}{x.Expected.Text()}".Contains("internalTrafficPolicy");
 
     /// <summary>An update drops that policy here.</summary>
     private static bool RefusesHiddenPolicy(Exchange x) =>
@@ -119,7 +153,7 @@ internal static partial class UpstreamDefects
     private static bool NamesWebhookService(string message) =>
         message.Contains("clientConfig.service.name", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>With a selector for the namespace, a full page may have a token although the next one is empty.</summary>
+    /// <summary>With a selector for the namespace, a full page may have a token although the next is empty.</summary>
     private static bool EndsPageOtherwise(Exchange x) =>
         x.ExpectedCode == 200 && x.Step.Path.Contains("Selector=metadata.namespace")
         && (x.Expected.TextAt("body.metadata.continue") is "") != (x.Actual.TextAt("body.metadata.continue") is "")
