@@ -1,6 +1,5 @@
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
-using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 
