@@ -99,7 +99,7 @@ internal static class ObjectBody
     {
         TypeMeta type = TypeMeta.Read(body);
         string validation = call.Query("fieldValidation");
-        if ((ValidateCustom(kind, type, body, validation) ?? Mismatch(kind, type)) is { } mismatch)
+        if ((ValidateCustom(call, kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
         {
             return mismatch;
         }
@@ -126,7 +126,7 @@ internal static class ObjectBody
 
     /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
     private static StatusError? ValidateCustom(
-        KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body, string validation)
+        ApiCall call, KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
     {
         const int ShownMax = 1024;
         const int SummaryMax = 30;
@@ -139,7 +139,7 @@ internal static class ObjectBody
         {
             string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
             string why = $"Object 'Kind' is missing in '{text}'";
-            return validation == "Ignore" ? Unreadable(kind, why) : StatusErrors.BadRequest(
+            return call.Query("fieldValidation") == "Ignore" ? Unreadable(kind, why) : StatusErrors.BadRequest(
                 $"the object provided is unrecognized (must be of type {kind.Name}): {why} "
                 + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
         }
@@ -152,7 +152,8 @@ internal static class ObjectBody
             Message = $"Invalid value: {GoStrings.Quote(type.Kind)}: must be {kind.Name}",
             Field = "kind",
         };
-        return StatusErrors.Invalid(named, ((KubernetesObject)ObjectJson.Read(named, body)).Metadata.Name, [cause]);
+        var value = (KubernetesObject)ObjectJson.Read(named, body);
+        return ValidateIdentity(value, call.Info) ?? StatusErrors.Invalid(named, value.Metadata.Name, [cause]);
     }
 
     /// <summary>apiVersion and kind of a built-in kind may be missing, but must not differ from the path.</summary>

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
@@ -59,7 +60,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
             DocumentNode current = UnparsedValue.ParseFor(isPartial ? changes : null, original.WrittenMemory);
             DocumentNode patched = Apply(current, changes, before.Kind, problems);
             patched.WriteTo(new JsonWriter(content));
-            return Decode(content, before.Kind, changes, problems);
+            return Decode(content, before, changes, problems);
         }
         catch (PatchException exception)
         {
@@ -124,8 +125,9 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     }
 
     private ApiResult<KubernetesObject> Decode(
-        PooledBuffer patched, KindDescription kind, DocumentNode changes, List<string> problems)
+        PooledBuffer patched, KubernetesObject before, DocumentNode changes, List<string> problems)
     {
+        KindDescription kind = before.Kind;
         string? error;
         KubernetesObject? value = null;
         var type = new TypeMeta(kind.ApiVersion, kind.Name);
@@ -149,9 +151,11 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         if (error is null)
         {
             Warnings = problems;
-            if (kind.Custom is not null && !IsForStatus && type != new TypeMeta(kind.ApiVersion, kind.Name))
+            if (kind.Custom is not null
+                && (IsForStatus ? type.ApiVersion.Length == 0 : type != new TypeMeta(kind.ApiVersion, kind.Name)))
             {
-                return StatusErrors.ChangedType(value!, type);
+                return ObjectIdentity.Apply(value!.Metadata, before.Metadata.Namespace, before.Metadata.Name)
+                    ?? StatusErrors.ChangedType(value, type);
             }
 
             return value!;
@@ -167,9 +171,9 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
     /// <summary>A custom object can be read as any type that is well-formed.</summary>
     private static string? Mismatch(KindDescription kind, TypeMeta type) =>
         (kind.Custom is not null
-            ? type is { Kind.Length: > 0, ApiVersion.Length: > 0 } && type.ApiVersion.AsSpan().Count('/') < 2
+            ? type.Kind.Length > 0 && type.ApiVersion.AsSpan().Count('/') < 2
             : (type.Kind == kind.Name || type.Kind.Length == 0)
                 && (type.ApiVersion == kind.ApiVersion || type.ApiVersion.Length == 0))
             ? null
-            : $"the patch makes a {type.ApiVersion} {type.Kind} of a {kind}";
+            : $"expected a {kind}, but the patch gives apiVersion \"{type.ApiVersion}\" and kind \"{type.Kind}\"";
 }
