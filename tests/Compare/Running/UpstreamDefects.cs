@@ -26,6 +26,8 @@ internal static partial class UpstreamDefects
             && x.ActualMessage.Contains("[\"None\"]: may not change once set")),
         ("returns fields that it would prune, if it stores nothing", EchoesUnpruned),
         ("tests a string by its escapes", TestsEscapes),
+        ("takes any kind for a custom status", static x => x.Step is { IsCustom: true, Method: "PUT" }
+            && x.Step.Resource.EndsWith("/status", StringComparison.Ordinal) && x.IsExtra("invalid: kind: Invalid")),
         ("blames its scheme for a custom Scale", static x => x is { ExpectedCode: 400, ActualCode: 400 }
             && x.ExpectedMessage.StartsWith("no kind is registered for the type v1.Scale", StringComparison.Ordinal)),
         ("takes empty data for a change of an immutable object", RefusesEmptyData),
@@ -68,13 +70,15 @@ internal static partial class UpstreamDefects
         ? null
         : Array.Find(All, defect => defect.IsShown(exchange)).Name;
 
-    /// <summary>
-    /// Whether the servers may hold different objects after equal responses. A custom resource's scale gets no manager
-    /// from a patch that removes its apiVersion.
-    /// </summary>
-    public static bool DivergesUnseen(Exchange x) => MarksBeforeRefusal(x) || StoresHiddenPolicy(x)
-        || (x.Step is { IsCustom: true, Method: "PATCH", ContentType: not Step.Apply }
-            && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal) && x.RequestText.Contains("apiVersion"));
+    /// <summary>Whether the servers may hold different objects after equal responses.</summary>
+    public static bool DivergesUnseen(Exchange x) =>
+        MarksBeforeRefusal(x) || StoresHiddenPolicy(x) || ScalesWithoutManager(x);
+
+    /// <summary>A custom resource's scale gets no manager if it has no apiVersion.</summary>
+    private static bool ScalesWithoutManager(Exchange x) =>
+        x.Step is { IsCustom: true, ContentType: not Step.Apply }
+        && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal)
+        && (x.Step.Method == "PUT" ? x.Step.Body.TextAt("apiVersion") is "" : x.RequestText.Contains("apiVersion"));
 
     /// <summary>It marks a pod as evicted although it then refuses the options of the deletion.</summary>
     private static bool MarksBeforeRefusal(Exchange x) =>
