@@ -1,3 +1,5 @@
+using Keelson.Validation.Apiextensions;
+
 namespace Keelson.Validation;
 
 /// <summary>
@@ -84,10 +86,16 @@ internal static class NewerRules
         ("VolumeAttachment", "status.", "Too long"),
     ];
 
-    public static bool Contains(string kind, FieldFault error)
+    public static bool Contains(KindDescription kind, FieldFault error)
     {
+        // Kubernetes 1.36 adds this one, and a raised version must not refuse more either.
+        if (error.Message.StartsWith($"Invalid value: \"\": {ScalarRules.RangeError}", StringComparison.Ordinal))
+        {
+            return true;
+        }
+
         string plain = string.Concat(error.Field.Split('[', ']').Where(static (_, index) => index % 2 == 0));
-        return Rows.Any(row => kind.EndsWith(row.Kind, StringComparison.Ordinal)
+        return kind.Custom is null && Rows.Any(row => kind.Name.EndsWith(row.Kind, StringComparison.Ordinal)
             && (row.Field.EndsWith('[') ? error.Field : plain).Contains(row.Field, StringComparison.Ordinal)
             && error.Message.Contains(row.Message, StringComparison.Ordinal));
     }

@@ -13,7 +13,7 @@ internal static class Leniency
 {
     /// <summary>Turns the errors that were none then into warnings, unless others refuse the request anyway.</summary>
     public static IReadOnlyList<FieldFault> Apply(
-        string kind, IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
+        KindDescription kind, IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
     {
         FieldFault[] left = [.. errors.Where(error => !NewerRules.Contains(kind, error))];
         if (left.Length > 0)

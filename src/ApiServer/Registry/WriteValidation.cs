@@ -19,9 +19,9 @@ internal static class WriteValidation
             errors = [.. errors.Where(error => !known.Contains(error))];
         }
 
-        if (errors.Count > 0 && request.IsLenient && value.Kind.Custom is null)
+        if (errors.Count > 0 && request.IsLenient)
         {
-            errors = Leniency.Apply(value.Kind.Name, errors, request.Warnings);
+            errors = Leniency.Apply(value.Kind, errors, request.Warnings);
         }
 
         if (errors.Count == 0 && request.Warnings is { } warnings)

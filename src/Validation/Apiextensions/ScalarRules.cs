@@ -6,6 +6,8 @@ namespace Keelson.Validation.Apiextensions;
 /// <summary>The checks of <see cref="ValueRules"/> that do not look into objects and lists.</summary>
 internal static class ScalarRules
 {
+    public const string RangeError = "Checked value must be of type";
+
     /// <summary>Up to here, doubles hold every integer.</summary>
     private const double ExactMax = (1L << 53) - 1;
 
@@ -48,10 +50,17 @@ internal static class ScalarRules
                 found.WrongType(path, text, schema.Format);
             }
         }
-        else if (value is DocumentScalar { Kind: ScalarKind.Number } number
-            && !ReferenceEquals(schema.Limits, SchemaLimits.None))
+        else if (value is DocumentScalar { Kind: ScalarKind.Number } number)
         {
-            CheckNumber(number, schema.Limits, path, found);
+            if (found.Version >= KubernetesVersion.V136 && !FitsFormat(number, schema))
+            {
+                OutOfRange(schema, path, found);
+            }
+
+            if (!ReferenceEquals(schema.Limits, SchemaLimits.None))
+            {
+                CheckNumber(number, schema.Limits, path, found);
+            }
         }
     }
 
@@ -82,6 +91,18 @@ internal static class ScalarRules
             TooMany(count, (int)limits.Max.Value, path, found);
         }
     }
+
+    /// <summary>kube-openapi, pkg/validation/validate/values.go: IsValueValidAgainstRange.</summary>
+    private static bool FitsFormat(DocumentScalar number, Schema schema) => (schema.Type, schema.Format) switch
+    {
+        (SchemaType.Integer, "int32") => Documents.IntegerOf(number) is >= int.MinValue and <= int.MaxValue,
+        (SchemaType.Number, "float") => float.IsFinite(float.Parse(number.Text, CultureInfo.InvariantCulture)),
+        _ => true,
+    };
+
+    private static void OutOfRange(Schema schema, FieldPath? path, ValueErrors found) =>
+        found.Add(null, (errors, field, _) => errors.Invalid(
+            field, "", $"{RangeError} {NameOf(schema.Type)} with format {schema.Format} in {path}"));
 
     private static void TooMany(int count, int max, FieldPath? path, ValueErrors found) =>
         found.Add(path, (errors, field, _) => errors.TooMany(field, count, max));

@@ -126,7 +126,7 @@ internal static class AccessReviews
         IReadOnlyList<FieldFault> errors = [.. Validation.Cluster.ReviewSelectorRules.Check(resource)];
         if (call.IsLenient)
         {
-            errors = Leniency.Apply(SubjectAccessReview.Definition.Name, errors, new ResponseWarnings(call.Http));
+            errors = Leniency.Apply(SubjectAccessReview.Definition, errors, new ResponseWarnings(call.Http));
         }
 
         return ErrorsOfChoice(resource, path).Concat(errors.Select(StatusErrors.CauseOf));
