@@ -59,6 +59,7 @@ internal static partial class UpstreamDefects
         ("takes an unknown null for any other field in CEL", static x => x.RequestText.Contains(":null")
             && x.IsExtra("failed rule: self == oldSelf")),
         ("checks a default against a type that objects need not have", ChecksOverriddenType),
+        ("applies a format to a default that is no string", AppliesFormat),
         ("checks includeObject last", static x => x.ActualMessage.Contains("includeObject: Invalid value")
             && x.ExpectedCode >= 400),
         ("lets an update choose MountOption", static x => x.Step.Method != "POST"
@@ -121,6 +122,12 @@ internal static partial class UpstreamDefects
     private static bool ChecksOverriddenType(Exchange x) =>
         x.ExpectedMessage.Contains(".default") && x.IsMissing("in body must be of type") && x.Step.Body.Tree().Exists(
             static schema => schema.TextAt("x-kubernetes-int-or-string") == "true" && schema.At("type") is not null);
+
+    /// <summary>It then takes the format for a type (kube-openapi, pkg/validation/validate/type.go).</summary>
+    private static bool AppliesFormat(Exchange x) =>
+        x.ExpectedMessage.Contains(".default") && x.Step.Body.Tree().Exists(schema =>
+            schema.TextAt("format") is { Length: > 0 } format && schema.TextAt("type") != "string"
+            && x.IsMissing($"in body must be of type {format}:"));
 
     private static bool KeepsChosenClass(Exchange x) =>
         x.ExpectedCode == 201 && x.Step.Body.TextAt("status.qosClass") is { Length: > 0 } chosen
