@@ -57,14 +57,14 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     /// <summary>
     /// Reads the resourceVersion parameter, 0 if missing. An invalid value is an internal error for get and watch, and
-    /// a bad request for list: upstream does the same, and clients may rely on it.
+    /// a bad request for list and for the get of an event, which upstream does not cache. Clients may rely on that.
     /// </summary>
     public StatusError? ReadVersion(out Revision version)
     {
         string? error = Read("resourceVersion", NumberStyles.None, out long value);
         version = new Revision(value);
         return error is null ? null
-            : Info.Verb is "get" or "watch" ? StatusErrors.Unclassified(error)
+            : Info is { Verb: "watch" } or { Verb: "get", Resource: not "events" } ? StatusErrors.Unclassified(error)
             : StatusErrors.BadRequest($"invalid resource version: {error}");
     }
 

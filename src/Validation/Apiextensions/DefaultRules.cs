@@ -108,7 +108,7 @@ internal static class DefaultRules
         EmbeddedRules.Check(value, schema, field, errors);
         if (errors.Count == start)
         {
-            ValueRules.Check(value, before: null, schema, field, errors);
+            ValueRules.CheckDefault(value, schema, field, errors);
         }
     }
 }

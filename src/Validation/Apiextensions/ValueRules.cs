@@ -9,7 +9,7 @@ namespace Keelson.Validation.Apiextensions;
 /// leaves unchanged may stay invalid, so that a schema can become stricter (apiextensions-apiserver,
 /// pkg/apiserver/validation/ratcheting.go).
 /// </summary>
-internal sealed class ValueRules
+internal sealed class ValueRules(bool isDefault)
 {
     /// <summary>
     /// About a second. The largest object needs a million, but each alternative in a schema multiplies the steps.
@@ -21,22 +21,28 @@ internal sealed class ValueRules
     /// <summary>The remaining budget for regular expressions, whose steps are much cheaper.</summary>
     private long _patternSteps = 10 * StepsMax;
 
-    /// <param name="value">A whole object, its status, or a default.</param>
+    /// <param name="value">A whole object, or its status.</param>
     /// <param name="before">The same before an update; else null.</param>
     /// <param name="field">Of the value in its object; null for the whole.</param>
     public static void Check(
-        DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
+        DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors) =>
+        new ValueRules(isDefault: false).Run(value, before, schema, field, errors);
+
+    /// <summary>Upstream does not hold a default to x-kubernetes-int-or-string, only the objects that get it.</summary>
+    public static void CheckDefault(DocumentNode value, Schema schema, FieldPath field, FieldFaults errors) =>
+        new ValueRules(isDefault: true).Run(value, before: null, schema, field, errors);
+
+    private void Run(DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
-        var rules = new ValueRules();
         var found = new ValueErrors(field, errors.Version);
-        rules.Check(new CheckedValue(value, Before: null, Path: null), schema, found);
+        Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
         {
             found = found.Fork();
-            rules.Check(new CheckedValue(value, before, Path: null), schema, found);
+            Check(new CheckedValue(value, before, Path: null), schema, found);
         }
 
-        if (rules._steps > StepsMax || rules._patternSteps < 0)
+        if (_steps > StepsMax || _patternSteps < 0)
         {
             errors.Invalid(
                 field ?? ValueWalker.Root,
@@ -61,7 +67,11 @@ internal sealed class ValueRules
 
         int start = found.Count;
         found.Visited++;
-        ScalarRules.CheckType(value, schema, path, found);
+        if (!isDefault || schema.Type != SchemaType.IntOrString)
+        {
+            ScalarRules.CheckType(value, schema, path, found);
+        }
+
         if (!value.IsNull)
         {
             CheckAlternatives(subject, limits, found);
