@@ -119,7 +119,7 @@ internal sealed class PageMachine : IDisposable
     private string[] Entry() =>
     [
         "--all", "--target", _supervisor.Output.Trim(), "env", "-i", "--default-signal", $"HOME={Home}",
-        $"PATH=/usr/local/bin:{_peers}:{Environment.GetEnvironmentVariable("PATH")}",
+        $"PATH=/usr/local/bin:{_peers}:{Environment.GetEnvironmentVariable("PATH")}", EtcdctlTimeouts.DialSetting,
     ];
 
     private string[] Shell(string start, string[] commands)

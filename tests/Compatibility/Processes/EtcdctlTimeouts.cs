@@ -6,12 +6,16 @@ namespace Keelson.Compatibility.Processes;
 /// </summary>
 internal static class EtcdctlTimeouts
 {
+    /// <summary>For a shell that starts with an empty environment.</summary>
+    public const string DialSetting = $"{DialVariable}={Generous}";
+
+    private const string DialVariable = "ETCDCTL_DIAL_TIMEOUT";
     private const string Generous = "30s";
 
     /// <summary>A command for several endpoints keeps its 5 s: some of them are often down on purpose.</summary>
     public static void Raise(IDictionary<string, string?> environment, IReadOnlyCollection<string> arguments)
     {
-        Set("--dial-timeout", "ETCDCTL_DIAL_TIMEOUT");
+        Set("--dial-timeout", DialVariable);
         if (environment.TryGetValue("ETCDCTL_ENDPOINTS", out string? endpoints) && endpoints?.Contains(',') == false)
         {
             Set("--command-timeout", "ETCDCTL_COMMAND_TIMEOUT");
