@@ -79,7 +79,9 @@ internal static partial class ManagerDefects
         bool hasEmpty = ((string[])["[]", ":{}", ":null"]).Any(step.Body.Text().Contains);
         string[] counters = hasEmpty ? ["resourceVersion", "generation"] : ["resourceVersion"];
         (expected, actual) = (expected.DeepClone(), actual.DeepClone());
-        bool isRaised = false;
+        // A dry run keeps the version, so only a manager's first time shows it.
+        bool isRaised = step.IsDryRun && CountTimes(expected) > CountTimes(actual)
+            && expected.At(Managers).Children().Count() == actual.At(Managers).Children().Count();
         foreach (string path in counters.Select(static name => $"body.metadata.{name}"))
         {
             if (long.TryParse(expected.TextAt(path), out long theirs)
@@ -135,6 +137,9 @@ internal static partial class ManagerDefects
             || (entries.First() is var only && only.TextAt("operation") == "Update" && only["time"] is null
                 && only.TextAt("subresource") != "scale"))
         && DiffersOnlyInManagers(x);
+
+    private static int CountTimes(JsonNode response) =>
+        response.At(Managers).Children().Count(static entry => entry["time"] is not null);
 
     private static string NameOf(JsonNode entry) =>
         $"{entry["manager"]} {entry["operation"]} {entry["apiVersion"]} {entry["subresource"]}";

@@ -28,6 +28,7 @@ internal static partial class UpstreamDefects
         ("tests a string by its escapes", TestsEscapes),
         ("takes any kind for a custom status", static x => x.Step is { IsCustom: true, Method: "PUT" }
             && x.Step.Resource.EndsWith("/status", StringComparison.Ordinal) && x.IsExtra("invalid: kind: Invalid")),
+        ("stops at an applied field that is unknown", StopsAtUnknownField),
         ("blames its scheme for a custom Scale", static x => x is { ExpectedCode: 400, ActualCode: 400 }
             && x.ExpectedMessage.StartsWith("no kind is registered for the type v1.Scale", StringComparison.Ordinal)),
         ("takes empty data for a change of an immutable object", RefusesEmptyData),
@@ -115,6 +116,21 @@ internal static partial class UpstreamDefects
         x.Step.ContentType == Step.JsonPatch && x.IsMissing("error in our request") && x.Step.Body.Children().Any(
             static edit => edit.TextAt("op") == "test" && edit.At("value").Text().AsSpan().ContainsAny("<>&\\"));
 
+    /// <summary>
+    /// Which other errors it has found by then depends on the order of a Go map (structured-merge-diff,
+    /// typed/validate.go: visitMapItems).
+    /// </summary>
+    private static bool StopsAtUnknownField(Exchange x)
+    {
+        static HashSet<string> ErrorsIn(string message) =>
+        [
+            .. message.Split("): ", 2)[^1].Split("\n  ").Except(["errors:"])
+                .Select(AcceptedDifferences.WithoutInternals),
+        ];
+        return x is { ExpectedCode: 500, ActualCode: 500 } && x.ExpectedMessage.Contains("field not declared in schema")
+            && ErrorsIn(x.ExpectedMessage).IsProperSubsetOf(ErrorsIn(x.ActualMessage));
+    }
+
     private static bool FailsOnCustomScale(Exchange x) =>
         x.Step.IsCustom && x.Step.Resource.EndsWith("/scale", StringComparison.Ordinal)
         && x.ExpectedMessage.StartsWith("failed to convert new", StringComparison.Ordinal);
@@ -134,10 +150,10 @@ internal static partial class UpstreamDefects
         && chosen == x.Expected.TextAt("body.status.qosClass")
         && x.Actual.TextAt("body.status.qosClass") is { Length: > 0 } own && own != chosen;
 
-    /// <summary>It lets "None" pass as a second cluster IP if it was the first.</summary>
+    /// <summary>It lets "None" pass as a later cluster IP if it was the first.</summary>
     private static bool PassesSecondNone(Exchange x) =>
         x is { ExpectedCode: 422, ActualCode: 422 }
-        && x.ActualMessage.Contains("spec.clusterIPs[1]: Invalid value: \"None\"")
+        && LaterNone().IsMatch(x.ActualMessage)
         && OtherCauses(x.Expected).SetEquals(OtherCauses(x.Actual));
 
     private static HashSet<string> OtherCauses(JsonNode response) =>
@@ -172,6 +188,9 @@ internal static partial class UpstreamDefects
 
     private static IEnumerable<string> NamesIn(JsonNode page) => page.Tree().OfType<JsonObject>()
         .Select(static node => node.TextAt("metadata.name")).Where(static name => name.Length > 0);
+
+    [GeneratedRegex(@"spec\.clusterIPs\[[1-9]\]: Invalid value: ""None""")]
+    private static partial Regex LaterNone();
 
     /// <summary>Without an apiVersion, it decodes a patch's result as an internal type.</summary>
     [GeneratedRegex("was undeterminable|unknown field \"metadata\"")]
