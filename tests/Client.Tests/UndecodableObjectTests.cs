@@ -16,7 +16,8 @@ public sealed partial class UndecodableObjectTests
         await using TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
         CustomResourceDefinition lax = Buoy.Describe();
-        lax.Spec.Versions![0].Schema!.OpenAPIV3Schema!.Properties!["spec"].Properties!["depth"].Maximum = null;
+        lax.Spec.Versions![0].Schema!.OpenAPIV3Schema!.Properties!["spec"].Properties!["depth"] =
+            new() { Type = "integer" };
         await client.InstallAsync(lax, stop);
         await WriteAsync(client, "a", bad);
         await WriteAsync(client, "b", "1");
