@@ -70,9 +70,10 @@ internal sealed class ScaleView() : ObjectView(Scale.Definition)
     {
         Invariant.Require(before is not null);
         int replicas = ((Scale)served).Spec.Replicas;
-        // Another name or namespace gets its own error later.
+        // Another name or namespace gets its own error later. A cluster-scoped kind ignores the namespace.
         bool isSame = served.Metadata.Name == before.Metadata.Name
-            && (served.Metadata.Namespace.Length == 0 || served.Metadata.Namespace == before.Metadata.Namespace);
+            && (!before.Kind.IsNamespaced || served.Metadata.Namespace.Length == 0
+                || served.Metadata.Namespace == before.Metadata.Namespace);
         if (isSame && Refuse((Scale)served, before) is { } error)
         {
             return error;
