@@ -44,12 +44,27 @@ public sealed partial class RecordedResponsesTests
             PeerPrograms.Python,
             [
                 .. wrapper, replay, $"https://{server.EndPoint}", MasterToken,
-                "--skip-text", "--show", "100000", Path.Combine(recordings, $"{recording}.jsonl"),
+                "--skip-text", "--show", "100000", WithPause(Path.Combine(recordings, $"{recording}.jsonl")),
             ],
             deadline: Deadline);
         Match summary = Summary().Match(result.Output);
         Assert.That(summary.Success, Is.True, result.Errors);
         Judge(recording, Differences(result.Output), int.Parse(summary.Groups[1].Value, CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>One recording expects a new definition to be established without waiting for that.</summary>
+    private static string WithPause(string file)
+    {
+        const string Id = "\"customresourcedefinitions-apiextensionsv1-patch-label\"";
+        string text = File.ReadAllText(file);
+        if (!text.Contains(Id, StringComparison.Ordinal))
+        {
+            return file;
+        }
+
+        string copy = Path.Combine(TestContext.CurrentContext.TestDirectory, Path.GetFileName(file));
+        File.WriteAllText(copy, text.Replace(Id, $"{Id},\"pauseMs\":3000", StringComparison.Ordinal));
+        return copy;
     }
 
     private static void Judge(string recording, Dictionary<string, string> differences, int equal)
