@@ -1,5 +1,3 @@
-using Keelson.Validation.Apiextensions;
-
 namespace Keelson.Validation;
 
 /// <summary>
@@ -8,6 +6,9 @@ namespace Keelson.Validation;
 /// </summary>
 internal static class NewerRules
 {
+    /// <summary>Begins the error for a number that is beyond the format in its schema.</summary>
+    public const string RangeError = "Checked value must be of type";
+
     /// <summary>
     /// A part of each; an empty one matches everything. A field has no indexes, unless it ends with the bracket of one.
     /// </summary>
@@ -89,7 +90,7 @@ internal static class NewerRules
     public static bool Contains(KindDescription kind, FieldFault error)
     {
         // Kubernetes 1.36 adds this one, and a raised version must not refuse more either.
-        if (error.Message.StartsWith($"Invalid value: \"\": {ScalarRules.RangeError}", StringComparison.Ordinal))
+        if (error.Message.StartsWith($"Invalid value: \"\": {RangeError}", StringComparison.Ordinal))
         {
             return true;
         }

@@ -38,14 +38,15 @@ internal sealed class UpgradeTests
         Assert.That(responses.Select(static each => (int)each["code"]!), Is.Not.Empty.And.All.InRange(400, 422));
     }
 
-    [TestCase(35, false, "integer", "int32", "2147483648", 201)]
-    [TestCase(36, false, "integer", "int32", "2147483648", 422)]
-    [TestCase(36, false, "integer", "int32", "-2147483648", 201)]
-    [TestCase(36, false, "number", "float", "1e39", 422)]
-    [TestCase(36, true, "integer", "int32", "2147483648", 201)]
+    [TestCase(35, false, "int32", "2147483648", 201)]
+    [TestCase(36, false, "int32", "2147483648", 422)]
+    [TestCase(36, false, "int32", "-2147483648", 201)]
+    [TestCase(36, false, "float", "1e39", 422)]
+    [TestCase(36, true, "int32", "2147483648", 201)]
     public async Task CustomNumber_BeyondItsFormat_IsRefusedByANewClusterFrom136(
-        int minor, bool isUpgraded, string type, string format, string number, int code)
+        int minor, bool isUpgraded, string format, string number, int code)
     {
+        string type = format == "float" ? "number" : "integer";
         await using TestServer server =
             await TestServer.StartAsync(new KubernetesVersion(minor), isUpgraded ? BeginEarlierAsync : null);
         Step define = new("POST", Step.Definitions, JsonNode.Parse($$"""

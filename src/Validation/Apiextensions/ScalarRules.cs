@@ -6,8 +6,6 @@ namespace Keelson.Validation.Apiextensions;
 /// <summary>The checks of <see cref="ValueRules"/> that do not look into objects and lists.</summary>
 internal static class ScalarRules
 {
-    public const string RangeError = "Checked value must be of type";
-
     /// <summary>Up to here, doubles hold every integer.</summary>
     private const double ExactMax = (1L << 53) - 1;
 
@@ -102,7 +100,7 @@ internal static class ScalarRules
 
     private static void OutOfRange(Schema schema, FieldPath? path, ValueErrors found) =>
         found.Add(null, (errors, field, _) => errors.Invalid(
-            field, "", $"{RangeError} {NameOf(schema.Type)} with format {schema.Format} in {path}"));
+            field, "", $"{NewerRules.RangeError} {NameOf(schema.Type)} with format {schema.Format} in {path}"));
 
     private static void TooMany(int count, int max, FieldPath? path, ValueErrors found) =>
         found.Add(path, (errors, field, _) => errors.TooMany(field, count, max));
