@@ -11,6 +11,18 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// </summary>
 internal sealed class SwaggerProtobuf(ProtoBuffer output)
 {
+    /// <summary>The numbers of a path's operations in its message.</summary>
+    private static readonly Dictionary<string, int> MethodFields = new(StringComparer.Ordinal)
+    {
+        ["get"] = 2,
+        ["put"] = 3,
+        ["post"] = 4,
+        ["delete"] = 5,
+        ["options"] = 6,
+        ["head"] = 7,
+        ["patch"] = 8,
+    };
+
     public const string ContentType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
     /// <summary>The media type that older clients send.</summary>
@@ -56,26 +68,8 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         {
             switch (part.Name)
             {
-                case "get":
-                    Nest(2, () => WriteOperation(part.Value));
-                    break;
-                case "put":
-                    Nest(3, () => WriteOperation(part.Value));
-                    break;
-                case "post":
-                    Nest(4, () => WriteOperation(part.Value));
-                    break;
-                case "delete":
-                    Nest(5, () => WriteOperation(part.Value));
-                    break;
-                case "options":
-                    Nest(6, () => WriteOperation(part.Value));
-                    break;
-                case "head":
-                    Nest(7, () => WriteOperation(part.Value));
-                    break;
-                case "patch":
-                    Nest(8, () => WriteOperation(part.Value));
+                case var method when MethodFields.TryGetValue(method, out int field):
+                    Nest(field, () => WriteOperation(part.Value));
                     break;
                 default:
                     WriteParameters(9, part.Value);
