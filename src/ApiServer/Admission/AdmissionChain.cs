@@ -24,6 +24,19 @@ internal sealed class AdmissionChain(IReadOnlyList<IAdmissionPlugin> plugins)
         return null;
     }
 
+    public async ValueTask<StatusError?> PrepareAsync(AdmissionRequest request)
+    {
+        for (int index = 0; index < plugins.Count; index++)
+        {
+            if (await plugins[index].PrepareAsync(request) is { } refusal)
+            {
+                return refusal;
+            }
+        }
+
+        return null;
+    }
+
     public async ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
     {
         foreach (IAdmissionPlugin plugin in plugins)

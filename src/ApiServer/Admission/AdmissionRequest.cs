@@ -3,6 +3,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Objects.Rules;
 
 namespace Keelson.ApiServer.Admission;
 
@@ -64,6 +65,9 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
     /// so that webhooks need not be called again.
     /// </summary>
     public KubernetesObject? PreviousValue { get; private set; }
+
+    /// <summary>Found while plugins prepare, and reported together with the errors of the kind's own rules.</summary>
+    public IReadOnlyList<FieldFault> Errors { get; set; } = [];
 
     /// <summary>The namespace of a new object, which is a condition of the write already; else null.</summary>
     public Found<Namespace>? FoundNamespace { get; set; }

@@ -26,6 +26,12 @@ internal interface IAdmissionPlugin
     ValueTask<StatusError?> MutateAsync(AdmissionRequest request) => default;
 
     /// <summary>
+    /// For rules of a kind that read the store. Called once all plugins have mutated and a new object has its name; may
+    /// change the object, but not replace it (apiserver, pkg/registry/generic/registry/store.go: BeginCreate).
+    /// </summary>
+    ValueTask<StatusError?> PrepareAsync(AdmissionRequest request) => default;
+
+    /// <summary>
     /// Called after the kind's own rules; must not change the object. Returns null to let the write go on.
     /// </summary>
     ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) => default;

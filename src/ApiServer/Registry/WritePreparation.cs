@@ -87,29 +87,41 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
         return value;
     }
 
-    private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
+    private async ValueTask<StatusError?> MutateAsync(WriteAttempt attempt)
     {
         AdmissionRequest admitted = attempt.Admitted;
-        (KubernetesObject sent, KubernetesObject? before, WriteRequest request) =
-            (admitted.Value, admitted.Before, admitted.Write);
+        (KubernetesObject sent, WriteRequest request) = (admitted.Value, admitted.Write);
         StatusError? refusal = await admission.MutateAsync(admitted);
         if (refusal is null && !ReferenceEquals(admitted.Value, sent))
         {
             // A plugin that replaces the object cannot set server-controlled metadata, any more than the client can.
-            refusal = ObjectLifecycle.ReceiveMutated(admitted.Value, before, request);
+            refusal = ObjectLifecycle.ReceiveMutated(admitted.Value, admitted.Before, request);
             FieldManager.Repair(admitted.Value, sent, request);
         }
 
+        if (refusal is null && admitted.IsCreate)
+        {
+            attempt.IsNameGenerated = admitted.Value.Metadata.Name.Length == 0;
+            lifecycle.Stamp(
+                admitted.Value, request.Kind.Strategy, admitted.IsRetry ? admitted.PreviousValue?.Metadata : null);
+        }
+
+        return refusal ?? await admission.PrepareAsync(admitted);
+    }
+
+    private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
+    {
+        StatusError? refusal = await MutateAsync(attempt);
         if (refusal is not null)
         {
             return refusal;
         }
 
+        AdmissionRequest admitted = attempt.Admitted;
+        (KubernetesObject? before, WriteRequest request) = (admitted.Before, admitted.Write);
         ObjectStrategy strategy = request.Kind.Strategy;
         if (before is null)
         {
-            attempt.IsNameGenerated = admitted.Value.Metadata.Name.Length == 0;
-            lifecycle.Stamp(admitted.Value, strategy, admitted.IsRetry ? admitted.PreviousValue?.Metadata : null);
             strategy.PrepareCreate(admitted.Value, request);
         }
         else
@@ -120,7 +132,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             FieldManager.KeepTimes(admitted.Value, before);
         }
 
-        refusal = WriteValidation.Run(admitted.Value, before, request) ?? await admission.ValidateAsync(admitted)
+        refusal = WriteValidation.Run(admitted) ?? await admission.ValidateAsync(admitted)
             ?? (before is null ? ObjectLifecycle.ClearVersion(admitted.Value.Metadata, request) : null);
         if (refusal is not null)
         {

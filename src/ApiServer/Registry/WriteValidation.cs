@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Rules;
@@ -9,8 +10,10 @@ namespace Keelson.ApiServer.Registry;
 /// <summary>Validates the object of a write, and warns about a valid one (apiserver, pkg/registry/rest).</summary>
 internal static class WriteValidation
 {
-    public static StatusError? Run(KubernetesObject value, KubernetesObject? before, WriteRequest request)
+    public static StatusError? Run(AdmissionRequest admitted)
     {
+        (KubernetesObject value, KubernetesObject? before, WriteRequest request) =
+            (admitted.Value, admitted.Before, admitted.Write);
         IReadOnlyList<FieldFault> errors = Check(value, before, request);
         if (errors.Count > 0 && before is { Kind.Custom: null } && MayKeepErrors(request, errors))
         {
@@ -24,6 +27,7 @@ internal static class WriteValidation
             errors = Leniency.Apply(value.Kind, errors, request.Warnings);
         }
 
+        errors = admitted.Errors.Count == 0 ? errors : [.. admitted.Errors, .. errors];
         if (errors.Count == 0 && request.Warnings is { } warnings)
         {
             foreach (string text in WarningsOf(value, before, request))

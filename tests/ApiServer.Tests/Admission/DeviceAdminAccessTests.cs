@@ -40,6 +40,16 @@ public sealed class DeviceAdminAccessTests
         await CreateAsync(201, await CreateNamespaceAsync(isOpen: true), plural, spec);
     }
 
+    [Test]
+    public async Task Claim_WithAnotherMistake_GetsBothErrors()
+    {
+        string spec = Devices.Replace("\"all\"", "\"All\"", StringComparison.Ordinal);
+        JsonNode refused = await CreateAsync(422, await CreateNamespaceAsync(isOpen: false), "resourceclaims", spec);
+        Assert.That(
+            refused["details"]!["causes"]!.AsArray().Select(static cause => (string?)cause!["field"]),
+            Is.EqualTo(["spec.devices.requests[0].adminAccess", "spec.devices.requests[0].name"]));
+    }
+
     [TestCase(false, 422)]
     [TestCase(true, 200)]
     public async Task Claim_GivenAsToAnAdministrator_NeedsAnOpenNamespace(bool isOpen, int code)

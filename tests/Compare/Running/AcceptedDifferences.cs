@@ -102,8 +102,7 @@ internal static partial class AcceptedDifferences
 
     /// <summary>Errors that only one of the servers adds to those of an object that is invalid anyway.</summary>
     private static bool IsSecondary(string error, string all) =>
-        error.Contains("admin access to devices requires")
-        || (error.Contains(".default") && error.Contains("must be of type") && all.Contains("values: \"array\""))
+        (error.Contains(".default") && error.Contains("must be of type") && all.Contains("values: \"array\""))
         || (UnsupportedFraction().IsMatch(error) && all.Contains("must be of type integer: \"number\""))
         || (error.EndsWith("must be a valid path", StringComparison.Ordinal) && UnsupportedKeyword().IsMatch(all));
 

@@ -1,7 +1,6 @@
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
-using Keelson.Objects.MetaV1;
 using Keelson.Objects.ResourceV1;
 
 namespace Keelson.ApiServer.Admission.Plugins;
@@ -13,23 +12,24 @@ namespace Keelson.ApiServer.Admission.Plugins;
 internal sealed class DeviceAdminAccess(ObjectStorage storage) : IAdmissionPlugin
 {
     private const string Label = "resource.kubernetes.io/admin-access";
+    private const string Refusal =
+        $"Forbidden: admin access to devices requires the `{Label}: true` label on the containing namespace";
 
     private static readonly KindDescription Kind = Objects.CoreV1.Namespace.Definition;
     private static readonly StorageCodec Codec = new(Kind);
 
-    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request)
+    public ValueTask<StatusError?> PrepareAsync(AdmissionRequest request)
     {
-        KubernetesObject value = request.Value;
         // Requests are immutable, and an allocation may always be removed.
-        string? field = request.IsDelete ? null
-            : request.Before is null ? FindRequest(value)
-            : FindGrant(request.Before) is null ? FindGrant(value)
+        string? field = request.Before is null ? FindRequest(request.Value)
+            : request.Write.Subresource == "status" && FindGrant(request.Before) is null ? FindGrant(request.Value)
             : null;
-        return field is null ? default : CheckNamespaceAsync(value, field, request.Write);
+        return field is null ? default : CheckNamespaceAsync(request, field);
     }
 
-    private async ValueTask<StatusError?> CheckNamespaceAsync(KubernetesObject value, string field, WriteRequest write)
+    private async ValueTask<StatusError?> CheckNamespaceAsync(AdmissionRequest request, string field)
     {
+        WriteRequest write = request.Write;
         ApiResult<KeyResult> read =
             await storage.ReadAsync(ObjectKeys.Of(Kind, "", write.Namespace), write.Cancellation);
         if (!read.IsOK)
@@ -39,18 +39,12 @@ internal sealed class DeviceAdminAccess(ObjectStorage storage) : IAdmissionPlugi
 
         bool isOpen = read.Value.Stored is { } stored
             && Codec.Decode(stored.Value.Span, stored.ModRevision).Metadata.Labels?.GetValueOrDefault(Label) == "true";
-        return isOpen ? null : StatusErrors.Invalid(
-            value.Kind,
-            value.Metadata.Name,
-            [
-                new StatusCause
-                {
-                    Reason = "FieldValueForbidden",
-                    Message = $"Forbidden: admin access to devices requires the `{Label}: true` label on the "
-                        + "containing namespace",
-                    Field = field,
-                },
-            ]);
+        if (!isOpen)
+        {
+            request.Errors = [.. request.Errors, new("FieldValueForbidden", field, Refusal)];
+        }
+
+        return null;
     }
 
     private static string? FindRequest(KubernetesObject value)

@@ -56,10 +56,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         Plugins = [allocator, new AddressProtection(services)];
     }
 
-    /// <summary>
-    /// The admission plugins that allocate and protect addresses. They must run after every plugin that may change a
-    /// service.
-    /// </summary>
+    /// <summary>The admission plugins that allocate and protect addresses.</summary>
     public IReadOnlyList<IAdmissionPlugin> Plugins { get; }
 
     public IClaimWriter Writer => _writer;

@@ -25,23 +25,14 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
 
     public required PortRange NodePorts { get; init; }
 
-    public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
-        request is { Value: Service service, IsDelete: false, Write.Subresource: "" }
+    public ValueTask<StatusError?> PrepareAsync(AdmissionRequest request) =>
+        request is { Value: Service service, Write.Subresource: "" }
         && ServiceFields.HasAddress(service.Spec)
-            ? AssignAsync(WithName(service), ((Service?)request.Before)?.Spec, request)
+            ? AssignAsync(service, ((Service?)request.Before)?.Spec, request)
             : default;
 
     private static StatusError Refuse(Service service, string address, string why) => AllocationErrors.Invalid(
         service, Addresses, service.Spec.ClusterIPs, $"failed to allocate IP {address}: {why}");
-
-    /// <summary>Upstream has generated a name by now, which errors show. The result shares the spec.</summary>
-    private Service WithName(Service service) => service.Metadata is { Name: "", GenerateName: not "" and var prefix }
-        ? new Service
-        {
-            Metadata = new() { Namespace = service.Metadata.Namespace, Name = random.Generate(prefix) },
-            Spec = service.Spec,
-        }
-        : service;
 
     private async ValueTask<StatusError?> AssignAsync(Service service, ServiceSpec? before, AdmissionRequest request)
     {

@@ -119,7 +119,7 @@ internal sealed class ServiceRepair(
             var value = (Service)before.Clone();
             var request = new AdmissionRequest(
                 new WriteRequest(Services.Kind, ns, name) { Cancellation = cancellation }, value, before);
-            StatusError? error = await allocator.MutateAsync(request);
+            StatusError? error = await allocator.PrepareAsync(request);
             if (error is not null || value.DeepEquals(before))
             {
                 return error;
