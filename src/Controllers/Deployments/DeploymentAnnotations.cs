@@ -1,5 +1,3 @@
-using Keelson.Objects.AppsV1;
-
 namespace Keelson.Controllers.Deployments;
 
 /// <summary>What is noted on Deployments and their ReplicaSets; kubectl reads it, too.</summary>
@@ -19,6 +17,9 @@ internal static class DeploymentAnnotations
     /// <summary>The same plus the surge: the total that the ReplicaSet's size is a share of.</summary>
     public const string MaxReplicas = "deployment.kubernetes.io/max-replicas";
 
+    /// <summary>Asks for a rollback to this revision; 0 stands for the one before the newest.</summary>
+    public const string RollbackTo = "deprecated.deployment.rollback.to";
+
     private static readonly HashSet<string> NotCopied = new(StringComparer.Ordinal)
     {
         WellKnown.LastAppliedAnnotation,
@@ -26,7 +27,7 @@ internal static class DeploymentAnnotations
         RevisionHistory,
         DesiredReplicas,
         MaxReplicas,
-        "deprecated.deployment.rollback.to",
+        RollbackTo,
     };
 
     /// <summary>0 if there is none, or an invalid one.</summary>
@@ -35,8 +36,8 @@ internal static class DeploymentAnnotations
         CultureInfo.InvariantCulture, out long number) ? number : 0;
 
     /// <summary>Annotations meant for users, such as the change cause.</summary>
-    public static IEnumerable<KeyValuePair<string, string>> ToCopy(Deployment deployment) =>
-        (deployment.Metadata.Annotations ?? []).Where(static annotation => !NotCopied.Contains(annotation.Key));
+    public static IEnumerable<KeyValuePair<string, string>> ToCopy(KubernetesObject value) =>
+        (value.Metadata.Annotations ?? []).Where(static annotation => !NotCopied.Contains(annotation.Key));
 
     public static string Write(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

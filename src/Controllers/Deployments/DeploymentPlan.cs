@@ -32,6 +32,11 @@ internal static class DeploymentPlan
         }
 
         Rollout numbered = Revisions.Number(before);
+        if (Rollback.Of(numbered) is { } rollback)
+        {
+            return new Plan { Writes = [.. claims.Writes, rollback] };
+        }
+
         Rollout scaled = deployment.Spec.Paused || ProportionalScaling.IsDue(before)
             ? ProportionalScaling.Scale(numbered)
             : numbered;
