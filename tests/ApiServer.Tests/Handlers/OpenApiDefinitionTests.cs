@@ -90,14 +90,13 @@ public sealed class OpenApiDefinitionTests
     };
 
     /// <summary>
-    /// Removes descriptions and intended differences: unions, which clients no longer read, and the groups that accept
-    /// common options, of which we have fewer. The order of required fields has no meaning.
+    /// Removes descriptions, and the groups that accept common options, of which we have fewer. The order of
+    /// required fields has no meaning.
     /// </summary>
     private static JsonObject Canonical(JsonNode definition)
     {
         JsonObject result = definition.DeepClone().AsObject();
         result.Remove("description");
-        result.Remove("x-kubernetes-unions");
         if (result["x-kubernetes-group-version-kind"] is JsonArray { Count: > 1 })
         {
             result.Remove("x-kubernetes-group-version-kind");

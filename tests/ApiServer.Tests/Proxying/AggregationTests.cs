@@ -26,6 +26,18 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
          "shortNames":["bo"]},{"name":"boats/status","kind":"Boat","verbs":["get"]},{"name":"pods/rate","kind":"R"}]}
         """;
 
+    private const string Swagger = """
+        {"paths":{
+          "/apis/boats.example/v1/boats":{"parameters":[{"$ref":"#/parameters/tide"}],
+           "get":{"responses":{"200":{"description":"OK","schema":{"$ref":"#/definitions/Boat"}}}}},
+          "/apis/dangling.example/v1/boats":{"parameters":[{"$ref":"#/parameters/none"}]},
+          "/apis/mistyped.example/v1/boats":{"get":{"responses":7}},
+          "/api/v1/boats":{}},
+         "parameters":{"tide":{"name":"tide","in":"query","type":"string"}},
+         "definitions":{"Unused":{},"io.k8s.api.core.v1.Pod":{"type":"string"},"Boat":{"type":"object","properties":{
+          "tender":{"$ref":"#/definitions/Boat"},"pod":{"$ref":"#/definitions/io.k8s.api.core.v1.Pod"}}}}}
+        """;
+
     private readonly Authority _ca = Authority.Create("harbour", DateTimeOffset.UtcNow);
     private TestApiServer _api = null!;
     private HttpServer _server = null!;
@@ -118,6 +130,29 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
     }
 
     [Test]
+    public async Task OpenApi2_HasWhatTheServerIsRegisteredFor_UnlessItIsMalformed()
+    {
+        foreach (string group in (string[])["dangling.example", "mistyped.example"])
+        {
+            await RegisterAsync(group, "yard");
+            await UntilAsync(group, "Passed");
+        }
+
+        JsonNode document = (await _api.SendAsync(HttpMethod.Get, "/openapi/v2")).Body;
+        Assert.That(
+            document["paths"]!.AsObject().Select(static path => path.Key).Where(static path => path.Contains("boats")),
+            Is.EqualTo(["/apis/boats.example/v1/boats"]));
+        JsonObject schemas = document["definitions"]!.AsObject();
+        Assert.That((schemas.ContainsKey("Boat"), schemas.ContainsKey("Unused")), Is.EqualTo((true, false)));
+        Assert.That((string?)schemas["io.k8s.api.core.v1.Pod"]!["type"], Is.EqualTo("object"));
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/openapi/v2");
+        request.Headers.Add("Accept", ApiServer.Handlers.OpenApi.SwaggerProtobuf.ContentType);
+        using HttpResponseMessage response = await _api.Admin.SendAsync(request);
+        Assert.That((await response.Content.ReadAsByteArrayAsync()).AsSpan().IndexOf("tender"u8), Is.Positive);
+    }
+
+    [Test]
     [Category("Long")]
     public async Task OpenApi_OfAServerWithASilentPod_IsListed()
     {
@@ -194,6 +229,7 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
 
         using var body = new StreamReader(got.Body);
         await context.Response.WriteAsync(got.Path.Value.EndsWith("/v1", StringComparison.Ordinal) ? Resources
+            : got.Path.Value == "/openapi/v2" ? Swagger
             : $"{got.Method} {got.Path.Value}{got.QueryString} {await body.ReadToEndAsync()} "
                 + $"{got.Headers["X-Remote-User"]} {string.Join('|', got.Headers["X-Remote-Group"].ToArray())} "
                 + $"{got.Headers["X-Remote-Extra-a%2Fb"]}");

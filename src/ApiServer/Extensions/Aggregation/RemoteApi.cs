@@ -87,10 +87,10 @@ internal sealed class RemoteApi
             return null;
         }
 
+        RemoteRoute candidates = _unavailable with { Authorities = endpoints.Authorities };
         (_route, Availability found) = endpoints.Authorities.Count == 0
             ? (_unavailable, Availability.Failed(endpoints.Reason, endpoints.Message))
-            : await RemoteCheck.RunAsync(
-                _service.Spec, _unavailable with { Authorities = endpoints.Authorities }, _services.Time, stop);
+            : await RemoteCheck.RunAsync(_service.Spec, candidates, _route.Version, _services.Time, stop);
         return found;
     }
 

@@ -1,5 +1,8 @@
+using Keelson.ApiServer.Handlers.Discovery;
+using Keelson.ApiServer.Handlers.OpenApi;
 using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -16,14 +19,18 @@ internal static class RemoteCheck
     /// <summary>Upstream also sends five probes.</summary>
     private const int PodsMax = 5;
 
+    private const string Index = "/openapi/v3";
+    private const string HashQuery = "?hash=";
+
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly UserInfo Checker = new("system:kube-aggregator", [UserInfo.Masters]);
 
     /// <param name="route">Has all endpoints that might respond.</param>
+    /// <param name="known">As the last check found it.</param>
     /// <returns>The route without the endpoints that failed, and the condition.</returns>
     public static async Task<(RemoteRoute Route, Availability Availability)> RunAsync(
-        APIServiceSpec spec, RemoteRoute route, TimeProvider time, CancellationToken stop)
+        APIServiceSpec spec, RemoteRoute route, ServedGroupVersion known, TimeProvider time, CancellationToken stop)
     {
         using var limit = new CancellationTokenSource(ResponseTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
@@ -38,40 +45,53 @@ internal static class RemoteCheck
 
         IEnumerable<string> failed =
             replies.Where(static reply => reply.List is null).Select(static reply => reply.Authority);
+        ServedGroupVersion version = await AddOpenApiAsync(
+            RemoteResources.Of(spec, good.List), known, path => ReadAsync(route.At(good.Authority, path), time, stop));
         return (
-            route with
-            {
-                Version = RemoteResources.Of(spec, good.List) with
-                {
-                    RemoteOpenApi = await FindOpenApiAsync(route, good.Authority, time, stop),
-                },
-                Authorities = [.. route.Authorities.Except(failed)],
-            },
-            Availability.Passed);
+            route with { Version = version, Authorities = [.. route.Authorities.Except(failed)] }, Availability.Passed);
+    }
+
+    /// <summary>OpenAPI 2 is large, so it is not read again while the hash of OpenAPI 3 stays the same.</summary>
+    private static async Task<ServedGroupVersion> AddOpenApiAsync(
+        ServedGroupVersion version, ServedGroupVersion known, Func<string, Task<DocumentNode?>> read)
+    {
+        string? link = LinkIn(await read(Index), version);
+        bool isKnown = known.RemoteSwagger is not null && link == known.RemoteOpenApi
+            && link?.Contains(HashQuery, StringComparison.Ordinal) == true;
+        return version with
+        {
+            RemoteOpenApi = link,
+            RemoteSwagger = isKnown ? known.RemoteSwagger
+                : await read("/openapi/v2") is { } document ? AggregatedSwagger.Extract(document, version)
+                : null,
+        };
     }
 
     /// <summary>
     /// Null if the server has no document for the version. Only the hash is taken from the server's link; the rest is
     /// not trusted.
     /// </summary>
-    private static async Task<string?> FindOpenApiAsync(
-        RemoteRoute route, string authority, TimeProvider time, CancellationToken stop)
+    private static string? LinkIn(DocumentNode? index, ServedGroupVersion version)
     {
-        const string Index = "/openapi/v3";
+        DocumentNode? found = ((string[])["paths", version.Path, "serverRelativeURL"])
+            .Aggregate(index, static (node, name) => (node as DocumentObject)?.Find(name));
+        return (found as DocumentScalar)?.Text.Split(HashQuery) switch
+        {
+            null => null,
+            [_, var hash] => $"{Index}/{version.Path}{HashQuery}{Uri.EscapeDataString(hash)}",
+            _ => $"{Index}/{version.Path}",
+        };
+    }
+
+    /// <summary>Null if there is no JSON to be had.</summary>
+    private static async Task<DocumentNode?> ReadAsync(Backend backend, TimeProvider time, CancellationToken stop)
+    {
         // A timeout of its own: a silent pod has used up that of the probes.
         using var limit = new CancellationTokenSource(ResponseTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
-            byte[] index = await route.At(authority, Index).ReadAsync(DocumentBytesMax, Checker, linked.Token);
-            DocumentNode? found = ((string[])["paths", route.Version.Path, "serverRelativeURL"]).Aggregate(
-                (DocumentNode?)DocumentNode.Parse(index), static (node, name) => (node as DocumentObject)?.Find(name));
-            return (found as DocumentScalar)?.Text.Split("?hash=") switch
-            {
-                null => null,
-                [_, var hash] => $"{Index}/{route.Version.Path}?hash={Uri.EscapeDataString(hash)}",
-                _ => $"{Index}/{route.Version.Path}",
-            };
+            return DocumentNode.Parse(await backend.ReadAsync(DocumentBytesMax, Checker, linked.Token));
         }
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or ObjectFormatException or OperationCanceledException)

@@ -21,6 +21,9 @@ internal sealed record ServedGroupVersion(string Group, string Name, IReadOnlyLi
     /// <summary>For the same: path and query of its OpenAPI 3 document, if it has one.</summary>
     public string? RemoteOpenApi { get; init; }
 
+    /// <summary>For the same: its part of the OpenAPI 2 document, if it has one.</summary>
+    public CachedDocument? RemoteSwagger { get; init; }
+
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => Group.Length == 0 ? Name : $"{Group}/{Name}";
 

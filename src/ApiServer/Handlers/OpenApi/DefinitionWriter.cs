@@ -102,6 +102,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
         }
 
         json.Texts("required", [.. table.Fields.Where(field => field.IsRequired).Select(field => field.Name)]);
+        MergeMarkers.WriteUnion(json, table);
         if (table.IsAtomic)
         {
             json.Text("x-kubernetes-map-type", "atomic");
@@ -249,7 +250,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     {
         ScalarForm.Of(field.Type).Write(json);
         WriteDefault(field.PublishedDefault);
-        json.Texts("enum", FieldEnums.Of(owner, field));
+        json.Texts("enum", FieldEnums.Of(owner, field, Served));
     }
 
     private void WriteElement(Definition definition, string? defaultValue)

@@ -16,9 +16,11 @@ internal static class FieldEnums
         .Order(StringComparer.Ordinal);
 
     /// <summary>Empty if any value will do. Some lists are too long for a line of a description.</summary>
-    public static string[] Of(TypeTable owner, FieldRow field) => (owner.Name, field.Name) switch
+    public static string[] Of(TypeTable owner, FieldRow field, KubernetesVersion served) => (owner.Name, field.Name) switch
     {
         ("CertificateSigningRequestSpec", "usages") => CertificateSigningRequestRules.Usages,
+        ("DeviceTaint" or "DeviceToleration", "effect") when served == KubernetesVersion.V134 =>
+            ["NoExecute", "NoSchedule"],
         ("Lifecycle" or "ContainerStatus", "stopSignal") => [.. Signals],
         ("ResourceQuotaSpec", "scopes") or ("ScopedResourceSelectorRequirement", "scopeName") =>
         [

@@ -15,6 +15,32 @@ internal static class MergeMarkers
         WriteForPatches(json, field);
     }
 
+    /// <summary>For the few types in which one field says which of the others is set.</summary>
+    public static void WriteUnion(JsonWriter json, TypeTable table)
+    {
+        string? discriminator = table.Name switch
+        {
+            "AppArmorProfile" or "SeccompProfile" or "LimitResponse" or "PriorityLevelConfigurationSpec" => "type",
+            _ => table == Objects.FlowcontrolV1.Subject.Table ? "kind" : null,
+        };
+        if (discriminator is null)
+        {
+            return;
+        }
+
+        json.Array("x-kubernetes-unions", [discriminator], _ => json.Object(() =>
+        {
+            json.Text("discriminator", discriminator);
+            json.Object("fields-to-discriminateBy", () =>
+            {
+                foreach (string name in table.Fields.Select(static field => field.Name).Except([discriminator]))
+                {
+                    json.Text(name, char.ToUpperInvariant(name[0]) + name[1..]);
+                }
+            });
+        }));
+    }
+
     private static void WriteForAppliers(JsonWriter json, TypeTable owner, FieldRow field)
     {
         string kind = field.ListKeys.Count > 0 ? "map" : field.IsSet ? "set" : field.IsAtomic ? "atomic" : "";

@@ -28,6 +28,8 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     private readonly string[] _builtIn =
         [.. groups.Versions().Where(static version => !IsCustom(version)).Select(static version => version.ApiVersion)];
 
+    private volatile V2Cache? _v2;
+
     /// <summary>Fields that only later versions have are left out.</summary>
     public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
 
@@ -55,7 +57,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
             : version is not null ? await FindVersionAsync(version, hash, cancellation)
             : other is not null ? FindOther(other, hash)
             : path == Index ? CachedDocument.Make(json => WriteIndex(json, remote)).Handle()
-            : await FindV2Async(form.TakesJson, cancellation);
+            : await FindV2Async(form.TakesJson, remote, cancellation);
     }
 
     private static IEnumerable<KindDescription> KindsOf(ServedGroupVersion version) =>
@@ -66,25 +68,33 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
 
     private static CachedDocument ToProtobuf(CachedDocument document)
     {
-        using var whole = JsonDocument.Parse(document.Content, new() { MaxDepth = 2 * JsonObjectReader.DepthMax });
+        using JsonDocument whole = SwaggerProtobuf.Parse(document);
         var output = new ProtoBuffer();
         new SwaggerProtobuf(output).Write(whole.RootElement);
         return CachedDocument.Keep(output, SwaggerProtobuf.ContentType);
     }
 
-    private async ValueTask<Response> FindV2Async(bool isJson, CancellationToken cancellation)
+    private async ValueTask<Response> FindV2Async(
+        bool isJson, IReadOnlyList<ServedGroupVersion> remote, CancellationToken cancellation)
     {
+        CachedDocument[] parts = [.. remote.Select(static version => version.RemoteSwagger).OfType<CachedDocument>()];
+        string hashes = string.Concat(parts.Select(static part => part.Hash));
+        DocumentCache cache = (_v2 is { } known && known.PartHashes == hashes ? known : _v2 = new(hashes, new())).Forms;
         string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
         var custom = new CustomSchemas(SpecificationVersion.Two);
-        if (!_documents.Has(name)
+        if (!cache.Has(name)
             && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
         {
             return error;
         }
 
-        CachedDocument Make() => CachedDocument.Make(json =>
-            Write(json, SpecificationVersion.Two, groups.Versions(), custom, Others));
-        return _documents.Find(name, isJson ? Make : () => ToProtobuf(Make())).Handle();
+        return cache.Find(name, () =>
+        {
+            CachedDocument own =
+                CachedDocument.Make(json => Write(json, SpecificationVersion.Two, groups.Versions(), custom, Others));
+            CachedDocument whole = parts.Length == 0 ? own : AggregatedSwagger.Merge(own, parts);
+            return isJson ? whole : ToProtobuf(whole);
+        }).Handle();
     }
 
     private void Write(
@@ -184,4 +194,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         ];
         return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources))));
     }
+
+    /// <summary>The OpenAPI 2 document, for as long as the parts of aggregated servers stay the same.</summary>
+    private sealed record V2Cache(string PartHashes, DocumentCache Forms);
 }

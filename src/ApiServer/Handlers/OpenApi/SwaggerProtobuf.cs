@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.ApiServer.Handlers.Discovery;
 using Keelson.ApiServer.Serializers;
+using Keelson.Objects.Json;
 using Keelson.Objects.Protobuf;
 
 namespace Keelson.ApiServer.Handlers.OpenApi;
@@ -11,6 +13,11 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// </summary>
 internal sealed class SwaggerProtobuf(ProtoBuffer output)
 {
+    public const string ContentType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
+
+    /// <summary>The media type that older clients send.</summary>
+    private const string OldContentType = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
+
     /// <summary>The numbers of a path's operations in its message.</summary>
     private static readonly Dictionary<string, int> MethodFields = new(StringComparer.Ordinal)
     {
@@ -23,11 +30,6 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         ["patch"] = 8,
     };
 
-    public const string ContentType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
-
-    /// <summary>The media type that older clients send.</summary>
-    private const string OldContentType = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
-
     /// <summary>The first fields of a schema, in the order of their numbers.</summary>
     private static readonly string[] SchemaScalars =
     [
@@ -38,6 +40,9 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
 
     public static bool Is(string mediaType) => mediaType is ContentType or OldContentType;
 
+    public static JsonDocument Parse(CachedDocument document) =>
+        JsonDocument.Parse(document.Content, new() { MaxDepth = 2 * JsonObjectReader.DepthMax });
+
     public void Write(JsonElement document)
     {
         Text(1, document.GetProperty("swagger"));
@@ -47,11 +52,16 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
             Text(1, about.GetProperty("title"));
             Text(2, about.GetProperty("version"));
         });
+        WriteSections(document);
+        Nest(12, () => WriteNamed(1, document.GetProperty("security")[0], scopes => Texts(1, scopes)));
+        Nest(13, () => WriteNamed(1, document.GetProperty("securityDefinitions"), WriteApiKey));
+    }
+
+    public void WriteSections(JsonElement document)
+    {
         Nest(8, () => WriteNamed(2, document.GetProperty("paths"), WritePath));
         Nest(9, () => WriteNamed(1, document.GetProperty("definitions"), WriteSchema));
         Nest(10, () => WriteNamed(1, document.GetProperty("parameters"), WriteParameter));
-        Nest(12, () => WriteNamed(1, document.GetProperty("security")[0], scopes => Texts(1, scopes)));
-        Nest(13, () => WriteNamed(1, document.GetProperty("securityDefinitions"), WriteApiKey));
     }
 
     private void WriteApiKey(JsonElement scheme) => Nest(2, () =>
@@ -86,6 +96,9 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
             {
                 case "tags":
                     Texts(1, part.Value);
+                    break;
+                case "description":
+                    Text(3, part.Value);
                     break;
                 case "operationId":
                     Text(5, part.Value);
@@ -134,14 +147,14 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
     private void WriteParameter(JsonElement parameter)
     {
         JsonElement location = parameter.GetProperty("in");
-        bool isRequired = parameter.TryGetProperty("required", out JsonElement required) && required.GetBoolean();
+        bool Has(string name) => parameter.TryGetProperty(name, out JsonElement flag) && flag.GetBoolean();
         if (location.ValueEquals("body"))
         {
             Nest(1, () =>
             {
                 Text(2, parameter.GetProperty("name"));
                 Text(3, location);
-                output.Bool(4, isRequired);
+                output.Bool(4, Has("required"));
                 Nest(5, () => WriteSchema(parameter.GetProperty("schema")));
             });
             return;
@@ -150,12 +163,16 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         bool isQuery = location.ValueEquals("query");
         Nest(2, () => Nest(isQuery ? 3 : 4, () =>
         {
-            output.Bool(1, isRequired);
+            output.Bool(1, Has("required"));
             Text(2, location);
-            Text(3, parameter.GetProperty("description"));
+            if (parameter.TryGetProperty("description", out JsonElement description))
+            {
+                Text(3, description);
+            }
+
             Text(4, parameter.GetProperty("name"));
             Text(isQuery ? 6 : 5, parameter.GetProperty("type"));
-            output.Bool(isQuery ? 20 : 19, parameter.GetProperty("uniqueItems").GetBoolean());
+            output.Bool(isQuery ? 20 : 19, Has("uniqueItems"));
         }));
     }
 
