@@ -146,14 +146,9 @@ internal static class ObjectBody
 
         KindDescription named = PartialObjectMetadata.Describe(
             new GroupVersionKind { Group = kind.Group, Version = kind.Version, Kind = type.Kind }, "", false, []);
-        var cause = new StatusCause
-        {
-            Reason = "FieldValueInvalid",
-            Message = $"Invalid value: {GoStrings.Quote(type.Kind)}: must be {kind.Name}",
-            Field = "kind",
-        };
         var value = (KubernetesObject)ObjectJson.Read(named, body);
-        return ValidateIdentity(value, call.Info) ?? StatusErrors.Invalid(named, value.Metadata.Name, [cause]);
+        return ValidateIdentity(value, call.Info)
+            ?? StatusErrors.ChangedType(kind, value.Metadata.Name, new(kind.ApiVersion, type.Kind));
     }
 
     /// <summary>apiVersion and kind of a built-in kind may be missing, but must not differ from the path.</summary>

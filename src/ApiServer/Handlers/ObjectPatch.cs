@@ -155,7 +155,7 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
                 && (IsForStatus ? type.ApiVersion.Length == 0 : type != new TypeMeta(kind.ApiVersion, kind.Name)))
             {
                 return ObjectIdentity.Apply(value!.Metadata, before.Metadata.Namespace, before.Metadata.Name)
-                    ?? StatusErrors.ChangedType(value, type);
+                    ?? StatusErrors.ChangedType(value.Kind, value.Metadata.Name, type);
             }
 
             return value!;

@@ -144,10 +144,10 @@ internal static class StatusErrors
             ? BadRequest($"Name parameter invalid: {GoStrings.Quote(name)}: {string.Join(';', errors)}")
         : null;
 
-    /// <summary>A patch gives a custom object another type, by which Kubernetes then names it.</summary>
-    public static StatusError ChangedType(KubernetesObject value, TypeMeta type)
+    /// <summary>A request gives a custom object another type, by which Kubernetes then names it.</summary>
+    public static StatusError ChangedType(KindDescription expected, string name, TypeMeta type)
     {
-        (string kind, string version, string name) = (value.Kind.Name, value.Kind.ApiVersion, value.Metadata.Name);
+        (string kind, string version) = (expected.Name, expected.ApiVersion);
         var errors = new FieldFaults();
         errors.InvalidIf(FieldPath.Of("kind"), type.Kind, type.Kind == kind ? null : $"must be {kind}");
         errors.InvalidIf(
