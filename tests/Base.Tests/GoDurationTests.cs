@@ -42,6 +42,14 @@ internal sealed class GoDurationTests
     [TestCase("5s0")]
     public void Text_Invalid_IsRefused(string text) => Assert.That(GoDuration.TryParse(text, out _), Is.False);
 
+    [Test]
+    public void Format_IsGos(
+        [Values("0s", "100ns", "1.5µs", "600.25ms", "59.0000001s", "5m0s", "25h0m1.5s", "-1ms")] string text)
+    {
+        Assert.That(GoDuration.TryParse(text, out TimeSpan duration), Is.True);
+        Assert.That(GoDuration.Format(duration), Is.EqualTo(text));
+    }
+
     [FsCheck.NUnit.Property]
     public bool Text_Any_IsRefusedOrRead(string? text) =>
         GoDuration.TryParse(text ?? "", out TimeSpan duration) || duration == TimeSpan.Zero;

@@ -54,6 +54,7 @@ internal sealed class RequestAuthenticator(
         if (token.Length > 0)
         {
             ApiResult<TokenResult> result = await FindAsync(token, Audiences, cancellation);
+            result.Value?.Notes?.AddTo(http);
             return result is { IsOK: true, Value.User: { } user } ? user : result.Error ?? StatusErrors.Unauthorized;
         }
 
@@ -70,6 +71,7 @@ internal sealed class RequestAuthenticator(
         // A webhook may accept what others refuse (apiserver, pkg/authentication/token/union).
         string errors = "";
         bool isUndecided = false;
+        CredentialNotes? notes = null;
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {
             TokenResult? result = await authenticator.FindAsync(token, audiences, cancellation);
@@ -78,11 +80,12 @@ internal sealed class RequestAuthenticator(
                 return result;
             }
 
+            notes ??= result?.Notes;
             isUndecided |= result is { IsUndecided: true };
             errors += result is not { Error.Length: > 0 } ? "" : errors.Length > 0 ? $", {result.Error}" : result.Error;
         }
 
-        return isUndecided ? Undecided : TokenResult.Refuse(errors);
+        return isUndecided ? Undecided : TokenResult.Refuse(errors) with { Notes = notes };
     }
 
     /// <summary>

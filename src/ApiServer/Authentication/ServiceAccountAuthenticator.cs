@@ -80,7 +80,21 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
 
         return token.CheckTimes(time.GetUtcNow()) is { } error ? TokenResult.Refuse(error)
             : await CheckAccountAsync(token.Claims, cancellation) ?? await CheckBoundAsync(token.Claims, cancellation)
-                ?? new TokenResult(UserOf(token)) { Audiences = common };
+                ?? new TokenResult(UserOf(token)) { Audiences = common, Notes = NoteIfStale(token.Claims) };
+    }
+
+    /// <summary>Such a token is valid only because its lifetime was extended: its client does not reload it.</summary>
+    private CredentialNotes? NoteIfStale(TokenClaims claims)
+    {
+        long seconds = time.GetUtcNow().ToUnixTimeSeconds() - claims.WarnAfter;
+        if (claims.WarnAfter == 0 || seconds < 0)
+        {
+            return null;
+        }
+
+        string subject = ServiceAccountName.Of(claims.Namespace, claims.Account.Name);
+        return new(
+            [("authentication.k8s.io/stale-token", $"subject: {subject}, seconds after warning threshold: {seconds}")]);
     }
 
     /// <summary>Null if the account still exists.</summary>

@@ -9,6 +9,9 @@ internal sealed record TokenResult(UserInfo? User)
     /// <summary>Which of the audiences the token is for; empty if the token names no audience.</summary>
     public IReadOnlyList<string> Audiences { get; init; } = [];
 
+    /// <summary>Null for most tokens.</summary>
+    public CredentialNotes? Notes { get; init; }
+
     /// <summary>Why the token is not valid, if there is more to say.</summary>
     public string Error { get; private init; } = "";
 

@@ -27,7 +27,7 @@ internal sealed class ComponentStatuses(ObjectStorage storage)
             return null;
         }
 
-        Warnings.Add(call.Http, "v1 ComponentStatus is deprecated in v1.19+");
+        new ApiDeprecation("v1 ComponentStatus is deprecated in v1.19+").AddTo(call.Http);
         switch (info.Verb)
         {
             case "get" when info.Name != Store:

@@ -31,9 +31,15 @@ internal sealed class TokenHandler(TokenIssuer issuer, ObjectReader objects, Sen
 
         ApiResult<KubernetesObject> issued = await issuer.IssueAsync(
             request, call.Info.Namespace, call.Info.Name, () => sent.ValidateAsync(body.Value), call.Cancellation);
-        return issued.IsOK
-            ? new NegotiatedResponse(issued.Value) { Code = StatusCodes.Status201Created }
-            : issued.Error;
+        if (!issued.IsOK)
+        {
+            return issued.Error;
+        }
+
+        // Requests with the token have the same ID, so they can be traced back to this one.
+        AuditNotes.Of(call.Http)?.Annotate(
+            "authentication.kubernetes.io/issued-credential-id", $"JTI={TokenSigner.IdOf(request.Status.Token)}");
+        return new NegotiatedResponse(issued.Value) { Code = StatusCodes.Status201Created };
     }
 
     /// <summary>Null if the node may have the token.</summary>

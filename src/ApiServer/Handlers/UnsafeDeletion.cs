@@ -19,6 +19,7 @@ internal sealed class UnsafeDeletion(ObjectStorage storage, ChangeRecorder? reco
     /// <summary>Null if an ordinary deletion is to decide: the object is readable, or missing.</summary>
     public async ValueTask<Response?> TryAsync(ApiCall call, WriteRequest request)
     {
+        request.Audit?.Annotate("apiserver.k8s.io/unsafe-delete-ignore-read-error", "");
         byte[] key = ObjectKeys.Of(request.Kind.Description, request.Namespace, request.Name);
         var query = new RangeCommand(KeyBounds.Single(key)) { KeysOnly = true };
         using RangeReply? found = (await storage.ReadAsync(query, request.Cancellation)).Value;

@@ -57,6 +57,7 @@ internal sealed class ApiApplication(
         response.Headers.CacheControl = "no-cache, private";
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, server.Stopping);
         bool hasFailed = false;
+        RequestLatency.Current = Audit is null ? null : new(Time);
         try
         {
             await ServeAsync(context, ending);
@@ -136,7 +137,8 @@ internal sealed class ApiApplication(
             limit.Change(timeout, Timeout.InfiniteTimeSpan);
         }
 
-        ApiResult<UserInfo> client = await access.AuthenticateAsync(context, cancellation);
+        ApiResult<UserInfo> client =
+            await RequestLatency.MeasureAsync("authentication", access.AuthenticateAsync(context, cancellation));
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
         ApiResult<UserInfo> user =
             client.IsOK ? await access.ImpersonateAsync(client.Value, info, request, cancellation) : client;
@@ -153,7 +155,7 @@ internal sealed class ApiApplication(
         // A watch needs a seat to start. Connections to pods need none: nodes do their work.
         using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
             ? null
-            : await Flows.EnterAsync(context, user.Value, info, timeout);
+            : await RequestLatency.MeasureAsync("apf-queue-wait", Flows.EnterAsync(context, user.Value, info, timeout));
         await AuthorizeAsync(new Arrival(context, info, user.Value, ticket), audited, cancellation);
     }
 
@@ -166,7 +168,8 @@ internal sealed class ApiApplication(
             : limits.Enter(info, user, isLightFlow: ticket?.IsLightFlow == true);
         StatusError? refusal = slot.IsRefused
             ? null
-            : await access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation);
+            : await RequestLatency.MeasureAsync(
+                "authorization", access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation));
         await (refusal is null
             ? HandleAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
             : Response.OfError(refusal).SendAsync(context, cancellation));
@@ -187,6 +190,7 @@ internal sealed class ApiApplication(
                 > 0 ? DocumentResponse.TooManyRequests(retryAfter) : await arrival.Turns.RunAsync(
                 (Server: this, arrival, cancellation),
                 static step => step.Server.FindResponseAsync(step.arrival, step.cancellation));
+            Metrics.RecordIfDeprecated(context, info);
             if (info.Verb == "watch")
             {
                 ticket?.ReleaseSeat();
@@ -198,6 +202,7 @@ internal sealed class ApiApplication(
                 Audit.Start(context);
             }
 
+            using RequestLatency.Measurement writing = RequestLatency.Measure("response-write");
             await response.SendAsync(context, cancellation);
             code = context.Response.StatusCode;
         }

@@ -136,11 +136,9 @@ internal sealed class Dispatcher
             return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase) ? StatusErrors.NoSuchPath : bad;
         }
 
-        if (kind.Deprecation.Length > 0)
-        {
-            Warnings.Add(call.Http, kind.Deprecation);
-        }
-
+        ApiDeprecation? deprecation =
+            kind.Deprecation.Length > 0 ? new(kind.Deprecation) : ApiDeprecation.OfBeta(kind.Description, Version);
+        deprecation?.AddTo(call.Http);
         return await handler.HandleAsync(call, kind);
     }
 

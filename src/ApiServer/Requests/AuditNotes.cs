@@ -9,10 +9,15 @@ namespace Keelson.ApiServer.Requests;
 /// <param name="wantsResponse">The events have the response's body.</param>
 internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
 {
+    /// <summary>The annotation that says that something was left out for its size.</summary>
+    public const string TruncatedKey = "audit.k8s.io/truncated";
+
     /// <summary>Webhooks are called in parallel.</summary>
     private readonly ConcurrentDictionary<string, string> _annotations = new(StringComparer.Ordinal);
 
     private readonly ConcurrentQueue<string> _policyFailures = new();
+
+    public bool WantsRequest => wantsRequest;
 
     public bool WantsResponse => wantsResponse;
 
@@ -35,8 +40,17 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
 
     public static AuditNotes? Of(HttpContext http) => http.Features.Get<AuditNotes>();
 
-    /// <summary>The first value of a key stays, also when a write is tried again.</summary>
-    public void Annotate(string key, string value) => _annotations.TryAdd(key, value);
+    /// <summary>
+    /// The first value of a key stays, also when a write is tried again. A malformed key, as a webhook may send, is
+    /// dropped (apiserver, pkg/admission/attributes.go: checkKeyFormat).
+    /// </summary>
+    public void Annotate(string key, string value)
+    {
+        if (Names.FaultOfQualifiedName(key) is null)
+        {
+            _annotations.TryAdd(key, value);
+        }
+    }
 
     /// <param name="json">An object that describes it.</param>
     public void AddPolicyFailure(string json)

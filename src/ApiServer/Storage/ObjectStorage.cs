@@ -56,7 +56,7 @@ internal sealed class ObjectStorage
     /// <summary>Reads keys; the result's memory is valid until it is disposed of.</summary>
     public async ValueTask<ApiResult<RangeReply>> ReadAsync(RangeCommand query, CancellationToken cancellation)
     {
-        RpcResult<RangeReply> result = await _store.RangeAsync(query, cancellation);
+        RpcResult<RangeReply> result = await RangeAsync(query, cancellation);
         return !result.IsOK ? StorageErrors.Of(result.Status)
             : query.KeysOnly || !Transformer.AppliesToAny(result.Value.Values) ? result.Value
             : await DecryptAsync(result.Value, isList: !query.Keys.RangeEnd.IsEmpty, cancellation);
@@ -75,7 +75,7 @@ internal sealed class ObjectStorage
         }
 
         RpcResult<RangeReply> result =
-            await _store.RangeAsync(new RangeCommand(KeyBounds.Single(read.Key)), cancellation);
+            await RangeAsync(new RangeCommand(KeyBounds.Single(read.Key)), cancellation);
         using RangeReply? found = result.Value;
         // When in doubt, write it: a key rotation must not skip an object and report success.
         return found?.Values is not [var stored]
@@ -115,7 +115,7 @@ internal sealed class ObjectStorage
     public async ValueTask<ApiResult<IReadOnlyList<StoredValue>>> ReadAsync(
         IEnumerable<string> keys, Revision revision, CancellationToken cancellation)
     {
-        RpcResult<TxnReply> result = await _store.TxnAsync(
+        RpcResult<TxnReply> result = await TxnAsync(
             new TxnCommand
             {
                 Success =
@@ -164,10 +164,10 @@ internal sealed class ObjectStorage
         }
 
         TxnCommand command = OneChangePerKind.Require(ToCommand(encrypted.Value, lease));
-        RpcResult<TxnReply> result = await _store.TxnAsync(WithRecords(command, write.Records), cancellation);
+        RpcResult<TxnReply> result = await TxnAsync(WithRecords(command, write.Records), cancellation);
         bool lacksRecords = write.Records.Count > 0
             && (result.Status == EtcdErrors.NoSpace || result.Status == EtcdErrors.RequestTooLarge);
-        result = lacksRecords ? await _store.TxnAsync(command, cancellation) : result;
+        result = lacksRecords ? await TxnAsync(command, cancellation) : result;
         if (!result.IsOK)
         {
             StatusError error = Explain(result.Status);
@@ -225,6 +225,12 @@ internal sealed class ObjectStorage
     private static TxnOperation ToOperation(ObjectWrite write, LeaseId lease) => write.Value is { } value
         ? new TxnOperation.Put(new PutCommand(write.Key, value) { Lease = lease })
         : new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(write.Key)));
+
+    private ValueTask<RpcResult<RangeReply>> RangeAsync(RangeCommand query, CancellationToken cancellation) =>
+        RequestLatency.MeasureAsync("etcd", _store.RangeAsync(query, cancellation));
+
+    private ValueTask<RpcResult<TxnReply>> TxnAsync(TxnCommand command, CancellationToken cancellation) =>
+        RequestLatency.MeasureAsync("etcd", _store.TxnAsync(command, cancellation));
 
     private async ValueTask<ApiResult<RangeReply>> DecryptAsync(
         RangeReply read, bool isList, CancellationToken cancellation)

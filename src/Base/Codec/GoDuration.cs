@@ -31,6 +31,26 @@ public static class GoDuration
     /// <summary>Below 100 ns the duration is rounded to zero. False also when it exceeds Go's 290 years.</summary>
     public static bool TryParse(string text, out TimeSpan duration) => FaultOf(text, out duration) is null;
 
+    /// <summary>As Go's Duration.String.</summary>
+    public static string Format(TimeSpan duration)
+    {
+        static string In(long ticks, long unit) =>
+            ((decimal)ticks / unit).ToString("0.#######", System.Globalization.CultureInfo.InvariantCulture);
+        long ticks = duration.Ticks;
+        string seconds = $"{In(ticks % TimeSpan.TicksPerMinute, TimeSpan.TicksPerSecond)}s";
+        return ticks switch
+        {
+            < 0 => $"-{Format(-duration)}",
+            0 => seconds,
+            < TimeSpan.TicksPerMicrosecond => $"{ticks * NanosecondsPerTick}ns",
+            < TimeSpan.TicksPerMillisecond => $"{In(ticks, TimeSpan.TicksPerMicrosecond)}µs",
+            < TimeSpan.TicksPerSecond => $"{In(ticks, TimeSpan.TicksPerMillisecond)}ms",
+            < TimeSpan.TicksPerMinute => seconds,
+            < TimeSpan.TicksPerHour => $"{duration.Minutes}m{seconds}",
+            _ => $"{ticks / TimeSpan.TicksPerHour}h{duration.Minutes}m{seconds}",
+        };
+    }
+
     /// <summary>Null for a valid duration; otherwise Go's error message.</summary>
     public static string? FaultOf(string text, out TimeSpan duration)
     {

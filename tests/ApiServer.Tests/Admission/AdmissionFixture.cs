@@ -27,7 +27,7 @@ public abstract class AdmissionFixture
     {
         Hook = await TestWebhook.StartAsync();
         Api = await TestApiServer.StartAsync(
-            options => options with { ProxyConnect = Hook.ConnectAsync, ChecksPolicyTypes = true });
+            options => Configure(options) with { ProxyConnect = Hook.ConnectAsync, ChecksPolicyTypes = true });
         await TestWebhook.AddServiceAsync(Api, "hook", 8443);
     }
 
@@ -78,6 +78,8 @@ public abstract class AdmissionFixture
             await Task.Delay(10, timeout.Token);
         }
     }
+
+    private protected virtual ApiServerOptions Configure(ApiServerOptions options) => options;
 
     /// <summary>Registers a webhook that always gives the same response.</summary>
     private protected Task AddAsync(

@@ -106,6 +106,21 @@ public sealed class ServiceAccountTokenTests
         }
     }
 
+    [TestCase(59, null)]
+    [TestCase(67, "subject: system:serviceaccount:default:stale67, seconds after warning threshold: 7")]
+    public async Task Token_ThatWasNotReloadedInTime_IsMarkedForTheAuditLog(int seconds, string? annotation)
+    {
+        var time = new TestTime();
+        using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
+        TokenClaims claims =
+            await ClaimsAsync($"stale{seconds}") with { WarnAfter = time.GetUtcNow().ToUnixTimeSeconds() + 60 };
+        string token = signer.Sign(claims, [ServiceAccountOptions.DefaultIssuer], TimeSpan.FromMinutes(10));
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        TokenResult? result = await new ServiceAccountAuthenticator(new(_server.Store, time), signer, time)
+            .FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
+        Assert.That((result!.Error, result.Notes?.Annotations.Single().Value), Is.EqualTo(("", annotation)));
+    }
+
     [TestCase(-61, "service account token is not valid yet")]
     [TestCase(-59, "")]
     [TestCase(659, "")]

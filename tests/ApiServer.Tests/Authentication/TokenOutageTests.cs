@@ -1,12 +1,8 @@
 using System.Net.Http.Headers;
 using System.Reflection;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Keelson.Etcd;
-using Keelson.Objects.Credentials;
 using Keelson.Rpc;
-using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Tokens;
 
 namespace Keelson.ApiServer.Tests.Authentication;
 
@@ -26,7 +22,8 @@ public sealed class TokenOutageTests
         await using TestApiServer server = await TestApiServer.StartAsync(store: store);
         await server.SendAsync(HttpMethod.Post, Accounts, """{"metadata":{"name":"pilot"}}""");
         (_, JsonNode issued) = await server.SendAsync(HttpMethod.Post, $"{Accounts}/pilot/token", "{}");
-        string[] tokens = [(string)issued["status"]!["token"]!, "abcdef.0123456789abcdef", SignLegacy(), "unknown"];
+        string legacy = LegacyTokens.Sign("gone", "pilot", "1");
+        string[] tokens = [(string)issued["status"]!["token"]!, "abcdef.0123456789abcdef", legacy, "unknown"];
         string review = $$"""{"spec":{"token":"{{tokens[0]}}"} }""";
 
         outage.IsOn = true;
@@ -45,24 +42,6 @@ public sealed class TokenOutageTests
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         using HttpResponseMessage response = await server.Anonymous.SendAsync(request);
         return (int)response.StatusCode;
-    }
-
-    /// <summary>The token of a secret that does not exist.</summary>
-    private static string SignLegacy()
-    {
-        using var key = RSA.Create();
-        key.ImportFromPem(TestApiServer.TokenKey.Value);
-        var claims = new JsonObject
-        {
-            ["iss"] = TokenSecrets.Issuer,
-            ["sub"] = "system:serviceaccount:default:pilot",
-            [TokenSecrets.NamespaceClaim] = "default",
-            [TokenSecrets.SecretClaim] = "gone",
-            [TokenSecrets.AccountClaim] = "pilot",
-            [TokenSecrets.UidClaim] = "1",
-        };
-        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(
-            claims.ToJsonString(), new SigningCredentials(new RsaSecurityKey(key), SecurityAlgorithms.RsaSha256));
     }
 
     public class UnreadableStore : DispatchProxy

@@ -42,6 +42,15 @@ public sealed class BetaDeviceTests
     }
 
     [Test]
+    public async Task Request_IsWarnedOfTheRemoval()
+    {
+        using HttpResponseMessage response = await _server.Admin.GetAsync($"{Group}/v1beta2/deviceclasses");
+        Assert.That(
+            response.Headers.Warning.Single().Text,
+            Is.EqualTo("\"resource.k8s.io/v1beta2 DeviceClass is deprecated in v1.36+, unavailable in v1.39+\""));
+    }
+
+    [Test]
     public async Task Object_FollowsTheRulesOfV1()
     {
         JsonNode refused = await _server.ExpectAsync(

@@ -19,16 +19,13 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     public async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, MutationRounds rounds)
     {
         var inspection = new Inspection(attributes, services);
-        foreach (Webhook hook in Mutating.All)
+        foreach ((int index, Webhook hook) in Mutating.All.Index())
         {
             (VersionedRequest? shown, StatusError? error) =
                 rounds.IsDue(hook) ? await SelectAsync(hook, inspection) : default;
             if (shown is not null)
             {
-                WebhookVerdict verdict = await calls.InvokeAsync(hook, shown, rounds.Number);
-                error = verdict.Patch is { } patch
-                    ? await ApplyAsync(patch, hook, shown, inspection, rounds)
-                    : verdict.Denial;
+                error = await MutateAsync(hook, index, shown, inspection, rounds);
                 rounds.Record(hook.IsReinvoked ? hook : null, hasChanged: false);
             }
 
@@ -59,18 +56,42 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             }
         }
 
-        return wanted is null ? null
-            : (await Task.WhenAll(wanted.ConvertAll(entry => calls.InvokeAsync(entry.Hook, entry.Shown, round: 0))))
-                .Select(static verdict => verdict.Denial).FirstOrDefault(static denial => denial is not null);
+        return wanted is null
+            ? null
+            : (await Task.WhenAll(wanted.Select((entry, index) => ValidateAsync(entry.Hook, index, entry.Shown))))
+                .FirstOrDefault(static denial => denial is not null);
     }
 
-    private static async ValueTask<StatusError?> ApplyAsync(
-        byte[] patch, Webhook hook, VersionedRequest shown, Inspection inspection, MutationRounds rounds)
+    private async Task<StatusError?> ValidateAsync(Webhook hook, int index, VersionedRequest shown)
     {
+        WebhookVerdict verdict = await calls.InvokeAsync(hook, shown, round: 0);
+        new WebhookAudit(shown.Attributes.Write.Audit, hook, round: 0, index).RecordVerdict(verdict);
+        return verdict.Denial;
+    }
+
+    private async ValueTask<StatusError?> MutateAsync(
+        Webhook hook, int index, VersionedRequest shown, Inspection inspection, MutationRounds rounds)
+    {
+        var audit = new WebhookAudit(shown.Attributes.Write.Audit, hook, rounds.Number, index);
+        WebhookVerdict verdict = await calls.InvokeAsync(hook, shown, rounds.Number);
+        audit.RecordVerdict(verdict);
+        if (verdict.Patch is not { } patch)
+        {
+            audit.RecordMutation(hasChanged: false);
+            return verdict.Denial;
+        }
+
         ApiResult<ApiDocument> changed = WebhookPatch.Apply(patch, shown, hook);
         bool hasChanged = changed.IsOK && !changed.Value.DeepEquals(shown.Value);
+        audit.RecordMutation(hasChanged);
+        if (!changed.IsOK)
+        {
+            return changed.Error;
+        }
+
+        audit.RecordPatch(patch);
         rounds.Record(reinvoked: null, hasChanged);
-        return hasChanged ? await inspection.SetValueAsync(changed.Value!, shown.Form) : changed.Error;
+        return hasChanged ? await inspection.SetValueAsync(changed.Value, shown.Form) : null;
     }
 
     /// <summary>Both results are null if the webhook is not to be called.</summary>

@@ -25,8 +25,8 @@ internal sealed class WebhookCalls(
     public IReadOnlyDictionary<string, WebhookUser>? ValidatingUsers { get; init; }
 
     /// <summary>
-    /// The verdict never has a failure: the failure policy has turned it into a denial, or ignored it. If a write is
-    /// retried and the webhook would get the same request, its earlier response is reused.
+    /// A failed call has a denial only if the failure policy says so. If a write is retried and the webhook would get
+    /// the same request, its earlier response is reused.
     /// </summary>
     /// <param name="hook">It matches the request.</param>
     /// <param name="shown">In the webhook's version.</param>
@@ -57,6 +57,8 @@ internal sealed class WebhookCalls(
     private async Task<WebhookVerdict> DecideAsync(
         Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
+        using RequestLatency.Measurement waiting =
+            RequestLatency.Measure(hook.IsMutating ? "mutating-webhook" : "validating-webhook");
         long start = services.Time.GetTimestamp();
         WebhookVerdict verdict = await CallAsync(hook, attributes, uid, review);
         if (attributes.Write.Cancellation.IsCancellationRequested)
@@ -82,7 +84,7 @@ internal sealed class WebhookCalls(
         TimeSpan took = services.Time.GetElapsedTime(start);
         Count(hook, attributes.Operation, verdict, took);
         WebhookTime.Add(attributes.Write.Features, took);
-        return verdict with { Failure = null };
+        return verdict;
     }
 
     private async Task<WebhookVerdict> CallAsync(

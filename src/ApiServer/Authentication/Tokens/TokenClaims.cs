@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Keelson.Objects.AuthenticationV1;
 
 namespace Keelson.ApiServer.Authentication.Tokens;
@@ -53,10 +54,10 @@ internal sealed record TokenClaims
     }
 
     /// <returns>Null if it is no claim of a service account.</returns>
-    public static TokenClaims? Read(System.Text.Json.JsonElement claim)
+    public static TokenClaims? Read(JsonElement claim)
     {
         NamedUid? account = NamedUid.Read(claim, AccountKey);
-        if (account is null || !claim.TryGetProperty(NamespaceKey, out System.Text.Json.JsonElement ns))
+        if (account is null || !claim.TryGetProperty(NamespaceKey, out JsonElement ns))
         {
             return null;
         }
@@ -71,6 +72,9 @@ internal sealed record TokenClaims
                 ?? Reference("Secret", NamedUid.Read(claim, "secret"))
                 ?? Reference("Node", node),
             Node = pod is null ? null : node,
+            WarnAfter = claim.TryGetProperty(WarnKey, out JsonElement time) && time.ValueKind == JsonValueKind.Number
+                ? (long)time.GetDouble()
+                : 0,
         };
     }
 

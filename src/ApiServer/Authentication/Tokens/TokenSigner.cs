@@ -48,6 +48,9 @@ internal sealed class TokenSigner : IDisposable
     public void Use(IEnumerable<AsymmetricAlgorithm> keys) => _accepted =
         [.. keys.Select(static key => new ServiceAccountKey(key)).Concat(_further).DistinctBy(static key => key.Id)];
 
+    /// <param name="token">One that <see cref="Sign"/> returned.</param>
+    public static string IdOf(string token) => new JsonWebToken(token).Id;
+
     /// <param name="claims">Whose token it is.</param>
     /// <param name="audiences">Who should accept it.</param>
     /// <param name="lifetime">How long it is valid.</param>

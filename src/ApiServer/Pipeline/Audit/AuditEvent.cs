@@ -45,7 +45,7 @@ internal static class AuditEvent
             json.WriteString("requestReceivedTimestamp", Rfc3339.InMicroseconds(request.Received));
             json.WriteString("stageTimestamp", Rfc3339.InMicroseconds(now));
             WriteAnnotations(
-                json, request.Notes.Annotations.Concat(isWhole ? [] : [new("audit.k8s.io/truncated", "true")]));
+                json, request.Notes.Annotations.Union(isWhole ? [] : [new(AuditNotes.TruncatedKey, "true")]));
             json.WriteEndObject();
         }
 

@@ -64,7 +64,13 @@ internal sealed class AuditTrail : IDisposable
             return null;
         }
 
-        var request = new AuditedRequest(http, info, rule) { User = user, Received = _time.GetUtcNow() };
+        DateTimeOffset received = _time.GetUtcNow() - (RequestLatency.Current?.Elapsed ?? default);
+        var request = new AuditedRequest(http, info, rule) { User = user, Received = received };
+        foreach ((string key, string value) in http.Features.Get<CredentialNotes>()?.Annotations ?? [])
+        {
+            request.Notes.Annotate(key, value);
+        }
+
         http.Features.Set(request);
         http.Features.Set(request.Notes);
         if (user is not null)
@@ -94,6 +100,11 @@ internal sealed class AuditTrail : IDisposable
         if (http.Features.Get<AuditedRequest>() is { } request)
         {
             request.Code = http.Response.StatusCode;
+            if (request.Info.Verb != "watch")
+            {
+                RequestLatency.Current?.AnnotateIfSlow(request.Notes);
+            }
+
             Record(
                 request,
                 request.User is null ? AuditStage.ResponseStarted

@@ -20,6 +20,7 @@ internal sealed class ServerMetrics : IDisposable
     private readonly Meter _meter;
     private readonly KindCatalog _kinds;
     private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
+    private readonly ConcurrentDictionary<(string, string, string, string), bool> _deprecated = new();
     private readonly ComponentMetrics _page;
 
     public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
@@ -43,6 +44,23 @@ internal sealed class ServerMetrics : IDisposable
         return _series.TryGetValue(labels, out RequestSeries? found) ? found
             : !IsServed(info) ? null
             : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), _meter);
+    }
+
+    public void RecordIfDeprecated(HttpContext context, RequestInfo info)
+    {
+        if (context.Features.Get<ApiDeprecation>() is { } deprecation
+            && _deprecated.TryAdd((info.Group, info.Version, info.Resource, info.Subresource), true))
+        {
+            _meter.CreateObservableGauge(
+                "apiserver_requested_deprecated_apis",
+                static () => 1L,
+                null,
+                "1 for each deprecated API that a client has used since the start.",
+                [
+                    new("group", info.Group), new("removed_release", deprecation.RemovedRelease),
+                    new("resource", info.Resource), new("subresource", info.Subresource), new("version", info.Version),
+                ]);
+        }
     }
 
     public static Response ResponseOf(string page) =>
