@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication.Oidc;
 using Keelson.ApiServer.Transport.Certificates;
@@ -7,10 +8,11 @@ namespace Keelson.ApiServer.Authentication;
 
 /// <summary>The issuers, webhooks and proxies that an operator has added. Each is null if there is none.</summary>
 /// <exception cref="FormatException">A configuration is invalid.</exception>
-internal sealed class AuthenticationSources(AccessOptions options, ClientTrust users, TimeProvider time, ILogger logger)
+internal sealed class AuthenticationSources(
+    AccessOptions options, ClientTrust users, Meter meter, TimeProvider time, ILogger logger)
 {
     public OidcAuthenticator? Issuers { get; } =
-        options is { AuthenticationFile: null, Oidc: null } ? null : new(options, time, logger);
+        options is { AuthenticationFile: null, Oidc: null } ? null : new(options, meter, time, logger);
 
     public TokenWebhook? Tokens { get; } = options.TokenWebhook is null ? null : new(options, time, logger);
 

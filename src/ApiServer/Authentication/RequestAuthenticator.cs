@@ -31,23 +31,25 @@ internal sealed class RequestAuthenticator(
     /// <summary>The API server itself.</summary>
     public required IReadOnlyList<string> Audiences { get; init; }
 
+    public required AuthenticationAttempts Attempts { get; init; }
+
     public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
     {
         if (http.Features.Get<KnownUser>() is { } known)
         {
-            return known.User;
+            return Attempts.Accept(known.User);
         }
 
         string? offered = TakeWebSocketToken(http);
         var certificate = http.Connection.ClientCertificate as X509Certificate2;
         if (sources.Proxies?.Take(http.Request.Headers, certificate) is { } named)
         {
-            return named;
+            return Attempts.Accept(named);
         }
 
         if (certificate is not null && certificates.Identify(certificate) is { } holder)
         {
-            return holder;
+            return Attempts.Accept(holder);
         }
 
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
@@ -55,12 +57,15 @@ internal sealed class RequestAuthenticator(
         {
             ApiResult<TokenResult> result = await FindAsync(token, Audiences, cancellation);
             result.Value?.Notes?.AddTo(http);
-            return result is { IsOK: true, Value.User: { } user } ? user : result.Error ?? StatusErrors.Unauthorized;
+            return result is { IsOK: true, Value.User: { } user }
+                ? Attempts.Accept(user)
+                : Attempts.Refuse(result.Error ?? StatusErrors.Unauthorized, hasCredentials: true);
         }
 
-        return offered is not null || certificate is not null ? StatusErrors.Unauthorized
-            : sources.AllowsAnonymous(http.Request.Path.Value ?? "") ? UserInfo.Anonymous
-            : StatusErrors.Unauthorized;
+        bool hasCredentials = offered is not null || certificate is not null;
+        return !hasCredentials && sources.AllowsAnonymous(http.Request.Path.Value ?? "")
+            ? Attempts.Accept(UserInfo.Anonymous)
+            : Attempts.Refuse(StatusErrors.Unauthorized, hasCredentials);
     }
 
     /// <param name="token">As the client sent it.</param>

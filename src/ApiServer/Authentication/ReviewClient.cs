@@ -40,6 +40,8 @@ internal sealed class ReviewClient(
     /// <summary>By default as upstream (apiserver, pkg/server/options: DefaultAuthWebhookRetryBackoff).</summary>
     public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    public Action<ReviewAttempt>? Observer { get; init; }
+
     /// <summary>The answered review, or why there is none.</summary>
     /// <param name="review">JSON, in version v1.</param>
     public Task<(ApiDocument? Response, string Error)> PostAsync(
@@ -56,9 +58,13 @@ internal sealed class ReviewClient(
     {
         using var deadline = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
-        WebhookReply reply = await SendWithRetriesAsync(review, linked.Token);
-        cancellation.ThrowIfCancellationRequested();
+        (WebhookReply reply, TimeSpan elapsed) = await SendWithRetriesAsync(review, linked.Token);
         (T? response, string error) = reply.Body is null ? (null, reply.Error) : Read(kind, reply.Body, decode);
+        string result = response is not null ? ReviewAttempt.Success
+            : cancellation.IsCancellationRequested ? ReviewAttempt.Canceled
+            : FailureOf(reply);
+        Observer?.Invoke(new(result, elapsed, IsLast: true));
+        cancellation.ThrowIfCancellationRequested();
         if (response is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
         {
             Volatile.Write(ref _reportedAt, time.GetTimestamp());
@@ -67,6 +73,9 @@ internal sealed class ReviewClient(
 
         return (response, error);
     }
+
+    private static string FailureOf(WebhookReply reply) =>
+        reply is { IsTimeout: true } or { Code: 504 } ? ReviewAttempt.Timeout : ReviewAttempt.Error;
 
     /// <summary>The versions differ in the name of one field.</summary>
     private static byte[] ToBeta(KindDescription kind, byte[] review)
@@ -98,22 +107,28 @@ internal sealed class ReviewClient(
         }
     }
 
-    private async Task<WebhookReply> SendWithRetriesAsync(byte[] review, CancellationToken deadline)
+    /// <summary>Returns the last attempt, whose result is known only once its response is decoded.</summary>
+    private async Task<(WebhookReply Reply, TimeSpan Elapsed)> SendWithRetriesAsync(
+        byte[] review, CancellationToken deadline)
     {
         for (int tries = 1; ; tries++)
         {
+            long started = time.GetTimestamp();
             (WebhookReply reply, bool isTransient) = await SendAsync(review, deadline);
+            TimeSpan elapsed = time.GetElapsedTime(started);
             if (!isTransient || tries == TriesMax)
             {
-                return reply;
+                return (reply, elapsed);
             }
 
             await Task.Delay(FirstRetryDelay * Math.Pow(1.5, tries - 1), time, deadline).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             if (deadline.IsCancellationRequested)
             {
-                return reply;
+                return (reply, elapsed);
             }
+
+            Observer?.Invoke(new(FailureOf(reply), elapsed, IsLast: false));
         }
     }
 
@@ -130,7 +145,7 @@ internal sealed class ReviewClient(
             if (!response.IsSuccessStatusCode)
             {
                 int code = (int)response.StatusCode;
-                return (new(null, CallErrors.Of(code, body: "")), code is 429 or (>= 500 and not 503));
+                return (new(null, CallErrors.Of(code, body: "")) { Code = code }, code is 429 or (>= 500 and not 503));
             }
 
             await response.Content.LoadIntoBufferAsync(ResponseBytesMax, deadline);
@@ -143,7 +158,7 @@ internal sealed class ReviewClient(
             string why = deadline.IsCancellationRequested ? "context deadline exceeded" : CallErrors.Of(exception);
             // A pooled connection may have just been closed.
             return (
-                new(null, $"Post \"{_displayUrl}\": {why}"),
+                new(null, $"Post \"{_displayUrl}\": {why}") { IsTimeout = deadline.IsCancellationRequested },
                 exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset }
                     or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded });
         }

@@ -17,6 +17,21 @@ internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, Authorize
 
     public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? DefaultSteps;
 
+    /// <summary>For the requests themselves; reviews and the questions of admission do not count.</summary>
+    public AuthorizationAttempts? Attempts { get; init; }
+
+    /// <summary>Counts the attempt if it is allowed without waiting. False is not yet a refusal.</summary>
+    public bool TryAllow(AccessRequest request)
+    {
+        if (DecideSync(request) is not { IsAllowed: true } decision)
+        {
+            return false;
+        }
+
+        Attempts?.Count(decision);
+        return true;
+    }
+
     public ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation) =>
         DecideSync(request) is { } decision ? new(decision) : RunChainAsync(request, cancellation);
 

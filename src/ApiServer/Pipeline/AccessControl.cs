@@ -96,7 +96,7 @@ internal sealed class AccessControl : IAsyncDisposable
 
     private ValueTask<StatusError?> CheckAsync(
         AccessRequest request, AuditNotes? audit, CancellationToken cancellation) =>
-        audit is null && _authorizer.DecideSync(request) is { IsAllowed: true }
+        audit is null && _authorizer.TryAllow(request)
             ? default
             : CheckSlowAsync(request, audit, cancellation);
 
@@ -110,6 +110,7 @@ internal sealed class AccessControl : IAsyncDisposable
             decision = await _authorizer.DecideAsync(request, cancellation);
         }
 
+        _authorizer.Attempts?.Count(decision);
         audit?.Annotate("authorization.k8s.io/decision", decision.IsAllowed ? "allow" : "forbid");
         audit?.Annotate(
             "authorization.k8s.io/reason", decision.Error is null ? decision.Explain(request.User) : "internal error");

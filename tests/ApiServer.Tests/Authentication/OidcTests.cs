@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Authentication.Oidc;
 using Keelson.ApiServer.Tests.Admission;
 using Keelson.ApiServer.Tokens;
@@ -26,12 +27,16 @@ internal sealed class OidcTests
     private TestWebhook _server = null!;
     private TestIssuer _issuer = null!;
     private TestTime _time = null!;
+    private TestMetrics _metrics = null!;
 
     [OneTimeSetUp]
     public async Task StartAsync() => _server = await TestWebhook.StartAsync();
 
     [SetUp]
-    public void Reset() => (_issuer, _time) = (new TestIssuer(_server), new TestTime());
+    public void Reset() => (_issuer, _time, _metrics) = (new TestIssuer(_server), new TestTime(), new TestMetrics());
+
+    [TearDown]
+    public void DisposeMetrics() => _metrics.Dispose();
 
     [OneTimeTearDown]
     public async Task StopAsync()
@@ -100,7 +105,7 @@ internal sealed class OidcTests
             GroupsClaim = "groups",
             GroupsPrefix = "g:",
         };
-        var oidc = new OidcAuthenticator(new() { Oidc = flags }, _time, NullLogger.Instance);
+        var oidc = new OidcAuthenticator(new() { Oidc = flags }, _metrics.Meter, _time, NullLogger.Instance);
         Assert.That($"^{await AskAsync(oidc, _issuer.Sign(claims, algorithm))}", Does.Contain(expected));
     }
 
@@ -197,6 +202,39 @@ internal sealed class OidcTests
         Assert.That(_issuer.Fetches, Is.EqualTo(1));
     }
 
+    [Test]
+    public async Task Metrics_OfAnIssuer_ShowChecksAndFetches_UntilItIsRemoved()
+    {
+        const string Prefix = "apiserver_authentication_jwt_authenticator_";
+        string issuer = $"jwt_issuer_hash={TestMetrics.HashOf(_issuer.Url)}";
+        string server = $"apiserver_id_hash={HashLabels.Server.Value}";
+        OidcAuthenticator oidc = Create(_issuer.Section());
+        await AskAsync(oidc, _issuer.Sign());
+        await AskAsync(oidc, _issuer.Sign());
+        await AskAsync(oidc, _issuer.Sign("""{"iss":"https://other.invalid"}"""));
+        _issuer.IsDown = true;
+        _time.Advance(IssuerKeys.FetchIntervalMin);
+        await AskAsync(oidc, _issuer.Sign(id: "unknown"));
+        Assert.That(
+            _metrics.Find($"{Prefix}latency_seconds_count"),
+            Is.EqualTo([$"{{{issuer},result=success}} 1", $"{{{issuer},result=failure}} 1"]));
+        Assert.That(
+            _metrics.Find($"{Prefix}jwks_fetch_last_timestamp_seconds"),
+            Is.EqualTo([
+                $"{{{server},{issuer},result=success}} 1767225600", $"{{{server},{issuer},result=failure}} 1767225605",
+            ]));
+        Assert.That(
+            _metrics.Find($"{Prefix}jwks_fetch_last_key_set_info").Single(),
+            Does.Match($"{server},hash=sha256:[0-9a-f]{{64}},{issuer}}} 1"));
+
+        await File.WriteAllTextAsync(_file, $"{Head}jwt: []");
+        await oidc.PollAsync();
+        Assert.That(_metrics.Find($"{Prefix}jwks"), Is.Empty);
+        Assert.That(
+            _metrics.Find("apiserver_authentication_config_controller_automatic_reloads_total"),
+            Is.EqualTo([$"{{{server},status=success}} 1"]));
+    }
+
     [TestCase("url: 'https:", "url: 'http:", "jwt[0].issuer.url: Invalid value")]
     [TestCase("[k8s]", "[]", "at least one jwt[0].issuer.audiences is required")]
     [TestCase("[k8s]", "[a, b]", "must be MatchAny for multiple audiences")]
@@ -234,6 +272,6 @@ internal sealed class OidcTests
     private OidcAuthenticator Create(params string[] sections)
     {
         File.WriteAllText(_file, $"{Head}anonymous:\njwt: [{string.Join(", ", sections)}]");
-        return new OidcAuthenticator(new() { AuthenticationFile = _file }, _time, NullLogger.Instance);
+        return new OidcAuthenticator(new() { AuthenticationFile = _file }, _metrics.Meter, _time, NullLogger.Instance);
     }
 }

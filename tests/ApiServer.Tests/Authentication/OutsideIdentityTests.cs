@@ -80,6 +80,27 @@ internal sealed class OutsideIdentityTests
         Directory.Delete(_folder, recursive: true);
     }
 
+    [TestCase("ann", "{}", "authentication_attempts{result=\"success\"}", 2)]
+    [TestCase("nobody", "{}", "authentication_attempts{result=\"failure\"}", 1)]
+    [TestCase("forger", "{}", "authentication_attempts{result=\"error\"}", 1)]
+    [TestCase("ann", Allowed, "authorization_attempts_total{result=\"allowed\"}", 2)]
+    [TestCase("ann", "{}", "authorization_attempts_total{result=\"no-opinion\"}", 1)]
+    [TestCase("ann", """{"denied":true}""", "authorization_attempts_total{result=\"denied\"}", 1)]
+    [TestCase("ann", "404", "authorization_attempts_total{result=\"error\"}", 1)]
+    [TestCase("ann", "404", "_fail_open_total{name=\"default\",result=\"error\"}", 1)]
+    public async Task Request_AndTheScrapeAfterIt_AreCounted(string client, string status, string series, int added)
+    {
+        async Task<double> ReadAsync() =>
+            ScrapeText.Parse(await _server.Admin.GetStringAsync(new Uri("/metrics", UriKind.Relative))).Samples
+                .Single(sample => sample.Key.EndsWith(series, StringComparison.Ordinal)).Value;
+
+        _hook.Response = _ => status;
+        double before = await ReadAsync();
+        await (client == "ann" ? _ann : _server.Anonymous).SendAsync(
+            HttpMethod.Get, Maps, null, client == "forger" ? ["Authorization: Bearer wrong"] : []);
+        Assert.That(await ReadAsync() - before, Is.EqualTo(added));
+    }
+
     [Test]
     public async Task Tokens_OfTheIssuerAndTheWebhook_NameTheirUsers()
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication;
+using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Authorization.Webhooks;
 using Keelson.ApiServer.Requests;
@@ -19,6 +20,7 @@ internal sealed class ReviewWebhookTests
     private readonly string _file = Path.GetTempFileName();
     private TestReviewer _hook = null!;
     private TestTime _time = null!;
+    private TestMetrics _metrics = null!;
 
     private string Authorizers => $$"""
         authorizers:
@@ -31,7 +33,10 @@ internal sealed class ReviewWebhookTests
         """;
 
     [SetUp]
-    public void Reset() => (_hook, _time) = (new TestReviewer(), new TestTime());
+    public void Reset() => (_hook, _time, _metrics) = (new TestReviewer(), new TestTime(), new TestMetrics());
+
+    [TearDown]
+    public void DisposeMetrics() => _metrics.Dispose();
 
     [OneTimeTearDown]
     public void DeleteFile() => File.Delete(_file);
@@ -98,6 +103,9 @@ internal sealed class ReviewWebhookTests
         Assert.That(
             _hook.Reviews.Last()["spec"]!.AsObject().Select(static pair => pair.Key),
             Is.EquivalentTo(["nonResourceAttributes", "user", "group"]));
+        Assert.That(
+            FindMetric("webhook_evaluations_total"),
+            Is.EqualTo(["{name=first,result=success} 1", "{name=first,result=error} 1"]));
     }
 
     [Test]
@@ -137,6 +145,65 @@ internal sealed class ReviewWebhookTests
         Assert.That(ReferenceEquals(chain.Steps, before), Is.EqualTo(stays));
     }
 
+    [TestCase("{}", "30s, failurePolicy: NoOpinion", "success} 1", false)]
+    [TestCase("404", "30s, failurePolicy: Deny", "error} 2", false)]
+    [TestCase("""{"allowed":7}""", "30s, failurePolicy: NoOpinion", "error} 2", true)]
+    [TestCase(null, "10ms, failurePolicy: NoOpinion", "timeout} 2", true)]
+    public async Task Metrics_OfTwoDecisions_CountTheCalls(string? status, string policy, string result, bool isOpen)
+    {
+        _hook.Response = _ => status;
+        WebhookAuthorizer webhook = Create("3s, failurePolicy: Deny", policy).Steps[0].Hook!;
+        await webhook.DecideAsync(Request, default);
+        await webhook.DecideAsync(Request, default);
+        string[] calls = [$"{{name=first,result={result}"];
+        Assert.That(FindMetric("webhook_evaluations_total"), Is.EqualTo(calls));
+        Assert.That(FindMetric("webhook_duration_seconds_count"), Is.EqualTo(calls));
+        Assert.That(FindMetric("webhook_evaluations_fail_open_total"), Is.EqualTo(isOpen ? calls : []));
+    }
+
+    [TestCase("", "", 0, 0)]
+    [TestCase("'bob'", "'ann'", 1, 0)]
+    [TestCase("request.user", "request.resourceAttributes.verb", 0, 1)]
+    public async Task Metrics_OfConditions_CountExclusionsAndErrors(string old, string changed, int skips, int errors)
+    {
+        await Create(old, changed).Steps[0].Hook!.DecideAsync(Request, default);
+        string[] once = ["{name=first,type=Webhook} 1"];
+        Assert.That(FindMetric("match_condition_evaluation_seconds_count"), Is.EqualTo(once));
+        Assert.That(FindMetric("match_condition_exclusions_total"), Is.EqualTo(once[..skips]));
+        Assert.That(FindMetric("match_condition_evaluation_errors_total"), Is.EqualTo(once[..errors]));
+    }
+
+    [Test]
+    public async Task Metrics_OfReloads_CountEachChangeOnce_AndNameTheFileInEffect()
+    {
+        AuthorizerChain chain = Create("", "");
+        List<string> hashes = [];
+        foreach (string policy in (string[])["NoOpinion", "NoOpinion", "Allow", "Allow ", "Allow "])
+        {
+            Write("Deny", policy);
+            hashes.Add(TestMetrics.HashOf(await File.ReadAllTextAsync(_file)));
+            await chain.PollAsync();
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        string server = $"apiserver_id_hash={HashLabels.Server.Value}";
+        Assert.That(FindMetric("config_controller_"), Is.EquivalentTo([
+            $"automatic_reloads_total{{{server},status=success}} 1",
+            $"automatic_reloads_total{{{server},status=failure}} 2",
+            $"automatic_reload_last_timestamp_seconds{{{server},status=success}} 1767225600",
+            $"automatic_reload_last_timestamp_seconds{{{server},status=failure}} 1767225603",
+            $"last_config_info{{{server},hash={hashes[0]}}} 1",
+        ]));
+    }
+
+    [Test]
+    public void Metrics_OfEverNewNames_AreLimited()
+    {
+        var series = new NamedSeries<string>(static name => name);
+        int made = Enumerable.Range(0, 1000).Count(index => series.Find($"{index}") is not null);
+        Assert.That((made, series.Find("0")), Is.EqualTo((NamedSeries<string>.NamesMax, "0")));
+    }
+
     [TestCase("timeout: 3s,", "", "authorizers[0].webhook.timeout: Required value")]
     [TestCase("3s", "31s", "must be > 0s and <= 30s")]
     [TestCase("10s", "-1s", "unauthorizedTTL: Invalid value")]
@@ -153,8 +220,11 @@ internal sealed class ReviewWebhookTests
     [TestCase("RBAC,RBAC")]
     [TestCase("rbac")]
     public void Modes_WithAMistake_AreRefused(string modes) => Assert.That(
-        () => AuthorizerChain.Create(new() { AuthorizationModes = modes.Split(',') }, _time, NullLogger.Instance),
+        () => AuthorizerChain.Create(
+            new() { AuthorizationModes = modes.Split(',') }, _metrics.Meter, _time, NullLogger.Instance),
         Throws.TypeOf<FormatException>());
+
+    private string[] FindMetric(string name) => _metrics.Find($"apiserver_authorization_{name}");
 
     private void Write(string old, string changed) => File.WriteAllText(
         _file, Head + (old.Length == 0 ? Authorizers : Authorizers.Replace(old, changed, StringComparison.Ordinal)));
@@ -163,6 +233,6 @@ internal sealed class ReviewWebhookTests
     {
         Write(old, changed);
         var options = new AccessOptions { AuthorizationFile = _file, ReadKubeconfig = _hook.Connect };
-        return AuthorizerChain.Create(options, _time, NullLogger.Instance)!;
+        return AuthorizerChain.Create(options, _metrics.Meter, _time, NullLogger.Instance)!;
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Text;
+using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Client.Connections;
 using Keelson.Objects.Json;
@@ -19,7 +20,7 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
     private const int DocumentBytesMax = 1 << 20;
 
     /// <exception cref="IOException">The issuer is not reached, or its documents are not right.</exception>
-    public async Task<SecurityKey[]> FetchKeysAsync(CancellationToken cancellation)
+    public async Task<(SecurityKey[] Keys, string Hash)> FetchKeysAsync(CancellationToken cancellation)
     {
         var location = new Uri(IPText.Expand(
             DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration"));
@@ -38,7 +39,8 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
             DefaultRequestHeaders = { { "User-Agent", WebhookHandler.UserAgent } },
         };
         Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, location, cancellation)), location);
-        return ReadKeys(await GetAsync(http, keys, cancellation), keys);
+        byte[] document = await GetAsync(http, keys, cancellation);
+        return (ReadKeys(document, keys), HashLabels.HashOf(document));
     }
 
     private static async Task<byte[]> GetAsync(HttpClient http, Uri url, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Requests;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
@@ -21,6 +22,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
 
     private readonly Lock _lock = new();
     private volatile SecurityKey[]? _keys;
+    private volatile string? _hash;
     private volatile string _error = "";
     private Task? _fetching;
     private long _endedAt;
@@ -29,6 +31,11 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
 
     /// <summary>Null as long as none were fetched.</summary>
     public SecurityKey[]? Current => _keys;
+
+    /// <summary>Of the document that had the current keys.</summary>
+    public string? Hash => _hash;
+
+    public LastOutcomes Fetches { get; } = new(time);
 
     /// <summary>Why the last fetch failed; empty if it did not.</summary>
     public string Error => _error;
@@ -55,7 +62,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
         using var timeout = new CancellationTokenSource(FetchTimeout, time);
         try
         {
-            _keys = await address.FetchKeysAsync(timeout.Token);
+            (_keys, _hash) = await address.FetchKeysAsync(timeout.Token);
             _error = "";
         }
         catch (Exception exception)
@@ -70,6 +77,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
         }
         finally
         {
+            Fetches.Record(isSuccess: _error.Length == 0);
             _endedAt = time.GetTimestamp();
         }
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication.Configuration;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly WatchedFile? _file;
+    private readonly NamedSeries<IssuerSeries> _series;
     private volatile OidcIssuer[] _issuers = [];
 
     /// <summary>
@@ -23,10 +25,14 @@ internal sealed class OidcAuthenticator : IAuthenticator
     private IssuerKeys[] _latestKeys = [];
 
     /// <exception cref="FormatException">The configuration is invalid.</exception>
-    public OidcAuthenticator(AccessOptions options, TimeProvider time, ILogger logger)
+    public OidcAuthenticator(AccessOptions options, Meter meter, TimeProvider time, ILogger logger)
     {
         (_options, _time, _logger) = (options, time, logger);
-        _file = options.AuthenticationFile is { } path ? new WatchedFile(path, logger) : null;
+        _file = options.AuthenticationFile is { } path
+            ? new WatchedFile(path, ReloadMetrics.AuthenticationPrefix, meter, time, logger)
+            : null;
+        _series = new(url => new IssuerSeries(meter, url));
+        IssuerSeries.ObserveKeys(meter, () => _issuers.Select(static issuer => issuer.Keys));
         AuthenticationConfiguration first =
             _file is null ? new() { Jwt = [Describe(options.Oidc!)] } : Parse(_file.Content);
         Anonymous = first.Anonymous;
@@ -133,6 +139,7 @@ internal sealed class OidcAuthenticator : IAuthenticator
             .. configuration.Jwt.Select(section => new OidcIssuer(
                 new IdTokenVerifier(KeysOf(section.Issuer), section.Issuer.Audiences, algorithms, _time),
                 claims => new UserMapping(section, compiled, claims).Map(),
+                _series.Find(section.Issuer.Url),
                 _time)),
         ];
         _latestKeys = Array.ConvertAll(issuers, static issuer => issuer.Keys);

@@ -3,7 +3,8 @@ using System.Text;
 namespace Keelson.ApiServer.Authentication.Oidc;
 
 /// <summary>Accepts the tokens of one issuer, by one version of the configuration.</summary>
-internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenResult> map, TimeProvider time)
+internal sealed class OidcIssuer(
+    IdTokenVerifier verifier, Func<ClaimSet, TokenResult> map, IssuerSeries? series, TimeProvider time)
 {
     /// <summary>
     /// How long a result is cached: as for service account tokens, but never past the token's expiry.
@@ -22,8 +23,10 @@ internal sealed class OidcIssuer(IdTokenVerifier verifier, Func<ClaimSet, TokenR
 
     private async Task<(TokenResult Result, TimeSpan Life)> CheckAsync(string token, ClaimSet claims)
     {
+        long started = time.GetTimestamp();
         TokenResult result =
             await verifier.FindErrorAsync(token, claims) is { } error ? TokenResult.Refuse(error) : map(claims);
+        series?.Record(result, time.GetElapsedTime(started));
         TimeSpan left = result.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
         return (result, left < CacheTtl ? left : CacheTtl);
     }

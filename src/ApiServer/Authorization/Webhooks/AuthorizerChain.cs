@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Authentication.Configuration;
@@ -11,22 +12,28 @@ namespace Keelson.ApiServer.Authorization.Webhooks;
 /// </summary>
 internal sealed class AuthorizerChain
 {
+    /// <summary>What kube-apiserver's metrics call the webhook that flags configure.</summary>
+    private const string DefaultName = "default";
+
     private readonly WatchedFile? _file;
     private readonly Func<byte[], AuthorizerStep[]> _compile;
     private volatile AuthorizerStep[] _steps;
 
-    private AuthorizerChain(AccessOptions options, TimeProvider time, ILogger logger)
+    private AuthorizerChain(AccessOptions options, Meter meter, TimeProvider time, ILogger logger)
     {
-        _file = options.AuthorizationFile is { } path ? new WatchedFile(path, logger) : null;
-        _compile = content => new AuthorizerRules(options, time, logger).Compile(content);
-        _steps = _file is null ? OfModes(options, time, logger) : _compile(_file.Content);
+        _file = options.AuthorizationFile is { } path
+            ? new WatchedFile(path, ReloadMetrics.AuthorizationPrefix, meter, time, logger)
+            : null;
+        var series = new NamedSeries<WebhookSeries>(name => new(meter, name));
+        _compile = content => new AuthorizerRules(options, series, time, logger).Compile(content);
+        _steps = _file is null ? OfModes(options, meter, time, logger) : _compile(_file.Content);
     }
 
     public IReadOnlyList<AuthorizerStep> Steps => _steps;
 
     /// <summary>Null for Node and RBAC alone, which decide without waiting.</summary>
     /// <exception cref="FormatException">The configuration is invalid.</exception>
-    public static AuthorizerChain? Create(AccessOptions options, TimeProvider time, ILogger logger) =>
+    public static AuthorizerChain? Create(AccessOptions options, Meter meter, TimeProvider time, ILogger logger) =>
         options is
         {
             AuthorizationFile: null,
@@ -34,12 +41,12 @@ internal sealed class AuthorizerChain
             AuthorizationModes: [] or [AuthorizerStep.Node, AuthorizerStep.Rbac],
         }
             ? null
-            : new AuthorizerChain(options, time, logger);
+            : new AuthorizerChain(options, meter, time, logger);
 
     /// <summary>Reloads the file if it has changed, which drops the cached responses of its webhooks.</summary>
     public Task PollAsync() => _file?.PollAsync(ApplyAsync) ?? Task.CompletedTask;
 
-    private static AuthorizerStep[] OfModes(AccessOptions options, TimeProvider time, ILogger logger)
+    private static AuthorizerStep[] OfModes(AccessOptions options, Meter meter, TimeProvider time, ILogger logger)
     {
         IReadOnlyList<string> modes = options.AuthorizationModes;
         ReviewWebhookOptions? hook = options.AuthorizationWebhook;
@@ -55,8 +62,13 @@ internal sealed class AuthorizerChain
                 "the mode Webhook of --authorization-mode and --authorization-webhook-config-file need each other");
         }
 
-        WebhookAuthorizer? authorizer = hook is null ? null
-            : new(new ReviewClient(options.ReadKubeconfig(hook.Kubeconfig), hook.Version, time, logger), hook, time);
+        WebhookAuthorizer? authorizer = hook is null ? null : new(
+            new ReviewClient(options.ReadKubeconfig(hook.Kubeconfig), hook.Version, time, logger)
+            {
+                Observer = new WebhookSeries(meter, DefaultName).CreateObserver(failsOpen: true),
+            },
+            hook,
+            time);
         return [.. modes.Select(mode => new AuthorizerStep(mode, mode == AuthorizerStep.Webhook ? authorizer : null))];
     }
 

@@ -11,7 +11,8 @@ namespace Keelson.ApiServer.Authorization.Webhooks;
 /// Checks one AuthorizationConfiguration, and makes its authorizers (apiserver,
 /// pkg/apis/apiserver/validation/validation.go; the defaults are in pkg/apis/apiserver/v1/defaults.go).
 /// </summary>
-internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, ILogger logger)
+internal sealed class AuthorizerRules(
+    AccessOptions options, NamedSeries<WebhookSeries> metrics, TimeProvider time, ILogger logger)
 {
     private const int ConditionsMax = 64;
 
@@ -54,7 +55,8 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
             _errors.Invalid(field.Child("webhook"), "non-null", "may only be specified when type=Webhook");
         }
 
-        return new(section.Type, section.Webhook is { } hook ? Compile(hook, field.Child("webhook")) : null);
+        return new(
+            section.Type, section.Webhook is { } hook ? Compile(section.Name, hook, field.Child("webhook")) : null);
     }
 
     private void CheckName(string name, FieldPath field)
@@ -74,7 +76,7 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
     }
 
     /// <summary>Null if the file has errors.</summary>
-    private WebhookAuthorizer? Compile(WebhookSection hook, FieldPath field)
+    private WebhookAuthorizer? Compile(string name, WebhookSection hook, FieldPath field)
     {
         TimeSpan timeout = ReadTimeout(hook.Timeout, field.Child("timeout"));
         TimeSpan allowTtl = ReadDuration(hook.AuthorizedTtl, field.Child("authorizedTTL")) ?? TimeSpan.FromMinutes(5);
@@ -89,14 +91,19 @@ internal sealed class AuthorizerRules(AccessOptions options, TimeProvider time, 
             hook.SubjectAccessReviewVersion,
             hook.CacheAuthorizedRequests ? allowTtl : TimeSpan.Zero,
             hook.CacheUnauthorizedRequests ? denyTtl : TimeSpan.Zero);
-        return _errors.Count > 0 ? null : new WebhookAuthorizer(
-            new(options.ReadKubeconfig(settings.Kubeconfig), settings.Version, time, logger) { Timeout = timeout },
-            settings,
-            time)
+        if (_errors.Count > 0)
         {
-            Conditions = conditions,
-            DeniesOnFailure = hook.FailurePolicy == "Deny",
+            return null;
+        }
+
+        WebhookSeries? series = metrics.Find(name);
+        bool denies = hook.FailurePolicy == "Deny";
+        var client = new ReviewClient(options.ReadKubeconfig(settings.Kubeconfig), settings.Version, time, logger)
+        {
+            Timeout = timeout,
+            Observer = series?.CreateObserver(failsOpen: !denies),
         };
+        return new(client, settings, time) { Conditions = conditions, DeniesOnFailure = denies, Series = series };
     }
 
     /// <summary>Null for zero, which stands for none.</summary>

@@ -22,6 +22,8 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
     /// <summary>Otherwise the next authorizer decides when the webhook or a condition fails.</summary>
     public bool DeniesOnFailure { get; init; }
 
+    public WebhookSeries? Series { get; init; }
+
     public async ValueTask<AccessDecision> DecideAsync(AccessRequest request, CancellationToken cancellation)
     {
         var review = new SubjectAccessReview { Spec = AccessSpecs.Of(request) };
@@ -39,18 +41,21 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
     /// </summary>
     private AccessDecision? Exclude(UserInfo user, SubjectAccessReviewSpec spec)
     {
+        long started = time.GetTimestamp();
         CelBindings bindings = RequestVariable.Bind(user, spec);
         List<string> errors = [];
         foreach (CelValue result in Conditions.Select(condition => condition.Evaluate(bindings)))
         {
             if (result == CelBool.False)
             {
+                Series?.RecordConditions(time.GetElapsedTime(started), isExcluded: true, errors.Count > 0);
                 return new AccessDecision(false, "");
             }
 
             errors.AddRange(result == CelBool.True ? [] : [$"cel evaluation error: {result}"]);
         }
 
+        Series?.RecordConditions(time.GetElapsedTime(started), isExcluded: false, errors.Count > 0);
         return errors.Count == 0 ? null : Fail(RbacPolicy.Join(errors));
     }
 

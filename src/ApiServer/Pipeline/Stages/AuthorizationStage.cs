@@ -19,13 +19,13 @@ internal sealed class AuthorizationStage
     public AuthorizationStage(ServerContext context, StorageStage storage)
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
-        Sources = new AuthenticationSources(options.Access, context.Keys.Users, time, logger);
-        _chain = AuthorizerChain.Create(options.Access, time, logger);
+        Sources = new AuthenticationSources(options.Access, context.Keys.Users, context.Meter, time, logger);
+        _chain = AuthorizerChain.Create(options.Access, context.Meter, time, logger);
         _time = time;
         Rbac = new RbacCache(storage.Objects, storage.BuiltIn, time, logger);
         Nodes = new NodeGraph(storage.Objects, storage.BuiltIn, logger);
         var nodeAuthorizer = new NodeAuthorizer(Nodes, storage.Objects, storage.Cacher);
-        Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain);
+        Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain) { Attempts = new(context.Meter) };
     }
 
     public AuthenticationSources Sources { get; }

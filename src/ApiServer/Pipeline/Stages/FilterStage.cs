@@ -99,6 +99,7 @@ internal sealed class FilterStage : IAsyncDisposable
         return new(new ClientCertificates(context.Keys.Users, time, context.Meter), sources, tokens)
         {
             Audiences = Signer.Options.Audiences,
+            Attempts = new(context.Meter),
         };
     }
 }
