@@ -5,6 +5,7 @@ using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Authentication.Oidc;
 using Keelson.ApiServer.Tests.Admission;
 using Keelson.ApiServer.Tokens;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.ApiServer.Tests.Authentication;
@@ -23,11 +24,18 @@ internal sealed class OidcTests
          userValidationRules: [{expression: 'user.groups.all(g, !g.startsWith("system:"))', message: reserved}]
         """;
 
+    private const string Grouped = """
+        claimMappings: {username: {claim: sub, prefix: ''}, groups: {claim: groups, prefix: 'g:'}},
+         claimValidationRules: [{expression: 'claims.groups != "banned"', message: is banned}]
+        """;
+
     private readonly string _file = Path.GetTempFileName();
     private TestWebhook _server = null!;
     private TestIssuer _issuer = null!;
     private TestTime _time = null!;
     private TestMetrics _metrics = null!;
+
+    private string GroupsPath => $"{new Uri(_issuer.Url).AbsolutePath}/groups";
 
     [OneTimeSetUp]
     public async Task StartAsync() => _server = await TestWebhook.StartAsync();
@@ -107,6 +115,64 @@ internal sealed class OidcTests
         };
         var oidc = new OidcAuthenticator(new() { Oidc = flags }, _metrics.Meter, _time, NullLogger.Instance);
         Assert.That($"^{await AskAsync(oidc, _issuer.Sign(claims, algorithm))}", Does.Contain(expected));
+    }
+
+    [TestCase("""{"groups":["x","y"],"sub":"root"}""", "RS256", null, "ann g:x g:y system:authenticated")]
+    [TestCase("""{"groups":"banned"}""", "RS256", null, "failed: is banned")]
+    [TestCase("{}", "RS256", null, "the response has no claim \"groups\"")]
+    [TestCase("""{"groups":"x","aud":"other"}""", "RS256", null, "expected audience")]
+    [TestCase("""{"groups":"x","exp":1}""", "RS256", null, "token is expired")]
+    [TestCase("""{"groups":"x","iss":"http://other.invalid"}""", "RS256", null, "expected an issuer with https")]
+    [TestCase("""{"groups":"x"}""", "none", null, "unsupported algorithm")]
+    [TestCase("""{"groups":"x"}""", "RS256", "ec", "failed to verify signature")]
+    public async Task DistributedGroups_AreCheckedLikeAToken(string claims, string algorithm, string? id, string result)
+    {
+        string token = _issuer.Sign(Distribute(_issuer.Sign(claims, algorithm, id) + "\n"));
+        Assert.That(await AskAsync(Create(_issuer.Section(Grouped)), token), Does.Contain(result));
+    }
+
+    [TestCase("https:", "http:", 1, "expected an endpoint with https")]
+    [TestCase("endpoint", "JWT", 1, "expected an endpoint with https")]
+    [TestCase(":\"far\"", ":7", 1, "lacks the source")]
+    [TestCase("treasure", "wrong", 1, "401")]
+    [TestCase("treasure", "treasure\\r\\nA: b", 1, "Get ")]
+    [TestCase("far", "far", DistributedGroups.ResponseBytesMax, "not a JWT")]
+    [TestCase("far", "far", DistributedGroups.ResponseBytesMax + 1, "256000")]
+    public async Task DistributedGroups_FromABadSource_RefuseTheToken(string good, string bad, int bytes, string why)
+    {
+        string token = _issuer.Sign(Distribute(new string('a', bytes)).Replace(good, bad, StringComparison.Ordinal));
+        Assert.That(
+            await AskAsync(Create(_issuer.Section(Grouped)), token),
+            Does.StartWith("oidc: could not expand distributed claims").And.Contain(why).And.Not.Contain("treasure"));
+    }
+
+    [Test]
+    public async Task DistributedGroups_OfAForgedTokenOrOneWithGroups_AreNotFetched()
+    {
+        OidcAuthenticator oidc = Create(_issuer.Section(Grouped));
+        string claims = Distribute("");
+        Assert.That(await AskAsync(oidc, _issuer.Sign(claims, id: "ec")), Does.Contain("failed to verify"));
+        Assert.That(await AskAsync(oidc, _issuer.Sign(claims.Insert(1, "\"groups\":\"a\","))), Does.Contain("ann g:a"));
+        Assert.That(_server.Calls.Count(call => call.Path == GroupsPath), Is.Zero);
+    }
+
+    [Test]
+    public async Task DistributedGroups_OfAnotherIssuer_AreCached_AndEndWithItsKey()
+    {
+        OidcAuthenticator oidc = Create(_issuer.Section(Grouped));
+        var other = new TestIssuer(_server);
+        string token = _issuer.Sign(Distribute(other.Sign("""{"groups":"x"}""", "ES256")));
+        for (int round = 0; round < 3; round++)
+        {
+            Assert.That(await AskAsync(oidc, token), Does.StartWith("ann g:x"));
+            _time.Advance(TimeSpan.FromSeconds(6));
+        }
+
+        Assert.That((_server.Calls.Count(call => call.Path == GroupsPath), other.Fetches), Is.EqualTo((2, 1)));
+        Assert.That(await AskAsync(oidc, other.Sign()), Is.EqualTo("unknown"), "it may not name users");
+        other.Curve = ("next", other.Curve.Key);
+        _time.Advance(IssuerKeys.AgeMax);
+        Assert.That(await AskAsync(oidc, token), Does.Contain("failed to verify"));
     }
 
     [Test]
@@ -267,6 +333,20 @@ internal sealed class OidcTests
             ' ',
             [user.Name, .. user.Groups, user.Uid, .. user.Extra.Select(pair => $"{pair.Key}={pair.Value.Single()}")])
             .Trim();
+    }
+
+    /// <summary>Serves the response, and returns the claims that lead to it.</summary>
+    private string Distribute(string response)
+    {
+        string url = _server.Serve(GroupsPath, (_, http) =>
+        {
+            http.Response.StatusCode = http.Request.Headers.Authorization == "Bearer treasure" ? 200 : 401;
+            return http.Response.WriteAsync(response);
+        });
+        return $$"""
+            {"_claim_names":{"groups":"far"},
+             "_claim_sources":{"far":{"endpoint":"{{url}}","access_token":"treasure"} } }
+            """;
     }
 
     private OidcAuthenticator Create(params string[] sections)

@@ -9,6 +9,14 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// <summary>The header or the payload of a token, whose signature may not have been checked yet.</summary>
 internal sealed class ClaimSet(DocumentObject members)
 {
+    /// <summary>The issuer's URL. Google leaves the scheme out.</summary>
+    public string? Issuer =>
+        FindText("iss") is var named && named == "accounts.google.com" ? $"https://{named}" : named;
+
+    /// <summary>The payload; null if the token is no JWT.</summary>
+    public static ClaimSet? OfToken(string token) =>
+        token.Split('.', 4) is [_, var payload, _] ? Decode(payload) : null;
+
     /// <summary>Null if it is no JSON object.</summary>
     public static ClaimSet? Decode(ReadOnlySpan<char> part) =>
         Base64Url.IsValid(part) ? Parse(Base64Url.DecodeFromChars(part)) : null;
@@ -30,6 +38,11 @@ internal sealed class ClaimSet(DocumentObject members)
     public CelValue ToValue() => ValueOf(members);
 
     public DocumentNode? Find(string name) => members.Find(name);
+
+    public void Add(string name, DocumentNode value) => members.Members[name] = value;
+
+    /// <summary>Null unless the claim is an object.</summary>
+    public ClaimSet? FindSet(string name) => Find(name) is DocumentObject nested ? new ClaimSet(nested) : null;
 
     /// <summary>Null if the claim is missing, or something else.</summary>
     public string? FindText(string name) => TextOf(Find(name));

@@ -25,6 +25,9 @@ internal sealed class IdTokenVerifier(
 
     public IssuerKeys Keys => keys;
 
+    /// <summary>The same checks for another issuer.</summary>
+    public IdTokenVerifier With(IssuerKeys others) => new(others, audiences, algorithms, time);
+
     /// <summary>Null if the token is valid. Cheap checks come first; the message never quotes the token.</summary>
     public async Task<string?> FindErrorAsync(string token, ClaimSet claims)
     {

@@ -1,9 +1,4 @@
-using System.Net;
-using System.Net.Security;
-using System.Text;
 using Keelson.ApiServer.Authentication.Configuration;
-using Keelson.ApiServer.Transport.Webhooks;
-using Keelson.Client.Connections;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
@@ -19,42 +14,21 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
 {
     private const int DocumentBytesMax = 1 << 20;
 
+    /// <summary>Null unless it is a URL with https.</summary>
+    public static Uri? ParseHttps(string? text) =>
+        Uri.TryCreate(IPText.Expand(text ?? ""), UriKind.Absolute, out Uri? url) && url.Scheme == Uri.UriSchemeHttps
+            ? url
+            : null;
+
     /// <exception cref="IOException">The issuer is not reached, or its documents are not right.</exception>
     public async Task<(SecurityKey[] Keys, string Hash)> FetchKeysAsync(CancellationToken cancellation)
     {
         var location = new Uri(IPText.Expand(
             DiscoveryUrl.Length > 0 ? DiscoveryUrl : $"{Url.TrimEnd('/')}/.well-known/openid-configuration"));
-        // Keys are fetched too rarely to keep a connection. Proxy environment variables apply, as in Go.
-        using var http = new HttpClient(new SocketsHttpHandler
-        {
-            SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(CABundle), new SslClientAuthenticationOptions()),
-            Proxy = new EnvironmentProxy(),
-            AutomaticDecompression = DecompressionMethods.GZip,
-            MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
-            UseCookies = false,
-        })
-        {
-            MaxResponseContentBufferSize = DocumentBytesMax,
-            // Web application firewalls refuse requests without it.
-            DefaultRequestHeaders = { { "User-Agent", WebhookHandler.UserAgent } },
-        };
-        Uri keys = FindKeys(ClaimSet.Parse(await GetAsync(http, location, cancellation)), location);
-        byte[] document = await GetAsync(http, keys, cancellation);
+        using var http = new IssuerClient(CABundle, DocumentBytesMax);
+        Uri keys = FindKeys(ClaimSet.Parse(await http.GetAsync(location, cancellation)), location);
+        byte[] document = await http.GetAsync(keys, cancellation);
         return (ReadKeys(document, keys), HashLabels.HashOf(document));
-    }
-
-    private static async Task<byte[]> GetAsync(HttpClient http, Uri url, CancellationToken cancellation)
-    {
-        try
-        {
-            return await http.GetByteArrayAsync(url, cancellation);
-        }
-        catch (Exception exception) when (
-            exception is HttpRequestException or OperationCanceledException or InvalidDataException)
-        {
-            string why = cancellation.IsCancellationRequested ? "request timed out" : CallErrors.Of(exception);
-            throw new IOException($"Get \"{url}\": {why}", exception);
-        }
     }
 
     private static SecurityKey[] ReadKeys(byte[] document, Uri url)
@@ -97,7 +71,6 @@ internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CAB
     private Uri FindKeys(ClaimSet? document, Uri location) =>
         document?.FindText("issuer") is var named && named != Url
             ? throw new IOException($"expected the issuer \"{Url}\" in {location}, found \"{named}\"")
-        : Uri.TryCreate(IPText.Expand(document!.FindText("jwks_uri") ?? ""), UriKind.Absolute, out Uri? keys)
-            && keys.Scheme == Uri.UriSchemeHttps ? keys
-        : throw new IOException($"expected a jwks_uri with https in {location}");
+        : ParseHttps(document!.FindText("jwks_uri"))
+            ?? throw new IOException($"expected a jwks_uri with https in {location}");
 }

@@ -47,14 +47,12 @@ internal sealed class OidcAuthenticator : IAuthenticator
     public async ValueTask<TokenResult?> FindAsync(
         string token, IReadOnlyList<string> audiences, CancellationToken cancellation)
     {
-        if (token.Split('.', 4) is not [_, var payload, _] || ClaimSet.Decode(payload) is not { } claims)
+        if (ClaimSet.OfToken(token) is not { } claims)
         {
             return null;
         }
 
-        // Google leaves the scheme out.
-        string? named = claims.FindText("iss");
-        string? url = named == "accounts.google.com" ? $"https://{named}" : named;
+        string? url = claims.Issuer;
         // These tokens are valid for all of the API server's audiences (apiserver, pkg/authentication/authenticator).
         string[] common = [.. _options.ServiceAccounts.Audiences.Intersect(audiences)];
         return common.Length > 0 && Array.Find(_issuers, issuer => issuer.Keys.Address.Url == url) is { } issuer
@@ -136,11 +134,14 @@ internal sealed class OidcAuthenticator : IAuthenticator
 
         OidcIssuer[] issuers =
         [
-            .. configuration.Jwt.Select(section => new OidcIssuer(
-                new IdTokenVerifier(KeysOf(section.Issuer), section.Issuer.Audiences, algorithms, _time),
-                claims => new UserMapping(section, compiled, claims).Map(),
-                _series.Find(section.Issuer.Url),
-                _time)),
+            .. from section in configuration.Jwt
+               let verifier = new IdTokenVerifier(KeysOf(section.Issuer), section.Issuer.Audiences, algorithms, _time)
+               select new OidcIssuer(
+                   verifier,
+                   new DistributedGroups(section.ClaimMappings.Groups.Claim, verifier, _time, _logger),
+                   claims => new UserMapping(section, compiled, claims).Map(),
+                   _series.Find(section.Issuer.Url),
+                   _time),
         ];
         _latestKeys = Array.ConvertAll(issuers, static issuer => issuer.Keys);
         return issuers;

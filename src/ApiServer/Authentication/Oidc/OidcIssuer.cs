@@ -4,7 +4,11 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 
 /// <summary>Accepts the tokens of one issuer, by one version of the configuration.</summary>
 internal sealed class OidcIssuer(
-    IdTokenVerifier verifier, Func<ClaimSet, TokenResult> map, IssuerSeries? series, TimeProvider time)
+    IdTokenVerifier verifier,
+    DistributedGroups groups,
+    Func<ClaimSet, TokenResult> map,
+    IssuerSeries? series,
+    TimeProvider time)
 {
     /// <summary>
     /// How long a result is cached: as for service account tokens, but never past the token's expiry.
@@ -24,8 +28,8 @@ internal sealed class OidcIssuer(
     private async Task<(TokenResult Result, TimeSpan Life)> CheckAsync(string token, ClaimSet claims)
     {
         long started = time.GetTimestamp();
-        TokenResult result =
-            await verifier.FindErrorAsync(token, claims) is { } error ? TokenResult.Refuse(error) : map(claims);
+        string? error = await verifier.FindErrorAsync(token, claims) ?? await groups.ExpandAsync(claims);
+        TokenResult result = error is null ? map(claims) : TokenResult.Refuse(error);
         series?.Record(result, time.GetElapsedTime(started));
         TimeSpan left = result.User is null ? TimeSpan.Zero : claims.FindTime("exp")!.Value - time.GetUtcNow();
         return (result, left < CacheTtl ? left : CacheTtl);

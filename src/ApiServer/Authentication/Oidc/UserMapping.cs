@@ -72,17 +72,9 @@ internal sealed class UserMapping(
             return compiled.ContainsKey(source) ? EvaluateTexts(source, "group") : [];
         }
 
-        return IsDistributed(source.Claim) ? [Refuse("could not expand distributed claims: they are not supported")]
-            : claims.FindTexts(source.Claim)?.Select(group => source.Prefix + group)
-                ?? [Refuse($"parse groups claim \"{source.Claim}\": expected a string or a list of strings")];
+        return claims.FindTexts(source.Claim)?.Select(group => source.Prefix + group)
+            ?? [Refuse($"parse groups claim \"{source.Claim}\": expected a string or a list of strings")];
     }
-
-    /// <summary>
-    /// Whether the claim is a distributed one. A user must not be accepted without such groups, since a rule may refuse
-    /// one of them (OpenID Connect Core 1.0, section 5.6.2).
-    /// </summary>
-    private bool IsDistributed(string claim) =>
-        claims.Find(claim) is null && (claims.Find("_claim_names") as DocumentObject)?.Find(claim) is not null;
 
     private string ReadUid(ClaimSource source) =>
         source.Claim.Length > 0 ? ReadText(source.Claim, $"uid claim \"{source.Claim}\"")
