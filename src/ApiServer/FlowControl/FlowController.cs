@@ -27,6 +27,9 @@ internal sealed class FlowController
     /// <summary>In the order of their precedence; one of them is catch-all.</summary>
     private volatile FlowRoute[] _routes = [];
 
+    /// <summary>Deleted levels that may still have requests.</summary>
+    private PriorityLevel[] _deleted = [];
+
     /// <param name="seats">How many requests run at a time, exempt ones aside.</param>
     /// <param name="threadsPerFlow">How many threads may work for one flow.</param>
     public FlowController(long seats, int threadsPerFlow, Meter meter, TimeProvider time)
@@ -41,6 +44,8 @@ internal sealed class FlowController
             "Nominal number of seats of each priority level.");
     }
 
+    private IEnumerable<PriorityLevel> Quiescing => _deleted.Where(static level => !level.Journal.IsIdle);
+
     /// <summary>
     /// Mandatory objects apply even while they are deleted; schemas whose level is missing are ignored.
     /// </summary>
@@ -51,6 +56,7 @@ internal sealed class FlowController
         long shares = all.Values.Sum(static level => LevelLimits.SharesOf(level.Spec));
         lock (_lock)
         {
+            _deleted = [.. Quiescing.Concat(_table.Levels.Where(level => !all.ContainsKey(level.Name)))];
             _table.Configure(all.Select(level => (level.Key, LevelLimits.Of(level.Value.Spec, _seats, shares))));
             _routes =
             [
@@ -75,30 +81,47 @@ internal sealed class FlowController
         http.Response.Headers["X-Kubernetes-Pf-Flowschema-Uid"] = route.Schema.Metadata.Uid;
         http.Response.Headers["X-Kubernetes-Pf-Prioritylevel-Uid"] = route.LevelUid;
         FlowSeries? series = route.Series.Value;
-        if (route.Level.Limits.IsExempt)
-        {
-            return new(CreateTicket(series, null, TimeSpan.Zero));
-        }
-
-        SeatClaim claim;
+        var request = new LinkedListNode<FlowRequest>(new(route, user, info, _time.GetUtcNow()));
         lock (_lock)
         {
-            claim = _table.Claim(route.Level, route.Schema.Metadata.Name, route.Distinguish(user, info));
+            request.ValueRef.Claim = route.Level.Limits.IsExempt
+                ? null
+                : _table.Claim(route.Level, route.Schema.Metadata.Name, route.Distinguish(user, info));
+            route.Level.Journal.Add(request);
         }
 
-        return claim.Seated is null
-            ? new(CreateTicket(series, claim, TimeSpan.Zero))
-            : WaitAsync(series, claim, timeout / WaitDivisor, http.RequestAborted);
+        return request.ValueRef.Claim?.Seated is null
+            ? new(CreateTicket(series, request, TimeSpan.Zero))
+            : WaitAsync(series, request, timeout / WaitDivisor, http.RequestAborted);
     }
 
-    /// <param name="claim">Releases its seat, if it has one.</param>
+    /// <summary>All levels at one moment.</summary>
+    public LevelSnapshot[] Snapshot()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. _table.Levels.Concat(Quiescing).Select(level => level.Journal.Snapshot(
+                    level.Name, hasQueues: level.Limits.WaitingMax > 0, isQuiescing: _deleted.Contains(level))),
+            ];
+        }
+    }
+
+    /// <param name="request">Releases its seat, if it has one.</param>
     /// <param name="since">When it was seated.</param>
     /// <param name="isEnd">The request is over.</param>
-    public void Leave(SeatClaim claim, long since, bool isEnd)
+    public void Leave(LinkedListNode<FlowRequest> request, long since, bool isEnd)
     {
         TimeSpan elapsed = _time.GetElapsedTime(since);
         lock (_lock)
         {
+            LevelJournal.Remove(request);
+            if (request.ValueRef.Claim is not { } claim)
+            {
+                return;
+            }
+
             _table.ReleaseSeat(claim, elapsed);
             if (isEnd)
             {
@@ -128,23 +151,27 @@ internal sealed class FlowController
     }
 
     private async ValueTask<FlowTicket> WaitAsync(
-        FlowSeries? series, SeatClaim claim, TimeSpan longest, CancellationToken aborted)
+        FlowSeries? series, LinkedListNode<FlowRequest> request, TimeSpan longest, CancellationToken aborted)
     {
+        SeatClaim claim = request.Value.Claim!;
         long began = _time.GetTimestamp();
         series?.Waiting.Add(1);
         await claim.Seated!.Task.WaitAsync(longest, _time, aborted)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        DateTimeOffset now = _time.GetUtcNow();
         lock (_lock)
         {
             SeatTable.Abandon(claim);
+            claim.Flow.Level.Journal.Settle(request, now, aborted.IsCancellationRequested);
         }
 
         series?.Waiting.Add(-1);
-        return CreateTicket(series, claim, _time.GetElapsedTime(began));
+        return CreateTicket(series, request, _time.GetElapsedTime(began));
     }
 
-    private FlowTicket CreateTicket(FlowSeries? series, SeatClaim? claim, TimeSpan waited)
+    private FlowTicket CreateTicket(FlowSeries? series, LinkedListNode<FlowRequest> request, TimeSpan waited)
     {
+        SeatClaim? claim = request.ValueRef.Claim;
         if (claim is null or { State: ClaimState.Seated })
         {
             series?.Begin(waited);
@@ -154,7 +181,7 @@ internal sealed class FlowController
             series?.Refuse(claim.State, waited);
         }
 
-        return new FlowTicket(this, series, claim, _time.GetTimestamp());
+        return new FlowTicket(this, series, request, _time.GetTimestamp());
     }
 
     private FlowSeries? FindSeries(string schema, string level)

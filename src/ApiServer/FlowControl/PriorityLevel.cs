@@ -21,6 +21,8 @@ internal sealed class PriorityLevel(string name, LevelLimits limits)
     /// <summary>The flows with waiting requests; the one that was served last is at the end.</summary>
     public LinkedList<RequestFlow> Backlog { get; } = new();
 
+    public LevelJournal Journal { get; } = new();
+
     public int Borrowed => Math.Max(0, Used - Limits.Nominal);
 
     /// <summary>Its own seats that are not in use.</summary>

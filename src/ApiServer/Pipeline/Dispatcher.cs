@@ -2,6 +2,7 @@ using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.ApiServer.Extensions.Aggregation;
 using Keelson.ApiServer.Extensions.CustomResources;
 using Keelson.ApiServer.Extensions.ResourceMetrics;
+using Keelson.ApiServer.FlowControl;
 using Keelson.ApiServer.Handlers;
 using Keelson.ApiServer.Handlers.Changes;
 using Keelson.ApiServer.Handlers.Discovery;
@@ -53,6 +54,9 @@ internal sealed class Dispatcher
     public required HistoryApi History { get; init; }
 
     public required ZPages Debug { get; init; }
+
+    /// <summary>Null without priority and fairness.</summary>
+    public FlowDumps? Dumps { get; init; }
 
     public required StoreReports Store { get; init; }
 
@@ -180,7 +184,8 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
-        if (Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), Version) is { } page)
+        if ((Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), Version)
+            ?? Dumps?.Find(call.Info.Path, call.Http.Request)) is { } page)
         {
             return page;
         }

@@ -9,6 +9,7 @@ namespace Keelson.ApiServer.Tests.FlowControl;
 public sealed class FlowControlTests
 {
     private const string Flows = "/apis/flowcontrol.apiserver.k8s.io/v1";
+    private const string Dump = "/debug/api_priority_and_fairness/dump_";
     private const string Maps = "/api/v1/namespaces/default/configmaps";
 
     private const string SchemaOfAnn = """
@@ -44,6 +45,11 @@ public sealed class FlowControlTests
         await AwaitMetricAsync(server, "current_inqueue_requests", 1);
         Assert.That(await GetAsync(ann, Maps), Is.EqualTo("429 1"));
         Assert.That((await GetAsync(bob, Maps), await GetAsync(ann, "/livez")), Is.EqualTo(("200 ", "200 ")));
+        Assert.That(await DumpAsync(server, "priority_levels"), Does.Contain("\nsmall,1,false,false,1,1,1,2,1,0\n"));
+        Assert.That(
+            await DumpAsync(server, "requests?includeRequestDetails=1"),
+            Does.Match($"\nsmall,ann,0,0,,.*,ann,list,{Maps},default,,v1,configmaps,\n")
+                .And.Contain("\nexempt,exempt,-1,-1,"));
 
         await body.Writer.WriteAsync("""{"metadata":{"name":"late"}}"""u8.ToArray());
         await body.Writer.CompleteAsync();
@@ -52,6 +58,16 @@ public sealed class FlowControlTests
         await AwaitMetricAsync(server, "rejected_requests_total", 1, ",reason=\"time-out\"");
         await AwaitMetricAsync(server, "rejected_requests_total", 1, ",reason=\"queue-full\"");
         await AwaitMetricAsync(server, "current_executing_requests", 0);
+    }
+
+    [Test]
+    public async Task Dumps_NeedPermission_AndAreAlignedAsUpstream()
+    {
+        await using TestApiServer server = await StartAsync();
+        using HttpClient bob = server.CreateUser("bob");
+        Assert.That(await GetAsync(bob, $"{Dump}requests"), Is.EqualTo("403 "));
+        await AwaitAsync(server, $"{Dump}queues", "PriorityLevelName, Index,  PendingRequests, ExecutingRequests, ");
+        await AwaitAsync(server, $"{Dump}priority_levels", "\ncatch-all,         0,            true,   false,       0");
     }
 
     [Test]
@@ -130,6 +146,10 @@ public sealed class FlowControlTests
         using HttpResponseMessage response = await client.GetAsync(new Uri(path, UriKind.Relative));
         return $"{(int)response.StatusCode} {response.Headers.RetryAfter}";
     }
+
+    private static async Task<string> DumpAsync(TestApiServer server, string page) =>
+        (await server.Admin.GetStringAsync(new Uri(Dump + page, UriKind.Relative)))
+            .Replace(" ", "", StringComparison.Ordinal);
 
     private static Task AwaitMetricAsync(TestApiServer server, string name, int value, string more = "") =>
         AwaitAsync(server, "/metrics", $"{name}{{flow_schema=\"ann\",priority_level=\"small\"{more}}} {value}\n");

@@ -48,6 +48,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Definitions = admission.Definitions.Catalog,
             History = new HistoryApi(storage.Objects, storage.Kinds, storage.History),
             Debug = new ZPages(options.Flags, time),
+            Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };
