@@ -46,7 +46,7 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
     /// </summary>
     public void Annotate(string key, string value)
     {
-        if (Names.FaultOfQualifiedName(key) is null)
+        if (Names.FaultsOfQualifiedName(key).Count == 0)
         {
             _annotations.TryAdd(key, value);
         }
