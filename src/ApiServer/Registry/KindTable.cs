@@ -88,13 +88,7 @@ internal static class KindTable
         new(PersistentVolumeClaim.Definition, new PersistentVolumeClaimStrategy()),
         new(Pod.Definition, new PodStrategy()),
         new(PodTemplate.Definition, new() { HasGeneration = true, ReturnsDeleted = true }),
-        new(ReplicationController.Definition, new StatusStrategy<ReplicationController>(
-            static (to, from) => to.Status = from.Status)
-        {
-            HasGeneration = true,
-            NameUse = ObjectStrategy.PodNames,
-            Dependents = GarbageCollectionPolicy.OrphanDependents,
-        }),
+        new(ReplicationController.Definition, new ReplicationControllerStrategy()),
         new(ResourceQuota.Definition, new ResourceQuotaStrategy()),
         new(Secret.Definition, new SecretStrategy()),
         new(Service.Definition, new ServiceStrategy()),
