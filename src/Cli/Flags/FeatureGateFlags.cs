@@ -19,8 +19,8 @@ internal static class FeatureGateFlags
         InPlacePodVerticalScaling JobBackoffLimitPerIndex JobManagedBy JobPodReplacementPolicy JobSuccessPolicy
         KubeletFineGrainedAuthz KubeletServiceAccountTokenForCredentialProviders LoadBalancerIPMode
         MatchLabelKeysInPodAffinity MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
-        MultiCIDRServiceAllocator NodeInclusionPolicyInPodTopologySpread OrderedNamespaceDeletion PodDeletionCost
-        PodIndexLabel PodLevelResources PodLifecycleSleepAction PodLifecycleSleepActionAllowZero
+        MultiCIDRServiceAllocator NodeInclusionPolicyInPodTopologySpread OpenAPIEnums OrderedNamespaceDeletion
+        PodDeletionCost PodIndexLabel PodLevelResources PodLifecycleSleepAction PodLifecycleSleepActionAllowZero
         PodObservedGenerationTracking PodSchedulingReadiness PortForwardWebsockets PreferSameTrafficDistribution
         ProbeHostPodSecurityStandards ProcMountType RecoverVolumeExpansionFailure RecursiveReadOnlyMounts
         RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation RemoteRequestHeaderUID RetryGenerateName
@@ -37,11 +37,15 @@ internal static class FeatureGateFlags
         APIServerIdentity AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth
         AllowServiceLBStatusOnNonLB AuthorizePodWebsocketUpgradeCreatePermission CBORServingAndStorage
         ClusterTrustBundle ClusterTrustBundleProjection ComponentSLIs ContainerStopSignals CoordinatedLeaderElection
-        CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAResourceClaimGranularStatusAuthorization GenericWorkload
-        HPAScaleToZero KMSv1 ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet
-        NominatedNodeNameForExpectation OpenAPIEnums PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount
-        StorageVersionAPI StorageVersionMigrator StrictIPCIDRValidation UnknownVersionInteroperabilityProxy
-        UserNamespacesPodSecurityStandards
+        CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAListTypeAttributes DRANodeAllocatableResources
+        DRAResourceClaimGranularStatusAuthorization DRAResourcePoolStatus DRAWorkloadResourceClaims GangScheduling
+        GenericWorkload HPAScaleToZero ImageVolumeWithDigest KMSv1 ManifestBasedAdmissionControlConfig
+        MaxUnavailableStatefulSet MutablePVNodeAffinity NominatedNodeNameForExpectation
+        PersistentVolumeClaimUnusedSinceTime PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount
+        ShardedListAndWatch StorageVersionAPI StorageVersionMigrator StrictIPCIDRValidation
+        TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling UnknownVersionInteroperabilityProxy
+        UserNamespacesHostNetworkSupport UserNamespacesPodSecurityStandards VolumeLimitScaling WorkloadAwarePreemption
+        WorkloadWithJob
         """;
 
     private const string OnSince135 = """
@@ -51,37 +55,43 @@ internal static class FeatureGateFlags
         """;
 
     private const string OnSince136 = """
-        ComponentFlagz ComponentStatusz ConstrainedImpersonation DRAConsumableCapacity DRADeviceBindingConditions
-        DRADeviceTaints DRAExtendedResource DRAPartitionableDevices InPlacePodLevelResourcesVerticalScaling
-        InPlacePodVerticalScalingInitContainers MutablePodResourcesForSuspendedJobs
-        MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NodeDeclaredFeatures
-        RelaxedServiceNameValidation ResourceHealthStatus RestartAllContainersOnContainerExits
+        CRDObservedGenerationTracking ComponentFlagz ComponentStatusz ConstrainedImpersonation DRAConsumableCapacity
+        DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource DRAPartitionableDevices
+        InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers
+        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy
+        NodeDeclaredFeatures RelaxedServiceNameValidation ResourceHealthStatus ResourceHealthStatusMessage
+        RestartAllContainersOnContainerExits ServiceCIDRStatusFieldWiping
         """;
 
     /// <summary>These only tune kube-apiserver, belong to other components, or need a flag that is refused.</summary>
     private const string WithoutEffect = """
         APIResponseCompression APIServerTracing APIServingWithRoutine AllowDNSOnlyNodeCSR
-        AllowOverwriteTerminationGracePeriodSeconds BtreeWatchCache CPUManagerPolicyAlphaOptions
-        CPUManagerPolicyBetaOptions CPUManagerPolicyOptions CSIMigrationPortworx CSIVolumeHealth ClientsAllowCBOR
-        ClientsPreferCBOR CloudControllerManagerWebhook ConcurrentWatchObjectDecode ConsistentListFromCache
-        ContainerCheckpoint ContextualLogging CustomCPUCFSQuotaPeriod DRASchedulerFilterTimeout DeclarativeValidation
-        DeclarativeValidationTakeover DetectCacheInconsistency DisableCPUQuotaWithExclusiveCPUs
-        DisableNodeKubeProxyVersion EventedPLEG ExecProbeTimeout ExternalServiceAccountTokenSigner GitRepoVolumeDriver
-        GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority ImageMaximumGCAge InOrderInformers
+        AllowOverwriteTerminationGracePeriodSeconds AllowServiceExternalIPs BtreeWatchCache CPUManagerPolicyAlphaOptions
+        CPUManagerPolicyBetaOptions CPUManagerPolicyOptions CRIListStreaming CSIMigrationPortworx CSIVolumeHealth
+        ChangeContainerStatusOnKubeletRestart ClientsAllowCBOR ClientsPreferCBOR
+        CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook ConcurrentWatchObjectDecode
+        ConsistentListFromCache ContainerCheckpoint ContextualLogging CustomCPUCFSQuotaPeriod DRASchedulerFilterTimeout
+        DeclarativeValidation DeclarativeValidationBeta DeclarativeValidationTakeover DetectCacheInconsistency
+        DisableCPUQuotaWithExclusiveCPUs DisableNodeKubeProxyVersion EventedPLEG ExecProbeTimeout
+        ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner GitRepoVolumeDriver GracefulNodeShutdown
+        GracefulNodeShutdownBasedOnPodPriority ImageMaximumGCAge InOrderInformers
         InPlacePodVerticalScalingAllocatedStatus InPlacePodVerticalScalingExclusiveCPUs
         InPlacePodVerticalScalingExclusiveMemory InTreePluginPortworxUnregister InformerResourceVersion
         KubeletCgroupDriverFromCRI KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletInUserNamespace
         KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletPodResourcesListUseActivePods
         KubeletRegistrationGetOnExistsOnly KubeletSeparateDiskGC KubeletTracing ListFromCacheSnapshot
         LocalStorageCapacityIsolationFSQuotaMonitoring LogarithmicScaleDown LoggingAlphaOptions LoggingBetaOptions
-        MemoryManager MemoryQoS NFTablesProxyMode NodeLogQuery NodeSwap PodAndContainerStatsFromCRI
-        PodReadyToStartContainersCondition PreventStaticPodAPIReferences QOSReserved ReduceDefaultCrashLoopBackOffDecay
+        MemoryManager MemoryQoS NFTablesProxyMode NodeLogQuery NodeSwap OpportunisticBatching PLEGOnDemandRelist
+        PodAndContainerStatsFromCRI PodLevelResourceManagers PodReadyToStartContainersCondition PodsAPI
+        PreventStaticPodAPIReferences QOSReserved ReduceDefaultCrashLoopBackOffDecay ReloadKubeletClientCAFile
         ReloadKubeletServerCertificateFile ResilientWatchCacheInitialization RotateKubeletServerCertificate
         RuntimeClassInImageCriApi SchedulerAsyncAPICalls SchedulerAsyncPreemption SchedulerPopFromBackoffQ
         SchedulerQueueingHints SeparateCacheWatchRPC SeparateTaintEvictionController SizeBasedListCostEstimate
-        SizeMemoryBackedVolumes StorageCapacityScoring StorageNamespaceIndex StreamingCollectionEncodingToJSON
-        StreamingCollectionEncodingToProtobuf StructuredAuthenticationConfigurationEgressSelector SystemdWatchdog
-        TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions TopologyManagerPolicyOptions
+        SizeMemoryBackedVolumes StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
+        StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet StorageCapacityScoring
+        StorageNamespaceIndex StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
+        StructuredAuthenticationConfigurationEgressSelector StructuredAuthenticationConfigurationJWKSMetrics
+        SystemdWatchdog TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions TopologyManagerPolicyOptions
         UnauthenticatedHTTP2DOSMitigation WatchCacheInitializationPostStartHook WatchFromStorageWithoutResourceVersion
         WatchListClient WinDSR WinOverlay WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown WindowsHostNetwork
         """;

@@ -29,6 +29,7 @@ internal static class UnusedApiFlags
         admission-control authorization-policy-file cors-allowed-origins debug-socket-path egress-selector-config-file
         etcd-servers-overrides external-hostname peer-advertise-ip peer-advertise-port peer-ca-file
         service-account-signing-endpoint strict-transport-security-directives tls-sni-cert-key tracing-config-file
+        min-compatibility-version tls-curve-preferences
         """);
 
     /// <summary>With the values that describe what Keelson does.</summary>
