@@ -15,6 +15,8 @@ namespace Keelson.Objects.Warnings;
 public static class KindWarnings
 {
     private const string Balancers = "status.loadBalancer.ingress";
+    private const string TokensInAttributes = "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI "
+        + "driver, set to true to prevent possible logging of tokens in volume attributes";
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
     private static readonly FieldPath Template = Spec.Child("template");
@@ -40,6 +42,8 @@ public static class KindWarnings
             selector.Keys.Select(NodeLabelWarnings.Find).OfType<string>()
                 .Select(text => $"scheduling.nodeSelector: {text}"),
         StorageClass type => Of(type),
+        CSIDriver { Spec: { TokenRequests.Count: > 0, ServiceAccountTokenInSecrets: null } }
+            when version >= KubernetesVersion.V135 => [TokensInAttributes],
         CSIStorageCapacity { NodeTopology: { } nodes } => NodeLabelWarnings.Of(nodes, FieldPath.Of("nodeTopology")),
         Node node => Of(node.Spec),
         Endpoints endpoints => EndpointWarnings.Of(endpoints),
@@ -59,6 +63,7 @@ public static class KindWarnings
             DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
             DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
             ApiextensionsV1.CustomResourceDefinition => Of(value, version).Except(Of(before, version)),
+            CSIDriver driver when TokensOf(driver).SequenceEqual(TokensOf((CSIDriver)before)) => [],
             _ => Of(value, version),
         };
 
@@ -70,6 +75,9 @@ public static class KindWarnings
         Ingress { Status.LoadBalancer.Ingress: var all } => OfAddresses(all, static each => each.Ip, Balancers, null),
         _ => [],
     };
+
+    private static IEnumerable<(string Audience, long? Seconds)> TokensOf(CSIDriver driver) =>
+        (driver.Spec.TokenRequests ?? []).Select(static token => (token.Audience, token.ExpirationSeconds));
 
     private static IEnumerable<string> OfAddresses<T>(List<T>? all, Func<T, string> read, string list, string? child) =>
         all?.SelectMany((each, index) => AddressWarnings.Of(

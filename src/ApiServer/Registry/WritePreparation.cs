@@ -82,7 +82,7 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             return strategy.PrepareSubresource(request, value, before);
         }
 
-        strategy.PrepareUpdate(value, before);
+        strategy.PrepareUpdate(value, before, request);
         value.Metadata.Generation += strategy.HasGeneration && strategy.HasSpecChanged(value, before) ? 1 : 0;
         return value;
     }

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Rules;
 using Keelson.Objects.Warnings;
+using Keelson.Validation;
 using Keelson.Validation.Warnings;
 
 namespace Keelson.ApiServer.Registry;
@@ -36,7 +37,7 @@ internal static class WriteValidation
             }
         }
 
-        return StatusErrors.InvalidIfAny(value, errors);
+        return StatusErrors.InvalidIfAny(value, LabelWording.Apply(errors, request.Version));
     }
 
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>

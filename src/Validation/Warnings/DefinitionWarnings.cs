@@ -6,13 +6,12 @@ namespace Keelson.Validation.Warnings;
 /// <summary>Definitions and their objects (apiextensions-apiserver, pkg/registry).</summary>
 internal static class DefinitionWarnings
 {
-    /// <summary>Formats of strings that nobody checks.</summary>
+    /// <summary>Formats that nobody checks.</summary>
     public static IEnumerable<string> Of(CustomResourceDefinition definition, KubernetesVersion served) =>
         (definition.Spec.Versions ?? []).Select(static version => version.Schema?.OpenAPIV3Schema)
             .OfType<JSONSchemaProps>().SelectMany(SchemaParts.All)
-            .Where(static part => part is { Type: "string", Format.Length: > 0 })
-            .Select(static part => part.Format).Distinct().Where(format => StringFormats.Find(format, served) is null)
-            .Select(static format => $"unrecognized format {GoStrings.Quote(format)}");
+            .Where(part => part.Format.Length > 0 && !IsFormatKnown(part, served))
+            .Select(static part => $"unrecognized format {GoStrings.Quote(part.Format)}").Distinct();
 
     /// <summary>Warns about finalizer names that built-in kinds refuse.</summary>
     public static IEnumerable<string> OfFinalizers(IEnumerable<string> finalizers) => finalizers
@@ -22,4 +21,13 @@ internal static class DefinitionWarnings
             $"metadata.finalizers: {GoStrings.Quote(name)}: prefer a domain-qualified finalizer name "
             + (name.Contains('.', StringComparison.Ordinal) ? "including a path (/) " : "")
             + "to avoid accidental conflicts with other finalizer writers");
+
+    private static bool IsFormatKnown(JSONSchemaProps schema, KubernetesVersion served) => schema.Type switch
+    {
+        not "string" when served < KubernetesVersion.V136 => true,
+        "string" or "" => StringFormats.Find(schema.Format, served) is not null,
+        "integer" => schema.Format is "int32" or "int64",
+        "number" => schema.Format is "float" or "double",
+        _ => false,
+    };
 }

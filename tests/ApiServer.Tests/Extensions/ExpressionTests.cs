@@ -25,7 +25,7 @@ public sealed class ExpressionTests
                 """{"metadata":{"labels":{"a":"b"}}}""", new MediaTypeHeaderValue("application/merge-patch+json")));
 
         Assert.That(
-            (string?)refusal["message"], Does.EndWith("spec.size: Invalid value: \"integer\": failed rule: self < 5"));
+            (string?)refusal["message"], Does.EndWith("spec.size: Invalid value: 8: failed rule: self < 5"));
         Assert.That(labelled.IsSuccessStatusCode);
         Assert.That(labelled.Headers.Warning.Single().Text, Does.Contain("failed rule: self < 5"));
     }

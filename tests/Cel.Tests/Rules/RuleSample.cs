@@ -34,7 +34,7 @@ internal static class RuleSample
     /// <returns>Errors, and then warnings.</returns>
     public static string[] Failures(string field, string value, string? before = null)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = KubernetesVersion.V134 };
         IReadOnlyList<string> warnings =
             ExpressionCheck.Check(Object(value), before is null ? null : Object(before), Compile(field), errors);
         return [.. Show(errors), .. warnings.Select(static warning => $"warning {warning}")];

@@ -33,11 +33,7 @@ internal static class BaselineControls
                 false,
                 static context => context?.Privileged == true,
                 "must not set securityContext.privileged=true"),
-            !isRestricted && pod.IsRelaxed(minor) ? null : pod.Find(
-                "procMount",
-                ofPod: null,
-                static context => [context?.ProcMount is "Default" ? null : context?.ProcMount],
-                static values => $"must not set securityContext.procMount to {values}"),
+            (isRestricted ? minor >= 35 : pod.IsRelaxed(minor)) ? null : ProcMount(pod),
             SELinux(pod, minor),
             minor < 19 ? SeccompAnnotations(pod) : isRestricted ? null : Seccomp(pod),
             Sysctls(pod, minor),
@@ -48,6 +44,12 @@ internal static class BaselineControls
                 "must not set securityContext.windowsOptions.hostProcess=true"),
         ];
     }
+
+    public static Violation? ProcMount(CheckedPod pod) => pod.Find(
+        "procMount",
+        ofPod: null,
+        static context => [context?.ProcMount is "Default" ? null : context?.ProcMount],
+        static values => $"must not set securityContext.procMount to {values}");
 
     public static Violation? Seccomp(CheckedPod pod) => pod.Find(
         "seccompProfile",

@@ -18,6 +18,7 @@ internal static class RestrictedControls
                 static context => context?.AllowPrivilegeEscalation != false,
                 "must set securityContext.allowPrivilegeEscalation=false"),
             isLinux && minor >= 22 ? Capabilities(pod) : null,
+            minor >= 35 ? BaselineControls.ProcMount(pod) : null,
             Volumes(pod.Spec),
             pod.IsRelaxed(minor) ? null : NonRoot(pod),
             minor < 23 || pod.IsRelaxed(minor) ? null : pod.Find(

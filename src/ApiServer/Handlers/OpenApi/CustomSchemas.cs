@@ -22,6 +22,8 @@ internal sealed class CustomSchemas(SpecificationVersion version)
 
     private readonly Dictionary<KindDescription, byte[]> _written = [];
 
+    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
+
     private bool IsV2 => version == SpecificationVersion.Two;
 
     /// <summary>Null if the store has answered.</summary>
@@ -128,8 +130,12 @@ internal sealed class CustomSchemas(SpecificationVersion version)
 
     private void Prepare(DocumentObject schema)
     {
-        schema.Members.Remove("example");
-        schema.Members.Remove("externalDocs");
+        if (Served < KubernetesVersion.V136)
+        {
+            schema.Members.Remove("example");
+            schema.Members.Remove("externalDocs");
+        }
+
         if (IsV2)
         {
             Loosen(schema);

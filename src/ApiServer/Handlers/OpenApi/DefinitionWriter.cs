@@ -101,7 +101,8 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             });
         }
 
-        json.Texts("required", [.. table.Fields.Where(field => field.IsRequired).Select(field => field.Name)]);
+        json.Texts(
+            "required", [.. table.Fields.Where(field => IsRequired(table, field)).Select(field => field.Name)]);
         MergeMarkers.WriteUnion(json, table);
         if (table.IsAtomic)
         {
@@ -118,6 +119,9 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             WriteKinds(kind.Name, [kind.ApiVersion]);
         }
     }
+
+    private bool IsRequired(TypeTable owner, FieldRow field) => field.IsRequired
+        && (Served < KubernetesVersion.V136 || (owner.Name, field.Name) is not ("EndpointSlice", "endpoints"));
 
     private void WriteList(KindDescription kind)
     {

@@ -81,7 +81,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         string hashes = string.Concat(parts.Select(static part => part.Hash));
         DocumentCache cache = (_v2 is { } known && known.PartHashes == hashes ? known : _v2 = new(hashes, new())).Forms;
         string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
-        var custom = new CustomSchemas(SpecificationVersion.Two);
+        var custom = new CustomSchemas(SpecificationVersion.Two) { Served = Served };
         if (!cache.Has(name)
             && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
         {
@@ -159,7 +159,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
             return new RedirectResponse(UrlOf(version));
         }
 
-        var custom = new CustomSchemas(SpecificationVersion.Three);
+        var custom = new CustomSchemas(SpecificationVersion.Three) { Served = Served };
         if (await custom.ReadAsync(storage, KindsOf(version), cancellation) is { } error)
         {
             return error;

@@ -165,11 +165,7 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
         {
             output.Bool(1, Has("required"));
             Text(2, location);
-            if (parameter.TryGetProperty("description", out JsonElement description))
-            {
-                Text(3, description);
-            }
-
+            TextIfAny(3, parameter, "description");
             Text(4, parameter.GetProperty("name"));
             Text(isQuery ? 6 : 5, parameter.GetProperty("type"));
             output.Bool(isQuery ? 20 : 19, Has("uniqueItems"));
@@ -205,6 +201,16 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
                     break;
                 case "properties":
                     Nest(25, () => WriteNamed(1, part.Value, WriteSchema));
+                    break;
+                case "externalDocs":
+                    Nest(29, () =>
+                    {
+                        TextIfAny(1, part.Value, "description");
+                        TextIfAny(2, part.Value, "url");
+                    });
+                    break;
+                case "example":
+                    Nest(30, () => WriteYaml(part.Value));
                     break;
                 default:
                     WriteExtension(31, part);
@@ -270,6 +276,14 @@ internal sealed class SwaggerProtobuf(ProtoBuffer output)
 
     private void Text(int field, JsonElement value) =>
         output.Bytes(field, Encoding.UTF8.GetBytes(value.GetString() ?? ""));
+
+    private void TextIfAny(int field, JsonElement parent, string name)
+    {
+        if (parent.TryGetProperty(name, out JsonElement value))
+        {
+            Text(field, value);
+        }
+    }
 
     private void Texts(int field, JsonElement values)
     {

@@ -24,7 +24,7 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public string Subresource => request.View is ScaleView ? "scale" : request.Subresource;
 
-    public FieldFilter Filter => ResetFields.Of(Kind, request.Subresource);
+    public FieldFilter Filter => ResetFields.Of(Kind, request.Subresource, request.Version);
 
     /// <summary>The empty object that a creation is compared with.</summary>
     public KubernetesObject Blank() => (KubernetesObject)ObjectJson.Read(Kind, "{}"u8);

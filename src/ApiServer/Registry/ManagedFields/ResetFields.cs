@@ -31,6 +31,17 @@ internal static class ResetFields
         [("VolumeAttachment", "status")] = NoSpecOrMetadata,
     };
 
+    public static FieldFilter Of(KindDescription kind, string subresource, KubernetesVersion version) =>
+        (kind, subresource) switch
+        {
+            _ when version < KubernetesVersion.V136 => Of(kind, subresource),
+            ({ Custom: not null }, "status") => NoSpecOrMetadata,
+            ({ Name: "CustomResourceDefinition" }, "status") => NoSpec,
+            ({ Custom: null, Name: "ServiceCIDR" }, "") => NoStatus,
+            _ => Of(kind, subresource),
+        };
+
+    /// <summary>As in Kubernetes 1.34.</summary>
     public static FieldFilter Of(KindDescription kind, string subresource) =>
         kind.Custom is null && Special.TryGetValue((kind.Name, subresource), out FieldFilter? special) ? special
         : subresource == "status" ? NoSpec

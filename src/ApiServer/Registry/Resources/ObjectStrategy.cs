@@ -69,6 +69,10 @@ internal class ObjectStrategy
     {
     }
 
+    /// <summary>The same, for a kind whose treatment depends on the request.</summary>
+    public virtual void PrepareUpdate(KubernetesObject value, KubernetesObject before, WriteRequest request) =>
+        PrepareUpdate(value, before);
+
     /// <summary>Applies an update of the status subresource: takes the new status and keeps everything else.</summary>
     /// <param name="value">As sent by the client.</param>
     public virtual KubernetesObject PrepareStatus(KubernetesObject value, KubernetesObject before) =>

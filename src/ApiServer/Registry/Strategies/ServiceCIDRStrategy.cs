@@ -4,8 +4,7 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.ApiServer.Registry.Strategies;
 
 /// <summary>
-/// kubernetes, pkg/registry/networking/servicecidr/strategy.go. In version 1.34 the main resource also accepts the
-/// status.
+/// kubernetes, pkg/registry/networking/servicecidr/strategy.go. Before 1.36 the main resource also accepts the status.
 /// </summary>
 internal sealed class ServiceCIDRStrategy : StatusStrategy<ServiceCIDR>
 {
@@ -15,11 +14,14 @@ internal sealed class ServiceCIDRStrategy : StatusStrategy<ServiceCIDR>
         StatusUpdatesMetadata = false;
     }
 
-    public override void PrepareCreate(KubernetesObject value, WriteRequest request)
-    {
-    }
+    public override void PrepareCreate(KubernetesObject value, WriteRequest request) =>
+        PrepareUpdate(value, new ServiceCIDR(), request);
 
-    public override void PrepareUpdate(KubernetesObject value, KubernetesObject before)
+    public override void PrepareUpdate(KubernetesObject value, KubernetesObject before, WriteRequest request)
     {
+        if (request.Version >= KubernetesVersion.V136)
+        {
+            PrepareUpdate(value, before);
+        }
     }
 }

@@ -63,7 +63,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
         return Visit(new ValueLocation(value, before, view, field));
     }
 
-    private static void Report(CompiledRule rule, FieldPath field, string type, string message, FieldFaults errors)
+    private static void Report(CompiledRule rule, FieldPath field, FieldValue value, string message, FieldFaults errors)
     {
         switch (rule.Source.Reason)
         {
@@ -74,10 +74,10 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
                 errors.Required(field, message);
                 break;
             case "FieldValueDuplicate":
-                errors.Duplicate(field, type);
+                errors.Duplicate(field, value);
                 break;
             default:
-                errors.Invalid(field, type, message);
+                errors.Invalid(field, value, message);
                 break;
         }
     }
@@ -194,7 +194,10 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
             message = rule.Source.Message.Length > 0 ? rule.Title : $"failed rule: {rule.Title}";
         }
 
-        Report(rule, field, location.View.TypeName, message, target);
+        FieldValue shown = errors.Version < KubernetesVersion.V135 ? location.View.TypeName
+            : location.View.TypeName is "object" or "array" ? FieldValue.Omitted
+            : Documents.ToFieldValue(location.Value);
+        Report(rule, field, shown, message, target);
         return true;
     }
 
