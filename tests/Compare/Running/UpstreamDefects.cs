@@ -61,6 +61,10 @@ internal static partial class UpstreamDefects
             && x.IsExtra("failed rule: self == oldSelf")),
         ("checks a default against a type that objects need not have", ChecksOverriddenType),
         ("applies a format to a default that is no string", AppliesFormat),
+        ("looks for the schema of selectable fields in the wrong place", static x =>
+            x.IsMissing("selectableFields: Invalid value: \"\": may only be set when")
+            && x.Step.Body.At("spec.versions") is JsonArray { Count: > 1 } versions
+            && versions.All(static version => version.At("schema.openAPIV3Schema") is not null)),
         ("checks includeObject last", static x => x.ActualMessage.Contains("includeObject: Invalid value")
             && x.ExpectedCode >= 400),
         ("lets an update choose MountOption", static x => x.Step.Method != "POST"
