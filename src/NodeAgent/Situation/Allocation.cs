@@ -6,6 +6,9 @@ namespace Keelson.NodeAgent.Situation;
 /// </summary>
 internal static class Allocation
 {
+    /// <summary>Of a pod that has no resources of its own. Shared, and never changed.</summary>
+    public static readonly ResourceRequirements None = new();
+
     /// <summary>These can change while a container runs.</summary>
     private static readonly string[] Resizable = ["cpu", "memory"];
 
@@ -19,7 +22,7 @@ internal static class Allocation
         }
 
         Pod allocated = pod.Clone();
-        allocated.Spec.Resources = state.AllocatedToPod ?? allocated.Spec.Resources;
+        allocated.Spec.Resources = pod.Spec.Resources is null ? null : state.AllocatedToPod ?? allocated.Spec.Resources;
         foreach (Container candidate in ContainerRules.AllOf(allocated.Spec))
         {
             candidate.Resources = state[candidate.Name].Allocated ?? candidate.Resources;
@@ -30,7 +33,7 @@ internal static class Allocation
 
     /// <summary>Records that the pod gets what it asks for.</summary>
     public static PodWorkerState Grant(Pod pod, PodWorkerState state) => ContainerRules.AllOf(pod.Spec).Aggregate(
-        state with { Resize = new ResizeWorkerState { IsInProgress = true }, AllocatedToPod = pod.Spec.Resources },
+        state with { Resize = new() { IsInProgress = true }, AllocatedToPod = pod.Spec.Resources ?? None },
         static (all, container) => all.With(container.Name, state => state with { Allocated = container.Resources }));
 
     /// <summary>The names of the resources whose request or limit differs.</summary>

@@ -14,15 +14,24 @@ internal static class Observation
             state = next == known ? state : state.With(container.Name, _ => next);
         }
 
-        if (state.AllocatedToPod is null && now.Spec.Resources is { } asked)
+        if (state.AllocatedToPod is null)
         {
-            ResourceRequirements had = now.Pod.Status.Resources ?? asked;
+            ResourceRequirements had = RecoverWhole(now) ?? Allocation.None;
             state = state with { AllocatedToPod = had, AppliedToPod = had };
         }
 
         IEnumerable<DateTimeOffset> times = now.Runtime.Containers.Select(static container => container.FinishedAt)
             .Append(now.Pod.Status.StartTime).OfType<DateTimeOffset>().Distinct();
         return state with { SteadyTimes = times.ToImmutableDictionary(static time => time, now.SteadyTimeOf) };
+    }
+
+    /// <summary>Resources that the status of an earlier spec lacks were added while no agent ran.</summary>
+    private static ResourceRequirements? RecoverWhole(PodSituation now)
+    {
+        PodStatus status = now.Pod.Status;
+        bool isOfEarlierSpec = now.ReportsNewFields && status is { StartTime: not null, ObservedGeneration: > 0 }
+            && status.ObservedGeneration < now.Pod.Metadata.Generation;
+        return now.Spec.Resources is null ? null : status.Resources ?? (isOfEarlierSpec ? null : now.Spec.Resources);
     }
 
     /// <summary>After an agent restart, the allocated resources are recovered from the pod's status.</summary>

@@ -39,7 +39,7 @@ internal sealed record PodWorkerState
     /// <summary>What runs the pod's containers can make mounts below a volume read-only too.</summary>
     public bool HasRecursiveReadOnlyMounts { get; init; }
 
-    /// <summary>What the node has granted the pod as a whole; null if it has no resources of its own.</summary>
+    /// <summary>What the node has granted the pod as a whole; null until the pod is first observed.</summary>
     public ResourceRequirements? AllocatedToPod { get; init; }
 
     /// <summary>The same as its control group has it.</summary>

@@ -28,7 +28,7 @@ internal sealed class ContainerResize(
             }
 
             await limits.SetAsync(now.Pod, whole, cancellation);
-            remember(state => state with { AppliedToPod = now.Spec.Resources });
+            remember(state => state with { AppliedToPod = now.Spec.Resources ?? Allocation.None });
         }
         catch (Exception exception)
             when (exception is RuntimeException or ConfigException or IOException or UnauthorizedAccessException)

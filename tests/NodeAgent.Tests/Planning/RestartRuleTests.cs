@@ -78,6 +78,26 @@ public sealed class RestartRuleTests
     }
 
     [Test]
+    public void Resize_ThatGivesThePodItsFirstLimit_IsCarriedOutOnceGranted([Values] bool agentRestarts)
+    {
+        PlannedNode node = Running("'containers':[{'name':'main','image':'x','resources':{'requests':{'cpu':'1'}}}]");
+        node.Pod = node.Pod.Clone();
+        (node.Pod.Status.ObservedGeneration, node.Pod.Metadata.Generation) = (1, 2);
+        node.Pod.Spec.Resources = new() { Limits = new() { ["memory"] = Quantity.Parse("2Gi") } };
+        for (int round = 0; round < 2; round++)
+        {
+            node.State = agentRestarts ? PodWorkerState.Empty : node.State;
+            node.Settle();
+            Assert.That(node.Status.Resources?.Limits, Is.Null);
+        }
+
+        node.State = Allocation.Grant(node.Pod, node.State);
+        node.Settle();
+        Assert.That(
+            (node.Log.Single(), $"{node.Status.Resources!.Limits!["memory"]}"), Is.EqualTo(("resize [main]", "2Gi")));
+    }
+
+    [Test]
     public void Resize_ReachesAnInitContainer_ThatRuns()
     {
         PlannedNode node = Running($"{Init},'containers':[{{'name':'main','image':'x'}}]");
