@@ -6,7 +6,7 @@ public sealed record AdmissionOptions
     public const int DefaultTolerationSeconds = 300;
 
     /// <summary>
-    /// On unless they are disabled. The last three do nothing in versions whose features they lack, as upstream.
+    /// On unless they are disabled. The last five do nothing in versions whose features they lack, as upstream.
     /// </summary>
     public static IReadOnlyList<string> DefaultPlugins { get; } =
     [
@@ -15,7 +15,8 @@ public sealed record AdmissionOptions
         "NamespaceLifecycle", "NodeRestriction", "PersistentVolumeClaimResize", "PodSecurity", "Priority",
         "ResourceQuota", "RuntimeClass", "ServiceAccount", "StorageObjectInUseProtection", "TaintNodesByCondition",
         "ValidatingAdmissionPolicy", "ValidatingAdmissionWebhook",
-        "ClusterTrustBundleAttest", "MutatingAdmissionPolicy", "PodTopologyLabels",
+        "ClusterTrustBundleAttest", "MutatingAdmissionPolicy", "NodeDeclaredFeatureValidator", "PodResizeValidator",
+        "PodTopologyLabels",
     ];
 
     /// <summary>Off unless they are enabled.</summary>

@@ -41,7 +41,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public ILister<Service> Services { get; }
 
-    public static async Task<TestCluster> StartAsync() => new(await TestServer.StartAsync());
+    public static async Task<TestCluster> StartAsync(KubernetesVersion? version = null) =>
+        new(await TestServer.StartAsync(version));
 
     public async ValueTask DisposeAsync()
     {

@@ -13,6 +13,9 @@ public sealed class VersionedRuleTests(int minor)
     private const string Pods = $"{Default}/pods";
     private const string Rbac = "/apis/rbac.authorization.k8s.io/v1";
     private const string Container = "'containers':[{'name':'c','image':'i'}]";
+    private const string Sized = "'containers':[{'name':'c','image':'i','resources':{'requests':{'cpu':'1'}}}],"
+        + "'initContainers':[{'name':'i','image':'i'}]";
+    private const string Room = "'allocatable':{'cpu':'2','memory':'1Ki'}";
 
     private TestApiServer _api = null!;
 
@@ -71,6 +74,42 @@ public sealed class VersionedRuleTests(int minor)
         (int code, string body, _) = await SendAsync("PATCH", $"{Pods}/{name}/resize", $"{{'spec':{{{change}}}}}");
         Assert.That(
             (code, body.Contains("\"generation\":2")), Is.EqualTo(minor >= 36 ? (200, true) : (422, false)), body);
+    }
+
+    [TestCase("fits", "linux", "'cpu':'2'", null)]
+    [TestCase("small", "linux", "'cpu':'3','memory':'2Ki'", "resources: cpu, requested: 3000, allocatable: 2000; "
+        + "memory, requested: 2048, allocatable: 1024.*NodeCapacity")]
+    [TestCase("foreign", "windows", "'cpu':'2'", "only supported on linux nodes.*UnsupportedPlatform")]
+    [TestCase("gone", null, "'cpu':'2'", "node ..gone.. not found")]
+    [TestCase("unchanged", null, "'cpu':'1'", null)]
+    public async Task Resize_MustSuitTheNode_From36(string name, string? system, string requests, string? error)
+    {
+        if (system is not null)
+        {
+            await SendAsync("POST", "/api/v1/nodes",
+                $"{{'metadata':{{'name':'{name}','labels':{{'kubernetes.io/os':'{system}'}}}},'status':{{{Room}}}}}");
+        }
+
+        await CreateAsync(Pods, name, $"'spec':{{{Sized},'nodeName':'{name}'}}");
+        (int code, string body, _) = await SendAsync("PATCH", $"{Pods}/{name}/resize",
+            "{'spec':{'containers':[{'name':'c','resources':{'requests':{" + requests + "}}}]}}");
+        Assert.That($"{code} {body}", Does.Match(minor >= 36 && error is not null ? $"^403 .*{error}" : "^200"));
+    }
+
+    [TestCase("InPlacePodLevelResourcesVerticalScaling", "'resources':{'limits':{'cpu':'2'}}")]
+    [TestCase("InPlacePodVerticalScalingInitContainers",
+        "'initContainers':[{'name':'i','resources':{'requests':{'cpu':'1'}}}]")]
+    public async Task Resize_NeedsADeclaredFeature_From36(string feature, string change)
+    {
+        string name = $"declaring-{change.Length}";
+        await CreateAsync("/api/v1/nodes", name, $"'status':{{{Room}}}");
+        await CreateAsync(Pods, name, $"'spec':{{{Sized},'nodeName':'{name}','resources':{{'limits':{{'cpu':'1'}}}}}}");
+        (int code, string body, _) = await SendAsync("PATCH", $"{Pods}/{name}/resize", $"{{'spec':{{{change}}}}}");
+        Assert.That($"{code} {body}", Does.Match(minor >= 36 ? $"^403 .*requires features {feature} which" : "^422"));
+
+        await SendAsync("PATCH", $"/api/v1/nodes/{name}/status", $"{{'status':{{'declaredFeatures':['{feature}']}}}}");
+        (code, body, _) = await SendAsync("PATCH", $"{Pods}/{name}/resize", $"{{'spec':{{{change}}}}}");
+        Assert.That(code, Is.EqualTo(minor >= 36 ? 200 : 422), body);
     }
 
     [Test]

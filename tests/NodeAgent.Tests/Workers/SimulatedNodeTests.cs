@@ -9,6 +9,7 @@ namespace Keelson.NodeAgent.Tests.Workers;
 public sealed class SimulatedNodeTests
 {
     private const string Name = "simulated-3";
+    private const string Small = "'containers':[{'name':'main','image':'x','resources':{'requests':{'memory':'1Mi'}}}]";
 
     private TestCluster _cluster = null!;
     private NodeAgentHost _node = null!;
@@ -179,8 +180,21 @@ public sealed class SimulatedNodeTests
         await _cluster.WaitingAsync(name, "ContainerCreating");
     }
 
+    /// <summary>From 1.36 on, the API server refuses it.</summary>
     [Test]
-    public async Task Resize_WaitsForRoom_OrIsInfeasible()
+    public async Task Resize_BeyondTheNode_IsInfeasible()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(new(35));
+        await using NodeAgentHost node = await SimulatedNode.StartAsync(
+            3, cluster.ClientOf(Name), cluster.Pods, TimeProvider.System, NullLogger.Instance);
+        await cluster.RunAsync(Name, "ark", Small);
+        await cluster.ResizeAsync("ark", static resources => resources.Requests!["cpu"] = Quantity.Of(33));
+        await cluster.UntilAsync("ark", static pod => pod!.Status.Conditions!.Exists(
+            static condition => condition is { Type: "PodResizePending", Reason: "Infeasible" }));
+    }
+
+    [Test]
+    public async Task Resize_WaitsForRoom()
     {
         const string Spec = "'containers':[{'name':'main','image':'x','resources':{'requests':{'cpu':'10'}}}]";
         Pod other = await _cluster.RunAsync(Name, "tug", Spec);
@@ -189,8 +203,6 @@ public sealed class SimulatedNodeTests
         static string? Pending(Pod? pod) =>
             pod?.Status.Conditions?.Find(condition => condition.Type == "PodResizePending")?.Reason;
 
-        await _cluster.ResizeAsync("liner", static resources => resources.Requests!["cpu"] = Quantity.Of(33));
-        await _cluster.UntilAsync("liner", static pod => Pending(pod) == "Infeasible");
         await _cluster.ResizeAsync("liner", static resources => resources.Requests!["cpu"] = Quantity.Of(30));
         Pod waiting = await _cluster.UntilAsync("liner", static pod => Pending(pod) == "Deferred");
         Assert.That(waiting.Status.ContainerStatuses![0].AllocatedResources!["cpu"].Value, Is.EqualTo(10));

@@ -130,6 +130,8 @@ internal sealed class AdmissionStage : IDisposable
             .. Named("DefaultIngressClass", () => new DefaultIngressClass(objects)),
             .. Named("DenyServiceExternalIPs", static () => new DenyServiceExternalIPs()),
             .. Named("PodTopologyLabels", () => Topologies),
+            .. Named("NodeDeclaredFeatureValidator", () => new NodeDeclaredFeatureValidator(objects)),
+            .. Named("PodResizeValidator", () => new PodResizeValidator(objects)),
         ];
     }
 

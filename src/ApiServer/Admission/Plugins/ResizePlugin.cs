@@ -1,0 +1,30 @@
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.ApiServer.Admission.Plugins;
+
+/// <summary>Base of the plugins that compare the resize of a bound pod with its node, from 1.36 on.</summary>
+internal abstract class ResizePlugin(ObjectStorage storage) : IAdmissionPlugin
+{
+    private static readonly StorageCodec Codec = new(Node.Definition);
+
+    public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
+        request is { Write.Subresource: "resize", Value: Pod { Spec.NodeName.Length: > 0 } pod, Before: Pod before }
+        && request.Write.Version >= KubernetesVersion.V136 && pod.Metadata.Generation != before.Metadata.Generation
+            ? CheckAsync(request, pod.Spec, before.Spec)
+            : default;
+
+    protected abstract ValueTask<StatusError?> CheckAsync(AdmissionRequest request, PodSpec spec, PodSpec before);
+
+    /// <summary>The node is no condition of the write: its status changes often, and it has the last word.</summary>
+    protected async ValueTask<ApiResult<Node>> ReadNodeAsync(AdmissionRequest request, string name)
+    {
+        ApiResult<KeyResult> read =
+            await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", name), request.Write.Cancellation);
+        return !read.IsOK ? read.Error
+            : read.Value.Stored is { } stored ? (Node)Codec.Decode(stored.Value.Span, stored.ModRevision)
+            : request.Forbid($"node \"{name}\" not found");
+    }
+}
