@@ -112,6 +112,23 @@ public sealed class VersionedRuleTests(int minor)
         Assert.That(code, Is.EqualTo(minor >= 36 ? 200 : 422), body);
     }
 
+    [TestCase("removed", "'resources':null", "spec.resources: Forbidden: pod-level resources cannot be removed")]
+    [TestCase("unlimited", "'resources':{'limits':null}", "limits: Forbidden: pod-level resource limits cannot be")]
+    [TestCase("huge", "'resources':{'limits':{'hugepages-2Mi':'2Mi'}}",
+        "spec: Forbidden: only cpu and memory resources are mutable at pod-level")]
+    [TestCase("disk", "'initContainers':[{'name':'i','resources':{'requests':{'ephemeral-storage':'1'}}}]",
+        "spec.initContainers[0]: Forbidden: only cpu and memory resources for init or sidecar containers")]
+    [TestCase("restarted",
+        "'initContainers':[{'name':'i','resizePolicy':[{'resourceName':'cpu','restartPolicy':'RestartContainer'}]}]",
+        "spec.initContainers[0]: Forbidden: non-sidecar init containers with a resize policy")]
+    public async Task Resize_OfAPodWithResources_SaysWhatIsWrong_From36(string name, string change, string error)
+    {
+        await CreateAsync(Pods, name, $"'spec':{{{Sized},'resources':{{'limits':{{'cpu':'1'}}}}}}");
+        Assert.That(
+            (await SendAsync("PATCH", $"{Pods}/{name}/resize", $"{{'spec':{{{change}}}}}")).Body,
+            Does.Contain(minor >= 36 ? error : "pods with pod-level resources cannot be resized"));
+    }
+
     [Test]
     public async Task SuspendedJob_TakesNewResources_From36()
     {

@@ -194,6 +194,15 @@ public sealed class SimulatedNodeTests
     }
 
     [Test]
+    public async Task Resize_AddsResourcesToThePod()
+    {
+        await _cluster.RunAsync(Name, "barge", Small);
+        await _cluster.UpdateAsync("barge", "resize", static pod =>
+            pod.Spec.Resources = new() { Limits = new() { ["memory"] = Quantity.Parse("1Gi") } });
+        await _cluster.UntilAsync("barge", static pod => pod!.Status.Resources?.Limits?.Count == 1);
+    }
+
+    [Test]
     public async Task Resize_WaitsForRoom()
     {
         const string Spec = "'containers':[{'name':'main','image':'x','resources':{'requests':{'cpu':'10'}}}]";

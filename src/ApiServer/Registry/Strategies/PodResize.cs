@@ -62,7 +62,11 @@ internal static class PodResize
             errors.Forbidden(Spec, "Pod running on node without support for resize");
         }
 
-        CheckWhole(pod.Spec.Resources ?? new(), before, errors);
+        if (PodRequests.HasPodLevel(pod.Spec) || PodRequests.HasPodLevel(before.Spec))
+        {
+            CheckWhole(pod.Spec.Resources, before.Spec.Resources ?? new(), errors);
+        }
+
         bool areSame = AreSame(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
         if (AreSame(pod.Spec.InitContainers ?? [], before.Spec.InitContainers ?? [], "initContainers", errors)
             && areSame)
@@ -115,22 +119,23 @@ internal static class PodResize
             Container container = containers[index];
             Container old = before[index];
             bool isInitial = name == "initContainers";
-            if (isInitial && container.RestartPolicy != Sidecar && !MayResizeInit(container, errors.Version))
+            if (isInitial && container.RestartPolicy != Sidecar && errors.Version < KubernetesVersion.V136)
             {
                 if (!container.DeepEquals(old))
                 {
-                    errors.Forbidden(Spec, errors.Version < KubernetesVersion.V136
-                        ? "resources for non-sidecar init containers are immutable"
-                        : "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
+                    errors.Forbidden(Spec, "resources for non-sidecar init containers are immutable");
                 }
 
                 continue;
             }
 
-            FieldPath field = Spec.Child(name).At(index).Child("resources");
-            CheckKept(container.Resources.Requests, old.Resources.Requests, field.Child("requests"), errors);
-            CheckKept(container.Resources.Limits, old.Resources.Limits, field.Child("limits"), errors);
-            if (!WithoutChangeable(container, old).DeepEquals(old))
+            FieldPath field = Spec.Child(name).At(index);
+            CheckKept(container.Resources, old.Resources, field.Child("resources"), "resource", errors);
+            if (isInitial && errors.Version >= KubernetesVersion.V136)
+            {
+                CheckInit(container, old, field, errors);
+            }
+            else if (!WithoutChangeable(container, old).DeepEquals(old))
             {
                 string whose = isInitial ? " for sidecar containers" : "";
                 errors.Forbidden(Spec, $"only cpu and memory resources{whose} are mutable");
@@ -138,47 +143,51 @@ internal static class PodResize
         }
     }
 
-    private static bool MayResizeInit(Container container, KubernetesVersion version) =>
-        version >= KubernetesVersion.V136
-        && container.ResizePolicy?.Exists(static policy => policy.RestartPolicy == "RestartContainer") != true;
-
-    /// <summary>The pod's own resources. Nodes that can change them report them.</summary>
-    private static void CheckWhole(ResourceRequirements resources, Pod before, FieldFaults errors)
+    private static void CheckInit(Container container, Container before, FieldPath field, FieldFaults errors)
     {
-        ResourceRequirements old = before.Spec.Resources ?? new();
-        if (resources.DeepEquals(old))
+        if (!WithoutChangeable(container, before).DeepEquals(before))
         {
+            errors.Forbidden(field, "only cpu and memory resources for init or sidecar containers are mutable");
+        }
+
+        if (container.RestartPolicy != Sidecar && !container.DeepEquals(before)
+            && container.ResizePolicy?.Exists(static policy => policy.RestartPolicy == "RestartContainer") == true)
+        {
+            errors.Forbidden(
+                field, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized");
+        }
+    }
+
+    /// <summary>The pod's own resources. Whether its node can change them is a matter of admission.</summary>
+    private static void CheckWhole(ResourceRequirements? resources, ResourceRequirements before, FieldFaults errors)
+    {
+        if (resources is null)
+        {
+            errors.Forbidden(Spec.Child("resources"), "pod-level resources cannot be removed");
             return;
         }
 
-        FieldPath field = Spec.Child("resources");
-        CheckKept(resources.Requests, old.Requests, field.Child("requests"), errors);
-        CheckKept(resources.Limits, old.Limits, field.Child("limits"), errors);
-        var unchanged = new Container { Resources = old };
+        CheckKept(resources, before, Spec.Child("resources"), "pod-level resource", errors);
+        var unchanged = new Container { Resources = before };
         if (!WithoutChangeable(new Container { Resources = resources }, unchanged).DeepEquals(unchanged))
         {
-            errors.Forbidden(field, "only cpu and memory resources are mutable at pod-level");
-        }
-
-        if (before.Spec.Resources is null)
-        {
-            errors.Forbidden(field, "pod-level resources cannot be added to a pod that has none");
-        }
-        else if (before.Status is { Phase: "Running", Resources: null })
-        {
-            errors.Forbidden(Spec, "Pod running on node without support for pod-level resize");
+            errors.Forbidden(Spec, "only cpu and memory resources are mutable at pod-level");
         }
     }
 
     private static void CheckKept(
-        Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? before, FieldPath field,
-        FieldFaults errors)
+        ResourceRequirements resources, ResourceRequirements before, FieldPath field, string what, FieldFaults errors)
     {
-        if (before?.Keys.Any(name => amounts?.ContainsKey(name) != true) == true)
+        void CheckPart(string part, Dictionary<string, Quantity>? amounts, Dictionary<string, Quantity>? old)
         {
-            string what = field.ToString().EndsWith("limits", StringComparison.Ordinal) ? "limits" : "requests";
-            errors.Forbidden(field, $"resource {what} cannot be removed");
+            if (old?.Keys.Any(name => amounts?.ContainsKey(name) != true) == true)
+            {
+                errors.Forbidden(field.Child(part), $"{what} {part} cannot be removed");
+            }
         }
+
+        CheckPart("requests", resources.Requests, before.Requests);
+        CheckPart("limits", resources.Limits, before.Limits);
     }
 
     /// <summary>The container with its changeable fields reset to the old values.</summary>
