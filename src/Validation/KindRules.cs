@@ -142,9 +142,13 @@ public static class KindRules
 
     /// <summary>Validates an update of the status; empty if it may be stored.</summary>
     /// <param name="value">The object with its new status and otherwise unchanged.</param>
-    public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before)
+    public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before) =>
+        CheckStatus(value, before, KubernetesVersion.Newest);
+
+    internal static IReadOnlyList<FieldFault> CheckStatus(
+        KubernetesObject value, KubernetesObject before, KubernetesVersion version)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Version = version };
         ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
         if (MetadataProfiles.ChecksNamesOfStatus(value))
         {

@@ -33,6 +33,7 @@ internal static class NewerRules
         ("", "resizePolicy", "Required value"),
         ("", "resizePolicy", "\"RestartContainer\""),
         ("", "resourceFieldRef.resource", "Required value"),
+        ("Pod", "status.nominatedNodeName", "already bound"),
         ("Pod", "spec.ephemeralContainers.", "Unsupported value"),
         ("", "volumeMounts.mountPropagation", "Unsupported value"),
         ("", "volumeMounts.recursiveReadOnly", "Unsupported value"),

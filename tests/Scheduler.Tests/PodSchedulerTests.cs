@@ -98,6 +98,10 @@ public sealed class PodSchedulerTests
         Pod bound = await WaitAsync(urgent, static seen => seen.Spec.NodeName.Length > 0);
         Assert.That((nominated.Status.NominatedNodeName, bound.Spec.NodeName), Is.EqualTo(("only", "only")));
         Assert.That(bound.Status.NominatedNodeName, Is.Empty, "the binding clears it");
+
+        // The pod may become a victim itself before the scheduler has seen its binding.
+        await _client.Connection.SendAsync(
+            Writes.PodStatusPatch.Preempted(nominated, "other", TimeProvider.System), CancellationToken.None);
     }
 
     [Test]

@@ -26,7 +26,10 @@ internal static class PodStatusPatch
     public static ApiRequest? NotBound(Pod pod, string reason, TimeProvider time) =>
         Unscheduled(pod, ("SchedulerError", reason), "", time, pod.Metadata.ResourceVersion);
 
-    /// <summary>Records which scheduler preempted the pod.</summary>
+    /// <summary>
+    /// Records which scheduler preempted the pod. Its nomination is left out: a binding may have cleared it since, and
+    /// then it cannot be set again.
+    /// </summary>
     public static ApiRequest Preempted(Pod pod, string scheduler, TimeProvider time) => Of(
         pod,
         new PodCondition
@@ -37,7 +40,7 @@ internal static class PodStatusPatch
             Message = $"{scheduler}: preempting to accommodate a higher priority pod",
             LastTransitionTime = time.GetUtcNow(),
         },
-        pod.Status.NominatedNodeName);
+        node: null);
 
     private static ApiRequest? Unscheduled(
         Pod pod, (string Word, string Reason) why, string node, TimeProvider time, string? version = null)
@@ -61,7 +64,7 @@ internal static class PodStatusPatch
         return Of(pod, condition, node, version);
     }
 
-    private static ApiRequest Of(Pod pod, PodCondition condition, string node, string? version = null)
+    private static ApiRequest Of(Pod pod, PodCondition condition, string? node, string? version = null)
     {
         var buffer = new PooledBuffer();
         var json = new JsonWriter(buffer);
@@ -82,9 +85,13 @@ internal static class PodStatusPatch
         json.Separate();
         Write(json, condition, pod.Metadata.Generation);
         json.EndArray();
-        // null removes the field.
-        json.Property("nominatedNodeName");
-        Write(json, node);
+        if (node is not null)
+        {
+            // An empty name removes the field.
+            json.Property("nominatedNodeName");
+            Write(json, node);
+        }
+
         json.EndObject();
         json.EndObject();
         byte[] patch = buffer.Written.ToArray();

@@ -130,6 +130,15 @@ public sealed class VersionedRuleTests(int minor)
     }
 
     [Test]
+    public async Task BoundPod_TakesNoNomination_From35()
+    {
+        await CreateAsync(Pods, "placed", $"'spec':{{{Container},'nodeName':'n'}}");
+        Assert.That(
+            (await SendAsync("PATCH", $"{Pods}/placed/status", "{'status':{'nominatedNodeName':'m'}}")).Code,
+            Is.EqualTo(minor >= 35 ? 422 : 200));
+    }
+
+    [Test]
     public async Task SuspendedJob_TakesNewResources_From36()
     {
         const string Jobs = "/apis/batch/v1/namespaces/default/jobs";

@@ -97,7 +97,8 @@ internal class ObjectStrategy
             return KindRules.Check(value, before, NameRuleOf(request.Version), request.Version);
         }
 
-        return request.Subresource == "status" && KindRules.CheckStatus(value, before) is { Count: > 0 } errors
+        return request.Subresource == "status"
+            && KindRules.CheckStatus(value, before, request.Version) is { Count: > 0 } errors
             ? [.. errors, .. CheckSubresource(request, value, before)]
             : CheckSubresource(request, value, before);
     }
