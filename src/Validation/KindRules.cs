@@ -127,6 +127,7 @@ public static class KindRules
             rules.CheckChange(value, before, errors);
         }
 
+        InitResizeRules.Check(value, before, errors);
         if (isLast && errors.Count == 0)
         {
             ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
@@ -194,6 +195,7 @@ public static class KindRules
         CheckMetadata(value, before, errors);
         ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
         PodRules.CheckAgain(value, errors);
+        InitResizeRules.Check(value, before, errors);
         return errors.All;
     }
 

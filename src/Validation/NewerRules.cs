@@ -32,6 +32,7 @@ internal static class NewerRules
         ("", "resources.claims", "Required value"),
         ("", "resizePolicy", "Required value"),
         ("", "resizePolicy", "\"RestartContainer\""),
+        ("", "resizePolicy.restartPolicy", "non-sidecar initContainers"),
         ("", "resourceFieldRef.resource", "Required value"),
         ("Pod", "status.nominatedNodeName", "already bound"),
         ("Pod", "spec.ephemeralContainers.", "Unsupported value"),

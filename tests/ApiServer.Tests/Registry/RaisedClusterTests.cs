@@ -1,0 +1,52 @@
+using System.Text;
+using Keelson.Etcd;
+using Keelson.StoreServer;
+
+namespace Keelson.ApiServer.Tests.Registry;
+
+/// <summary>Goal: a cluster from Keelson 0.3 only warns of what later versions of Kubernetes refuse.</summary>
+public sealed class RaisedClusterTests
+{
+    private const string Namespace = """{"kind":"Namespace","apiVersion":"v1","metadata":{"name":"default"}}""";
+
+    private static readonly (string Path, string Body, string Warning)[] Steps =
+    [
+        ("", "{'metadata':{'name':'p'},'spec':{'nodeName':'gone',"
+            + "'containers':[{'name':'c','image':'i','resources':{'requests':{'cpu':'1'}}}],'initContainers':["
+            + "{'name':'i','image':'i','resizePolicy':[{'resourceName':'cpu','restartPolicy':'RestartContainer'}]}]}}",
+            "non-sidecar"),
+        ("/p/status", "{'status':{'nominatedNodeName':'n'}}", "already bound"),
+        ("/p/resize", "{'spec':{'containers':[{'name':'c','resources':{'requests':{'cpu':'2'}}}]}}", "not found"),
+    ];
+
+    private DirectoryInfo _folder = null!;
+
+    [SetUp]
+    public void CreateFolder() => _folder = Directory.CreateTempSubdirectory("keelson-raised-");
+
+    [TearDown]
+    public void DeleteFolder() => _folder.Delete(recursive: true);
+
+    [Test]
+    public async Task NewerRulesForPods_AreWarnings()
+    {
+        await using StoreNode store = await TestApiServer.StartStoreAsync(_folder.FullName);
+        // Such a cluster had objects before it had a version.
+        await PutAsync(store, "/registry/namespaces/default", Namespace);
+        await PutAsync(store, "/registry/clusterversion", "1.36");
+        await using TestApiServer api = await TestApiServer.StartAsync(static options => options, store.KeyValues);
+        foreach ((string path, string body, string warning) in Steps)
+        {
+            using var request = new HttpRequestMessage(
+                path.Length == 0 ? HttpMethod.Post : HttpMethod.Patch, $"/api/v1/namespaces/default/pods{path}");
+            string type = path.Length == 0 ? "application/json" : "application/strategic-merge-patch+json";
+            request.Content = new StringContent(body.Replace('\'', '"'), Encoding.UTF8, type);
+            using HttpResponseMessage response = await api.Admin.SendAsync(request);
+            Assert.That(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+            Assert.That(response.Headers.Warning.Single().Text, Does.Contain(warning));
+        }
+    }
+
+    private static async Task PutAsync(StoreNode store, string key, string value) => await store.KeyValues!.PutAsync(
+        new PutCommand(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)), default);
+}
