@@ -121,7 +121,9 @@ internal sealed class DeviceFilter(
                where found is not null
                select KeyValuePair.Create(resource.Name, found),
         ];
-        return classes.Length == 0 ? null : new(devices.Pod, classes, $"{random.Next() % 0x100000:x5}");
+        ExtendedClaim? claim = classes.Length == 0 ? null : new(devices.Pod, classes, $"{random.Next() % 0x100000:x5}");
+        // Only the pod's overhead may name the resource, and a status without mappings is refused.
+        return claim?.Status.RequestMappings is { Count: > 0 } ? claim : null;
     }
 
     /// <param name="Refusal">Null if the node admits the pod.</param>

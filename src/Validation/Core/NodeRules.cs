@@ -26,6 +26,7 @@ internal sealed class NodeRules : RulesOf<Node>
             errors.Invalid(FieldPath.Of("metadata.nodeSwapStatus.capacity"), swap, "must be greater than zero");
         }
 
+        DeclaredFeatureRules.Check(value.Status.DeclaredFeatures, errors);
         CheckRanges(value, errors);
     }
 
@@ -70,6 +71,7 @@ internal sealed class NodeRules : RulesOf<Node>
         CheckTaints(value, errors);
         CheckAmounts(value.Status.Capacity, Status.Child("capacity"), errors);
         CheckAmounts(value.Status.Allocatable, Status.Child("allocatable"), errors);
+        DeclaredFeatureRules.Check(value.Status.DeclaredFeatures, errors);
         CheckAddresses(value.Status.Addresses ?? [], errors);
         List<string> old = before.Spec.PodCIDRs ?? [];
         if (old.Count > 0 && !old.SequenceEqual(value.Spec.PodCIDRs ?? []))
