@@ -165,14 +165,24 @@ internal sealed class JobRules : RulesOf<Job>
             old = WithSchedulingOf(template, old);
             if (isRelaxed)
             {
-                CopyResources(template.Spec.InitContainers, old.Spec.InitContainers);
-                CopyResources(template.Spec.Containers, old.Spec.Containers);
+                CheckAllButResources(template.Spec, old.Spec, errors);
+                return;
             }
         }
 
         if (!template.DeepEquals(old))
         {
             errors.Immutable(Spec.Child("template"), FieldValue.Of(template, PodTemplateSpec.WriteJson));
+        }
+    }
+
+    private static void CheckAllButResources(PodSpec spec, PodSpec copyOfOld, FieldFaults errors)
+    {
+        CopyResources(spec.InitContainers, copyOfOld.InitContainers);
+        CopyResources(spec.Containers, copyOfOld.Containers);
+        if (!spec.DeepEquals(copyOfOld))
+        {
+            errors.Immutable(Spec.Child("template").Child("spec"), FieldValue.Of(spec, PodSpec.WriteJson));
         }
     }
 

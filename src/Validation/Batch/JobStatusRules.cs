@@ -148,7 +148,20 @@ internal static class JobStatusRules
             JobConditionRules.Is(before, "Suspended") && JobConditionRules.Is(status, "Suspended", "False");
         if (before.StartTime is { } start && start != status.StartTime && value.Spec.Suspend != true && !isResumed)
         {
-            errors.Required(Status.Child("startTime"), "startTime cannot be removed for unsuspended job");
+            RefuseStart(status.StartTime, errors);
+        }
+    }
+
+    private static void RefuseStart(DateTimeOffset? start, FieldFaults errors)
+    {
+        FieldPath field = Status.Child("startTime");
+        if (errors.Version >= KubernetesVersion.V136)
+        {
+            errors.Invalid(field, FieldValue.FromTime(start), "field is immutable for unsuspended job once set");
+        }
+        else
+        {
+            errors.Required(field, "startTime cannot be removed for unsuspended job");
         }
     }
 }

@@ -147,6 +147,9 @@ public sealed class VersionedRuleTests(int minor)
         const string Change =
             "{'spec':{'template':{'spec':{'containers':[{'name':'c','resources':{'limits':{'cpu':'1'}}}]}}}}";
         Assert.That((await SendAsync("PATCH", $"{Jobs}/j", Change)).Code, Is.EqualTo(minor >= 36 ? 200 : 422));
+        Assert.That(
+            (await SendAsync("PATCH", $"{Jobs}/j", "{'spec':{'template':{'spec':{'hostname':'h'}}}}")).Body,
+            Does.Contain(minor >= 36 ? "spec.template.spec: Invalid" : "spec.template: Invalid"));
     }
 
     [Test]
