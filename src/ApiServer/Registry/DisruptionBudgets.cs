@@ -69,7 +69,21 @@ internal sealed class DisruptionBudgets(
             Causes = [new StatusCause { Reason = "DisruptionBudget", Message = why }],
         };
 
-    private static StatusError? Check(PodDisruptionBudget budget)
+    /// <summary>From 1.35 on, the counts are given only if they are current and explain the refusal.</summary>
+    private static string Explain(PodDisruptionBudgetStatus status, KubernetesVersion version)
+    {
+        const string Closed = "does not allow evicting pods currently";
+        string counts = $"needs {status.DesiredHealthy} healthy pods and has {status.CurrentHealthy} currently";
+        Condition? why = status.Conditions?.Find(
+            static condition => condition is { Type: Allowed, Status: "False", Message.Length: > 0 });
+        return version < KubernetesVersion.V135 ? counts
+            : why is { Reason: "SyncFailed" } ? $"{Closed} because it failed sync: {why.Message}"
+            : status.CurrentHealthy <= status.DesiredHealthy ? counts
+            : why is null ? Closed
+            : $"{Closed} ({why.Reason}): {why.Message}";
+    }
+
+    private static StatusError? Check(PodDisruptionBudget budget, KubernetesVersion version)
     {
         string name = budget.Metadata.Name;
         PodDisruptionBudgetStatus status = budget.Status;
@@ -80,15 +94,13 @@ internal sealed class DisruptionBudgets(
             : null;
         return status.ObservedGeneration < budget.Metadata.Generation ? StillProcessing(name)
             : error is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, error)
-            : status.DisruptionsAllowed == 0 ? Refuse(
-                $"The disruption budget {name} needs {status.DesiredHealthy} healthy pods and has "
-                + $"{status.CurrentHealthy} currently")
+            : status.DisruptionsAllowed == 0 ? Refuse($"The disruption budget {name} {Explain(status, version)}")
             : null;
     }
 
     private ApiResult<KubernetesObject> Take(PodDisruptionBudget before, string pod)
     {
-        if (Check(before) is { } refusal)
+        if (Check(before, writer.Version.Current) is { } refusal)
         {
             return refusal;
         }

@@ -138,6 +138,27 @@ public sealed class VersionedRuleTests(int minor)
             Is.EqualTo(minor >= 35 ? 422 : 200));
     }
 
+    [TestCase(1, "SyncFailed", "m", "does not allow evicting pods currently because it failed sync: m")]
+    [TestCase(2, "Other", "m", "needs 2 healthy pods and has 2 currently")]
+    [TestCase(3, "Other", "m", "does not allow evicting pods currently (Other): m")]
+    [TestCase(4, "SyncFailed", "", "does not allow evicting pods currently")]
+    public async Task Eviction_GivesTheBudgetsReason_From35(int healthy, string reason, string message, string cause)
+    {
+        const string Budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
+        string name = $"guarded-{healthy}";
+        await CreateAsync(Pods, name, $"'spec':{{{Container}}}");
+        await SendAsync("PATCH", $"{Pods}/{name}/status", $"{{'metadata':{{'labels':{{'a':'{name}'}}}},"
+            + "'status':{'phase':'Running','conditions':[{'type':'Ready','status':'True'}]}}");
+        await CreateAsync(Budgets, name, $"'spec':{{'selector':{{'matchLabels':{{'a':'{name}'}}}}}}");
+        await SendAsync("PATCH", $"{Budgets}/{name}/status", "{'status':{'observedGeneration':1,'desiredHealthy':2,"
+            + $"'currentHealthy':{healthy},'conditions':[{{'reason':'{reason}','message':'{message}',"
+            + "'type':'DisruptionAllowed','status':'False','lastTransitionTime':'2020-01-01T00:00:00Z'}]}}");
+
+        (_, string body, _) = await SendAsync("POST", $"{Pods}/{name}/eviction",
+            $"{{'apiVersion':'policy/v1','kind':'Eviction','metadata':{{'name':'{name}'}}}}");
+        Assert.That(body, Does.Contain(minor >= 35 ? $"{name} {cause}\"" : $"{name} needs 2 healthy pods"));
+    }
+
     [Test]
     public async Task SuspendedJob_TakesNewResources_From36()
     {
