@@ -1,5 +1,3 @@
-using Keelson.Base.Codec;
-
 namespace Keelson.ApiServer.Requests;
 
 /// <summary>
