@@ -2,6 +2,7 @@ using Keelson.ApiServer.Serializers;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
 using Keelson.Objects.Rules;
+using Keelson.Validation.Pods;
 
 namespace Keelson.ApiServer;
 
@@ -38,7 +39,9 @@ public static class ManifestReader
         ObjectDefaults.Apply(complete);
         string[] errors =
         [
+            // The cluster's version is not known here, and a pod that ran before an upgrade has to go on.
             .. KindRules.Check(complete, before: null, Names.FaultsOfSubdomain)
+                .Where(static error => !error.Message.EndsWith(InitResizeRules.Error, StringComparison.Ordinal))
                 .Select(static error => $"{error.Field}: {error.Message}"),
         ];
         return errors.Length > 0 ? throw new ObjectFormatException($"invalid pod: {string.Join(", ", errors)}") : pod;

@@ -11,7 +11,7 @@ public sealed class RaisedClusterTests
 
     private static readonly (string Path, string Body, string Warning)[] Steps =
     [
-        ("", "{'metadata':{'name':'p'},'spec':{'nodeName':'gone',"
+        ("", "{'apiVersion':'v1','kind':'Pod','metadata':{'name':'p'},'spec':{'nodeName':'gone',"
             + "'containers':[{'name':'c','image':'i','resources':{'requests':{'cpu':'1'}}}],'initContainers':["
             + "{'name':'i','image':'i','resizePolicy':[{'resourceName':'cpu','restartPolicy':'RestartContainer'}]}]}}",
             "non-sidecar"),
@@ -46,6 +46,11 @@ public sealed class RaisedClusterTests
             Assert.That(response.Headers.Warning.Single().Text, Does.Contain(warning));
         }
     }
+
+    [Test]
+    public void StaticPod_StaysValid() => Assert.That(
+        static () => ManifestReader.ReadValidPod(Encoding.UTF8.GetBytes(Steps[0].Body.Replace('\'', '"'))),
+        Throws.Nothing);
 
     private static async Task PutAsync(StoreNode store, string key, string value) => await store.KeyValues!.PutAsync(
         new PutCommand(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)), default);
