@@ -24,7 +24,7 @@ internal sealed class RequestLatency(TimeProvider time)
 
     /// <summary>Counts the time until the result is disposed of.</summary>
     /// <param name="phase">The end of the annotation's key.</param>
-    public static Measurement Measure(string phase) =>
+    public static PhaseTimer Measure(string phase) =>
         Current is { } latency ? new(latency, phase, latency.Elapsed) : default;
 
     /// <summary>Counts the time that a started operation still takes.</summary>
@@ -51,7 +51,7 @@ internal sealed class RequestLatency(TimeProvider time)
 
     private static async ValueTask<T> AwaitAsync<T>(string phase, ValueTask<T> operation)
     {
-        using Measurement measurement = Measure(phase);
+        using PhaseTimer timer = Measure(phase);
         return await operation;
     }
 
@@ -66,7 +66,7 @@ internal sealed class RequestLatency(TimeProvider time)
         }
     }
 
-    public readonly struct Measurement(RequestLatency? latency, string phase, TimeSpan start) : IDisposable
+    public readonly struct PhaseTimer(RequestLatency? latency, string phase, TimeSpan start) : IDisposable
     {
         public void Dispose() => latency?.Add(phase, start);
     }

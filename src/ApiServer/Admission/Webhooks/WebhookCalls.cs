@@ -57,7 +57,7 @@ internal sealed class WebhookCalls(
     private async Task<WebhookVerdict> DecideAsync(
         Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
-        using RequestLatency.Measurement waiting =
+        using RequestLatency.PhaseTimer waiting =
             RequestLatency.Measure(hook.IsMutating ? "mutating-webhook" : "validating-webhook");
         long start = services.Time.GetTimestamp();
         WebhookVerdict verdict = await CallAsync(hook, attributes, uid, review);

@@ -16,7 +16,7 @@ internal static class FieldEnums
         .Order(StringComparer.Ordinal);
 
     /// <summary>Empty if any value will do. Some lists are too long for a line of a description.</summary>
-    public static string[] Of(TypeTable owner, FieldRow field, KubernetesVersion served) => (owner.Name, field.Name) switch
+    public static string[] Of(TypeTable type, FieldRow row, KubernetesVersion served) => (type.Name, row.Name) switch
     {
         ("CertificateSigningRequestSpec", "usages") => CertificateSigningRequestRules.Usages,
         ("DeviceTaint" or "DeviceToleration", "effect") when served == KubernetesVersion.V134 =>
@@ -32,6 +32,6 @@ internal static class FieldEnums
             "ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress", "NodeResizeInfeasible",
             "NodeResizePending",
         ],
-        _ => field.PublishedValues?.Split(',') ?? [],
+        _ => row.PublishedValues?.Split(',') ?? [],
     };
 }
