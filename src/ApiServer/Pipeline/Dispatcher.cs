@@ -38,7 +38,7 @@ internal sealed class Dispatcher
         _reviews = reviews;
         _health = new HealthHandler(services.Storage);
         _components = new ComponentStatuses(services.Storage);
-        Negotiation = new Negotiation(services.Time);
+        Negotiation = new Negotiation(services.Time) { Version = services.Writer.Version };
         _tokens = new TokenDocuments(services.Tokens.Signer);
         _documents = new Derived<ServedDocuments>(Describe);
     }

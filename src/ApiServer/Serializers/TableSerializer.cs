@@ -17,6 +17,8 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
     /// <summary>In a watch only the first event has column definitions.</summary>
     private bool _hasNamedColumns;
 
+    public required KubernetesVersion Served { get; init; }
+
     public override string ContentType => MediaRange.Json;
 
     public static bool CanInclude(string includeObject) => includeObject is "" or "None" or "Metadata" or "Object";
@@ -140,7 +142,7 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
         json.BeginObject();
         json.Property("\"cells\":"u8);
         json.BeginArray();
-        value.WriteCells(new TableRow(json, time.GetUtcNow()));
+        value.WriteCells(new TableRow(json, time.GetUtcNow()) { Served = Served });
         json.EndArray();
         if (Completion.Of(value) is { } completion)
         {

@@ -1,9 +1,15 @@
+using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Objects.Columns;
 
 internal static class IngressClassColumns
 {
+    public static string Name(ObjectMeta metadata, KubernetesVersion served) => served >= KubernetesVersion.V136
+        && metadata.Annotations?.GetValueOrDefault("ingressclass.kubernetes.io/is-default-class") == "true"
+            ? $"{metadata.Name} (default)"
+            : metadata.Name;
+
     public static string Parameters(IngressClassParametersReference? parameters) => parameters switch
     {
         null => CellText.None,

@@ -7,6 +7,15 @@ internal static class NodeColumns
     private const string RolePrefix = "node-role.kubernetes.io/";
     private const string RoleLabel = "kubernetes.io/role";
 
+    public static string Kernel(Node node, KubernetesVersion served)
+    {
+        NodeSystemInfo system = node.Status.NodeInfo;
+        string kernel = CellText.Or(system.KernelVersion, CellText.Unknown);
+        return served >= KubernetesVersion.V136 && system.Architecture.Length > 0
+            ? $"{kernel} ({system.Architecture})"
+            : kernel;
+    }
+
     public static string Status(Node node)
     {
         string? ready = node.Status.Conditions?.FindLast(static condition => condition.Type == "Ready")?.Status;

@@ -11,6 +11,8 @@ internal readonly struct TableRow(JsonWriter json, DateTimeOffset now)
 {
     public DateTimeOffset Now => now;
 
+    public KubernetesVersion Served { get; init; } = KubernetesVersion.Oldest;
+
     public void Add(string? text)
     {
         json.Separate();

@@ -104,6 +104,20 @@ public sealed class VersionedBehaviorTests(int minor)
     public async Task OpenApi_HasThis_From136(string group, string text) => Assert.That(
         (await _server.Admin.GetStringAsync($"/openapi/v3/apis/{group}/v1")).Contains(text), Is.EqualTo(minor >= 36));
 
+    [TestCase("/api/v1/nodes", "6.8 (arm64)")]
+    [TestCase("/apis/networking.k8s.io/v1/ingressclasses", "a (default)")]
+    public async Task Table_HasThisCell_From136(string path, string cell)
+    {
+        await _server.ExpectAsync(201, HttpMethod.Post, path, """
+            {"metadata":{"name":"a","annotations":{"ingressclass.kubernetes.io/is-default-class":"true"}},
+             "spec":{"controller":"example.com/a"},"status":{"nodeInfo":{"kernelVersion":"6.8","architecture":"arm64"}}}
+            """);
+        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        request.Headers.Add("Accept", "application/json;as=Table;g=meta.k8s.io;v=v1");
+        using HttpResponseMessage response = await _server.Admin.SendAsync(request);
+        Assert.That((await response.Content.ReadAsStringAsync()).Contains(cell), Is.EqualTo(minor >= 36));
+    }
+
     private async Task<int> CountWarningsAsync(string path, string json)
     {
         using var body = new StringContent(json, Encoding.UTF8, "application/json");
