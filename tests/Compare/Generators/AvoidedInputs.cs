@@ -56,7 +56,8 @@ internal static partial class AvoidedInputs
         node is JsonValue or JsonArray { Count: 0 } && NestedSchema().IsMatch(node.Pointer());
 
     [GeneratedRegex(
-        @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy)$|Schema.*/dependencies$"
+        @"^/(spec/overhead|parameters)$|/ephemeralContainers/\d+/(ports|resizePolicy|resources/\w+)$"
+        + "|Schema.*/dependencies$"
         + "|Schema/(x-kubernetes-list-map-keys|enum|allOf|anyOf|oneOf|definitions|patternProperties)$")]
     private static partial Regex RefusedWhenEmpty();
 
