@@ -17,7 +17,7 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
     /// <summary>In a watch only the first event has column definitions.</summary>
     private bool _hasNamedColumns;
 
-    public required KubernetesVersion Served { get; init; }
+    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
 
     public override string ContentType => MediaRange.Json;
 
