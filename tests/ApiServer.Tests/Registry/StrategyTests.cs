@@ -207,19 +207,6 @@ public sealed class StrategyTests
     }
 
     [Test]
-    public async Task ServiceCIDR_Status_IsTakenFromWhoeverWritesTheObject()
-    {
-        JsonNode value = KindSamples.Create(Objects.NetworkingV1.ServiceCIDR.Definition);
-        value["metadata"]!["name"] = "restored";
-        value["status"] = JsonNode.Parse("""
-            {"conditions":[{"type":"Ready","status":"True","reason":"Restored","message":"",
-              "lastTransitionTime":"2026-01-02T03:04:05Z"}]}
-            """);
-        value = await SendAsync(HttpMethod.Post, "/apis/networking.k8s.io/v1/servicecidrs", value);
-        Assert.That((string?)value["status"]?["conditions"]?[0]!["reason"], Is.EqualTo("Restored"));
-    }
-
-    [Test]
     public async Task PersistentVolume_InTheSamePhase_KeepsItsDate()
     {
         const string Volumes = "/api/v1/persistentvolumes";

@@ -88,6 +88,9 @@ public sealed class VersionedBehaviorTests(int minor)
         Assert.That(first["status"]!["conditions"], Is.Not.Null);
         JsonNode after = await _server.ExpectAsync(200, HttpMethod.Patch, $"{Ranges}/kubernetes", "{\"status\":null}");
         Assert.That(after["status"]!["conditions"] is not null, Is.EqualTo(minor >= 36));
+        first["metadata"] = new JsonObject { ["name"] = "restored" };
+        JsonNode created = await _server.ExpectAsync(201, HttpMethod.Post, Ranges, $"{first}");
+        Assert.That(created["status"]!["conditions"] is null, Is.EqualTo(minor >= 36));
     }
 
     [Test]
