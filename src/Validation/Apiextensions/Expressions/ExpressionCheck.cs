@@ -195,7 +195,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
         }
 
         FieldValue shown = errors.Version < KubernetesVersion.V135 ? location.View.TypeName
-            : location.View.TypeName is "object" or "array" ? FieldValue.Omitted
+            : target.IsFull || location.View.TypeName is "object" or "array" ? FieldValue.Omitted
             : Documents.ToFieldValue(location.Value);
         Report(rule, field, shown, message, target);
         return true;
