@@ -14,6 +14,9 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
     private long? _firstVersion;
     private bool _hasBegun;
 
+    /// <summary>Removing an object took a further write, which the watch of the case then shows.</summary>
+    private bool _hasRepaired;
+
     /// <summary>The response to the last step.</summary>
     public static async Task<JsonNode> ReplayAsync(ComparedServer server, IReadOnlyList<Step> steps)
     {
@@ -37,7 +40,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
         _hasBegun = true;
         step = Step.Parse(_aliases.Resolve(step.ToString()));
         JsonNode response = step.Method == Step.Watch ? await WatchAsync(step) : await TrackAsync(step);
-        if ((int)response["code"]! == 422 && await HasStoredErrorsAsync(step))
+        if (_hasRepaired || ((int)response["code"]! == 422 && await HasStoredErrorsAsync(step)))
         {
             response[UpstreamDefects.StoredErrors] = true;
         }
@@ -163,6 +166,7 @@ internal sealed class CaseRun(ComparedServer server) : IAsyncDisposable
             return response;
         }
 
+        _hasRepaired = true;
         await PatchAsync($"{path}/status", """{"metadata":{"annotations":null},"status":null}""");
         return await PatchAsync(path, Patch);
     }
