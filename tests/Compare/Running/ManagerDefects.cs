@@ -43,7 +43,9 @@ internal static partial class ManagerDefects
         return Contents(actual).Any(node => !kept.Contains(node.Pointer())
                 && (node.Text() is "{}" or "[]" || stated.Contains(node.Pointer()["/body".Length..])))
             || step.Body.Tree().Any(node => node.Text() == "[]" && (int)actual["code"]! == 422
-                && !kept.Contains($"/body{node.Pointer()}"));
+                && !kept.Contains($"/body{node.Pointer()}"))
+            || (exchange.ActualCode == 422 && step.EmptiedPointers().Any(pointer => !kept.Contains($"/body{pointer}")
+                && exchange.ActualMessage.Contains(pointer[1..].Replace('/', '.'))));
     }
 
     /// <summary>The errors that differ are all those of an empty value of the request, or of a parent.</summary>
