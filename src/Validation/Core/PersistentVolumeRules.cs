@@ -124,14 +124,15 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
     private static IEnumerable<NodeSelectorRequirement> LabelsOf(VolumeNodeAffinity? affinity) =>
         (affinity?.Required?.NodeSelectorTerms ?? []).SelectMany(static term => term.MatchExpressions ?? []);
 
-    private static string? SuccessorOf(string label) => label switch
+    /// <summary>Empty if there is none, so an emptied key gets only its own error, as upstream.</summary>
+    private static string SuccessorOf(string label) => label switch
     {
         WellKnown.BetaZoneLabel => WellKnown.ZoneLabel,
         WellKnown.BetaRegionLabel => WellKnown.RegionLabel,
         WellKnown.BetaOSLabel => WellKnown.OSLabel,
         WellKnown.BetaArchLabel => WellKnown.ArchLabel,
         "beta.kubernetes.io/instance-type" => "node.kubernetes.io/instance-type",
-        _ => null,
+        _ => "",
     };
 
     private static void CheckRecycling(PersistentVolumeSpec spec, FieldPath field, FieldFaults errors)
