@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// <summary>Base of the plugins that compare the resize of a bound pod with its node, from 1.36 on.</summary>
 internal abstract class ResizePlugin(ObjectStorage storage) : IAdmissionPlugin
 {
-    private static readonly StorageCodec Codec = new(Node.Definition);
+    private readonly ObjectReader _objects = new(storage);
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         request is { Write.Subresource: "resize", Value: Pod { Spec.NodeName.Length: > 0 } pod, Before: Pod before }
@@ -21,10 +21,10 @@ internal abstract class ResizePlugin(ObjectStorage storage) : IAdmissionPlugin
     /// <summary>The node is no condition of the write: its status changes often, and it has the last word.</summary>
     protected async ValueTask<ApiResult<Node>> ReadNodeAsync(AdmissionRequest request, string name)
     {
-        ApiResult<KeyResult> read =
-            await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", name), request.Write.Cancellation);
-        return !read.IsOK ? read.Error
-            : read.Value.Stored is { } stored ? (Node)Codec.Decode(stored.Value.Span, stored.ModRevision)
-            : request.Forbid($"node \"{name}\" not found");
+        ApiResult<KubernetesObject> read =
+            await _objects.ReadAsync(Node.Definition, "", name, request.Write.Cancellation);
+        return read.IsOK ? (Node)read.Value
+            : read.Error.Code == 404 ? request.Forbid($"node \"{name}\" not found")
+            : read.Error;
     }
 }
