@@ -45,7 +45,9 @@ internal sealed partial class Aliases
         string sent = _sent.ToString();
         foreach (string prefix in Prefixes().Matches(sent).Select(static match => match.Value).Distinct())
         {
-            text = Regex.Replace(text, $@"(?<=""{Regex.Escape(prefix)})[bcdfghj-np-tv-xz24-9]{{5}}\b", "zzzzz");
+            // After the prefix 1, the rest of a six-digit revision can look like a random suffix.
+            text = Regex.Replace(
+                text, $@"(?<=(?<!Version\\*"":\\*)""{Regex.Escape(prefix)})[bcdfghj-np-tv-xz24-9]{{5}}\b", "zzzzz");
         }
 
         return JsonNode.Parse(_families.Aggregate(text, (result, family) => family.Replace(result, sent, isStored)))!;
