@@ -202,7 +202,7 @@ internal sealed class ApiApplication(
                 Audit.Start(context);
             }
 
-            using RequestLatency.PhaseTimer writing = RequestLatency.Measure("response-write");
+            using WaitTime.OpenWait writing = RequestLatency.Measure("response-write");
             await response.SendAsync(context, cancellation);
             code = context.Response.StatusCode;
         }

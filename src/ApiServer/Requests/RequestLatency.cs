@@ -13,9 +13,8 @@ internal sealed class RequestLatency(TimeProvider time)
     /// <summary>Ambient, because most callers of the store do not know their request.</summary>
     private static readonly AsyncLocal<RequestLatency?> Ambient = new();
 
-    private readonly Lock _lock = new();
     private readonly long _started = time.GetTimestamp();
-    private readonly Dictionary<string, (TimeSpan Total, TimeSpan CountedUntil)> _phases = [];
+    private readonly Dictionary<string, WaitTime> _phases = [];
 
     /// <summary>Null outside a request, and in a server that does not audit.</summary>
     public static RequestLatency? Current { get => Ambient.Value; set => Ambient.Value = value; }
@@ -24,8 +23,7 @@ internal sealed class RequestLatency(TimeProvider time)
 
     /// <summary>Counts the time until the result is disposed of.</summary>
     /// <param name="phase">The end of the annotation's key.</param>
-    public static PhaseTimer Measure(string phase) =>
-        Current is { } latency ? new(latency, phase, latency.Elapsed) : default;
+    public static WaitTime.OpenWait Measure(string phase) => Current?.WaitsOf(phase).Begin() ?? default;
 
     /// <summary>Counts the time that a started operation still takes.</summary>
     public static ValueTask<T> MeasureAsync<T>(string phase, ValueTask<T> operation) =>
@@ -40,34 +38,26 @@ internal sealed class RequestLatency(TimeProvider time)
         }
 
         notes.Annotate($"{Prefix}total", GoDuration.Format(elapsed));
-        lock (_lock)
+        lock (_phases)
         {
-            foreach ((string phase, (TimeSpan total, _)) in _phases)
+            foreach ((string phase, WaitTime waits) in _phases)
             {
-                notes.Annotate(Prefix + phase, GoDuration.Format(total));
+                notes.Annotate(Prefix + phase, GoDuration.Format(waits.Total));
             }
         }
     }
 
     private static async ValueTask<T> AwaitAsync<T>(string phase, ValueTask<T> operation)
     {
-        using PhaseTimer timer = Measure(phase);
+        using WaitTime.OpenWait wait = Measure(phase);
         return await operation;
     }
 
-    /// <summary>Waits that overlap count once.</summary>
-    private void Add(string phase, TimeSpan start)
+    private WaitTime WaitsOf(string phase)
     {
-        lock (_lock)
+        lock (_phases)
         {
-            (TimeSpan total, TimeSpan countedUntil) = _phases.GetValueOrDefault(phase);
-            TimeSpan now = Elapsed;
-            _phases[phase] = (total + now - (start > countedUntil ? start : countedUntil), now);
+            return _phases.GetValueOrDefault(phase) ?? (_phases[phase] = new(time));
         }
-    }
-
-    public readonly struct PhaseTimer(RequestLatency? latency, string phase, TimeSpan start) : IDisposable
-    {
-        public void Dispose() => latency?.Add(phase, start);
     }
 }

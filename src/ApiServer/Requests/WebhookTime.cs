@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.ApiServer.Requests;
@@ -6,29 +5,23 @@ namespace Keelson.ApiServer.Requests;
 /// <summary>
 /// How long a request has waited for admission webhooks, which does not count against the server's SLIs.
 /// </summary>
-internal sealed class WebhookTime
+internal sealed class WebhookTime(TimeProvider time) : WaitTime(time)
 {
-    private long _countedUntil;
-    private TimeSpan _total;
+    public static TimeSpan Of(IFeatureCollection request) => request.Get<WebhookTime>()?.Total ?? default;
 
-    public static TimeSpan Of(IFeatureCollection request) => request.Get<WebhookTime>()?._total ?? default;
-
-    /// <summary>For a call that has just ended. Calls that overlap count once.</summary>
     /// <param name="request">Null for a write of the server's own.</param>
-    public static void Add(IFeatureCollection? request, TimeSpan took)
+    public static OpenWait Measure(IFeatureCollection? request, TimeProvider time)
     {
         if (request is null)
         {
-            return;
+            return default;
         }
 
         lock (request)
         {
-            WebhookTime time = request.Get<WebhookTime>() ?? new();
-            request.Set(time);
-            TimeSpan sinceLast = Stopwatch.GetElapsedTime(time._countedUntil);
-            time._total += took < sinceLast ? took : sinceLast;
-            time._countedUntil = Stopwatch.GetTimestamp();
+            WebhookTime waits = request.Get<WebhookTime>() ?? new(time);
+            request.Set(waits);
+            return waits.Begin();
         }
     }
 }

@@ -57,7 +57,8 @@ internal sealed class WebhookCalls(
     private async Task<WebhookVerdict> DecideAsync(
         Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
-        using RequestLatency.PhaseTimer waiting =
+        using WaitTime.OpenWait forMetrics = WebhookTime.Measure(attributes.Write.Features, services.Time);
+        using WaitTime.OpenWait forAudit =
             RequestLatency.Measure(hook.IsMutating ? "mutating-webhook" : "validating-webhook");
         long start = services.Time.GetTimestamp();
         WebhookVerdict verdict = await CallAsync(hook, attributes, uid, review);
@@ -81,9 +82,7 @@ internal sealed class WebhookCalls(
             verdict = verdict with { Denial = await FailAsync(hook, attributes, failure) };
         }
 
-        TimeSpan took = services.Time.GetElapsedTime(start);
-        Count(hook, attributes.Operation, verdict, took);
-        WebhookTime.Add(attributes.Write.Features, took);
+        Count(hook, attributes.Operation, verdict, services.Time.GetElapsedTime(start));
         return verdict;
     }
 
