@@ -6,40 +6,19 @@ namespace Keelson.ApiServer.Authorization;
 /// From 1.36 on, a user may act as another for some requests only: with impersonate:MODE on the identity, and
 /// impersonate-on:MODE:VERB on what is asked for (apiserver, pkg/endpoints/filters/impersonation/mode.go).
 /// </summary>
-internal sealed class ConstrainedImpersonation(Authorizer authorizer)
+internal static class ConstrainedImpersonation
 {
     private const string NodePrefix = "system:node:";
     private const string NodeKey = "authentication.kubernetes.io/node-name";
+    private const string ExtraKeysKey = "authentication.kubernetes.io/associated-node-keys";
     private const string AssociatedNode = "associated-node";
 
     /// <summary>The node that a name stands for; null if none.</summary>
     public static string? NodeOf(string name) => name.StartsWith(NodePrefix, StringComparison.Ordinal)
         && Names.FaultsOfSubdomain(name[NodePrefix.Length..]).Count == 0 ? name[NodePrefix.Length..] : null;
 
-    /// <param name="request">By the client's own user.</param>
-    /// <param name="wanted">As the headers name it.</param>
-    /// <param name="identity">What unconstrained impersonation would need: the name first.</param>
-    public async ValueTask<bool> AllowsAsync(
-        AccessRequest request, UserInfo wanted, AccessRequest[] identity, CancellationToken cancellation)
-    {
-        foreach (string mode in ModesFor(request.User, wanted))
-        {
-            IEnumerable<AccessRequest> questions = identity
-                .Select(part => NodeOf(wanted.Name) is not { } node ? part
-                    : part with { Resource = "nodes", Name = mode == AssociatedNode ? "*" : node })
-                .Select(part => part with { Verb = $"impersonate:{mode}", Group = Impersonation.Group, Version = "v1" })
-                .Prepend(request with { Verb = $"impersonate-on:{mode}:{request.Verb}" });
-            if (await AllowsAllAsync(questions, cancellation))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>Nodes and service accounts have fixed groups, and nobody gets system:masters this way.</summary>
-    private static string[] ModesFor(UserInfo client, UserInfo wanted)
+    public static string[] ModesFor(UserInfo client, UserInfo wanted)
     {
         bool isPlain = wanted is { Uid: "", Groups.Count: 0, Extra.Count: 0 };
         if (NodeOf(wanted.Name) is { } node)
@@ -54,20 +33,40 @@ internal sealed class ConstrainedImpersonation(Authorizer authorizer)
             : ["user-info"];
     }
 
-    private static bool IsValid(KeyValuePair<string, List<string>> extra) =>
-        extra.Key.Split('/', 2) is [var domain, not ""] && Names.FaultsOfSubdomain(domain).Count == 0
-        && extra.Value.Count > 0 && !extra.Value.Contains("");
+    public static string VerbOf(string mode) => $"impersonate:{mode}";
 
-    private async ValueTask<bool> AllowsAllAsync(IEnumerable<AccessRequest> questions, CancellationToken cancellation)
+    /// <summary>All that must be allowed in a mode.</summary>
+    /// <param name="request">By the client's own user.</param>
+    /// <param name="node">The node to act as; null for other users.</param>
+    /// <param name="identity">What unconstrained impersonation would need.</param>
+    public static IEnumerable<AccessRequest> QuestionsFor(
+        string mode, AccessRequest request, string? node, AccessRequest[] identity)
     {
-        foreach (AccessRequest question in questions)
+        UserInfo client = mode == AssociatedNode ? WithoutExtraValues(request.User) : request.User;
+        yield return request with { User = client, Verb = $"impersonate-on:{mode}:{request.Verb}" };
+        foreach (AccessRequest part in identity)
         {
-            if (!(await authorizer.DecideAsync(question, cancellation)).IsAllowed)
+            yield return part with
             {
-                return false;
-            }
+                User = client,
+                Verb = VerbOf(mode),
+                Group = Impersonation.Group,
+                Resource = node is null ? part.Resource : "nodes",
+                Name = mode == AssociatedNode ? "*" : node ?? part.Name,
+            };
         }
-
-        return true;
     }
+
+    /// <summary>So a webhook's cached decision holds for the pods of all nodes.</summary>
+    private static UserInfo WithoutExtraValues(UserInfo user) => user with
+    {
+        Extra = new Dictionary<string, List<string>>
+        {
+            [ExtraKeysKey] = [.. user.Extra.Keys.Order(StringComparer.Ordinal)],
+        },
+    };
+
+    private static bool IsValid(KeyValuePair<string, List<string>> extra) =>
+        extra.Key.Length > 0 && Names.FaultsOfDomainPath(extra.Key).Count == 0 && !extra.Key.Any(char.IsUpper)
+        && extra.Value.Count > 0 && !extra.Value.Contains("");
 }

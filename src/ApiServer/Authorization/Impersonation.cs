@@ -17,6 +17,8 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
     private const string UidHeader = $"{AnyHeader}Uid";
     private const string ExtraHeader = $"{AnyHeader}Extra-";
 
+    private bool HasModes => version.Current >= KubernetesVersion.V136;
+
     /// <summary>Returns the impersonated user, or the client's own if the headers name none.</summary>
     /// <param name="user">The client's own user.</param>
     public ValueTask<ApiResult<UserInfo>> ApplyAsync(
@@ -28,63 +30,81 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
     private async ValueTask<ApiResult<UserInfo>> ApplyCoreAsync(
         AccessRequest asked, IHeaderDictionary headers, CancellationToken cancellation)
     {
-        UserInfo user = asked.User;
-        string name = headers[UserHeader].ToString();
+        string name = headers[UserHeader].FirstOrDefault() ?? "";
         List<string> groups = [.. headers[GroupHeader].OfType<string>()];
-        string uid = headers[UidHeader].ToString();
+        string uid = headers[UidHeader].FirstOrDefault() ?? "";
         Dictionary<string, List<string>> extra = ReadExtra(headers);
         if (name.Length == 0)
         {
             return groups.Count + uid.Length + extra.Count == 0
-                ? user
+                ? asked.User
                 : StatusErrors.BadRequest("requested groups, uid or extra without impersonating a user name");
         }
 
-        AccessRequest[] questions =
-        [
-            RequestForUser(user, name),
-            .. groups.Select(group => RequestFor(user, "", "groups", group)),
-            .. from pair in extra from value in pair.Value
-               select RequestFor(user, Group, "userextras", value) with { Subresource = pair.Key },
-            .. uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, Group, "uids", uid)],
-        ];
-        var wanted = new UserInfo(name, groups) { Uid = uid, Extra = extra };
-        if (await FindRefusalAsync(questions, cancellation) is not { } refusal)
-        {
-            return wanted with { Groups = Complete(name, groups) };
-        }
-
-        // Tried last, so that those who may impersonate without constraints get the same groups in every version.
-        bool isAllowed = version.Current >= KubernetesVersion.V136
-            && await new ConstrainedImpersonation(authorizer).AllowsAsync(asked, wanted, questions, cancellation);
-        groups = ConstrainedImpersonation.NodeOf(name) is null ? groups : [NodeUser.Group];
-        return isAllowed ? wanted with { Groups = Complete(name, groups) } : refusal;
+        return await AuthorizeAsync(asked, new UserInfo(name, groups) { Uid = uid, Extra = extra }, cancellation);
     }
 
-    private async ValueTask<StatusError?> FindRefusalAsync(AccessRequest[] questions, CancellationToken cancellation)
+    /// <summary>Tries the constrained modes first. The error is that of the way that got furthest.</summary>
+    private async ValueTask<ApiResult<UserInfo>> AuthorizeAsync(
+        AccessRequest asked, UserInfo wanted, CancellationToken cancellation)
     {
-        foreach (AccessRequest request in questions)
+        AccessRequest[] identity = QuestionsFor(asked.User, wanted);
+        string? node = ConstrainedImpersonation.NodeOf(wanted.Name);
+        List<FailedCheck> failures = [];
+        foreach (string mode in HasModes ? ConstrainedImpersonation.ModesFor(asked.User, wanted) : [])
         {
-            if (await authorizer.DecideAsync(request, cancellation) is { IsAllowed: false } decision)
+            IEnumerable<AccessRequest> questions = ConstrainedImpersonation.QuestionsFor(mode, asked, node, identity);
+            if (await CheckAsync(questions, cancellation) is not { } failed)
             {
-                return request.Refuse(decision.Failure);
+                return wanted with
+                {
+                    Groups = Complete(wanted.Name, node is null ? wanted.Groups : [NodeUser.Group]),
+                    ImpersonationConstraint = ConstrainedImpersonation.VerbOf(mode),
+                };
+            }
+
+            failures.Add(failed);
+        }
+
+        return await CheckAsync(identity, cancellation) is { } last
+            ? failures.Prepend(last).MaxBy(static failure => failure.Passed)!.ToError()
+            : wanted with { Groups = Complete(wanted.Name, wanted.Groups) };
+    }
+
+    private async ValueTask<FailedCheck?> CheckAsync(
+        IEnumerable<AccessRequest> questions, CancellationToken cancellation)
+    {
+        foreach ((int index, AccessRequest question) in questions.Index())
+        {
+            if (await authorizer.DecideAsync(question, cancellation) is { IsAllowed: false } decision)
+            {
+                return new(index, question, decision.Failure);
             }
         }
 
         return null;
     }
 
-    private static AccessRequest RequestFor(UserInfo user, string group, string resource, string name) =>
+    private AccessRequest[] QuestionsFor(UserInfo user, UserInfo wanted) =>
+    [
+        RequestForUser(user, wanted.Name),
+        .. wanted.Groups.Select(group => RequestFor(user, "", "groups", group)),
+        .. from pair in wanted.Extra from value in pair.Value
+           select RequestFor(user, Group, "userextras", value) with { Subresource = pair.Key },
+        .. wanted.Uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, Group, "uids", wanted.Uid)],
+    ];
+
+    private AccessRequest RequestFor(UserInfo user, string group, string resource, string name) =>
         new(user, "impersonate")
         {
             IsResource = true,
             Group = group,
-            Version = group == Group ? "v1" : "",
+            Version = group == Group || HasModes ? "v1" : "",
             Resource = resource,
             Name = name,
         };
 
-    private static AccessRequest RequestForUser(UserInfo user, string name) =>
+    private AccessRequest RequestForUser(UserInfo user, string name) =>
         ServiceAccountName.TrySplit(name, out string ns, out string account)
             ? RequestFor(user, "", "serviceaccounts", account) with { Namespace = ns }
             : RequestFor(user, "", "users", name);
@@ -93,14 +113,15 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
     /// Adds the groups that every such user has. Those of a service account are added only if the request names no
     /// groups.
     /// </summary>
-    private static List<string> Complete(string name, List<string> groups)
+    private static List<string> Complete(string name, IReadOnlyList<string> groups)
     {
         List<string> all = groups.Count == 0 && ServiceAccountName.TrySplit(name, out string ns, out _)
             ? [ServiceAccountName.Group, ServiceAccountName.GroupOf(ns)]
             : [.. groups.Distinct()];
-        if (!all.Contains(UserInfo.Authenticated) && !all.Contains(UserInfo.Unauthenticated))
+        string implied = name == UserInfo.AnonymousName ? UserInfo.Unauthenticated : UserInfo.Authenticated;
+        if (!all.Contains(implied) && !all.Contains(UserInfo.Unauthenticated))
         {
-            all.Add(name == UserInfo.AnonymousName ? UserInfo.Unauthenticated : UserInfo.Authenticated);
+            all.Add(implied);
         }
 
         return all;
@@ -119,5 +140,11 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
         }
 
         return extra;
+    }
+
+    /// <param name="Passed">How many questions were allowed before this one.</param>
+    private sealed record FailedCheck(int Passed, AccessRequest Question, string Reason)
+    {
+        public StatusError ToError() => Question.Refuse(Reason);
     }
 }

@@ -27,6 +27,9 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
     /// <summary>Other attributes, by lower-case names.</summary>
     public IReadOnlyDictionary<string, List<string>> Extra { get; init; } = new Dictionary<string, List<string>>();
 
+    /// <summary>The verb by which a client acts as this user, if that impersonation is constrained.</summary>
+    public string? ImpersonationConstraint { get; init; }
+
     public bool IsMember(string group) => Groups.Contains(group);
 
     /// <summary>

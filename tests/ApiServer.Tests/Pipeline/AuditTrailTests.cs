@@ -59,9 +59,10 @@ internal sealed class AuditTrailTests
                 events.Single(),
                 "user.username",
                 "impersonatedUser.username",
+                "authenticationMetadata.impersonationConstraint",
                 "responseStatus.reason",
                 "responseObject"),
-            Is.EqualTo(["keelson-admin", "ann", "Forbidden", null]));
+            Is.EqualTo(["keelson-admin", "ann", "impersonate:user-info", "Forbidden", null]));
         Assert.That((string?)events[0]["annotations"]!["authorization.k8s.io/decision"], Is.EqualTo("forbid"));
 
         using var request = new HttpRequestMessage(HttpMethod.Get, "/version")

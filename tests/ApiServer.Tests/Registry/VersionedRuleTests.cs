@@ -206,6 +206,17 @@ public sealed class VersionedRuleTests(int minor)
 
         using HttpResponseMessage response = await _api.Anonymous.SendAsync(request);
         Assert.That((int)response.StatusCode, Is.EqualTo(isAllowed && minor >= 36 ? 200 : 403));
+        Assert.That(
+            (await response.Content.ReadAsStringAsync()).Contains("cannot impersonate:user-info"),
+            Is.EqualTo(user == "eve" && minor >= 36));
+    }
+
+    [Test]
+    public async Task Administrator_AsANode_GetsItsGroup_From36()
+    {
+        (_, string body, _) =
+            await SendAsync("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}", "system:node:n");
+        Assert.That(body, Does.Contain(minor >= 36 ? "[\"system:nodes\"," : "[\"system:authenticated\"]"));
     }
 
     private async Task GrantAsync(string name, string rules, string? user = null)

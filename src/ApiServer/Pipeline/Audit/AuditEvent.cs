@@ -63,6 +63,13 @@ internal static class AuditEvent
             WriteUser(json, "impersonatedUser", other);
         }
 
+        if (request.Impersonated?.ImpersonationConstraint is { } constraint)
+        {
+            json.WriteStartObject("authenticationMetadata");
+            json.WriteString("impersonationConstraint", constraint);
+            json.WriteEndObject();
+        }
+
         WriteTexts(json, "sourceIPs", SourcesOf(request.Http));
         string agent = http.Headers.UserAgent.ToString();
         WriteText(json, "userAgent", agent.Length > AgentLengthMax ? $"{agent[..AgentLengthMax]}...TRUNCATED" : agent);
