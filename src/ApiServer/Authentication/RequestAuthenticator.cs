@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.ApiServer.Requests;
@@ -35,21 +36,22 @@ internal sealed class RequestAuthenticator(
 
     public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
     {
+        long started = Stopwatch.GetTimestamp();
         if (http.Features.Get<KnownUser>() is { } known)
         {
-            return Attempts.Accept(known.User);
+            return Attempts.Accept(known.User, started);
         }
 
         string? offered = TakeWebSocketToken(http);
         var certificate = http.Connection.ClientCertificate as X509Certificate2;
         if (sources.Proxies?.Take(http.Request.Headers, certificate) is { } named)
         {
-            return Attempts.Accept(named);
+            return Attempts.Accept(named, started);
         }
 
         if (certificate is not null && certificates.Identify(certificate) is { } holder)
         {
-            return Attempts.Accept(holder);
+            return Attempts.Accept(holder, started);
         }
 
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
@@ -58,14 +60,14 @@ internal sealed class RequestAuthenticator(
             ApiResult<TokenResult> result = await FindAsync(token, Audiences, cancellation);
             result.Value?.Notes?.AddTo(http);
             return result is { IsOK: true, Value.User: { } user }
-                ? Attempts.Accept(user)
-                : Attempts.Refuse(result.Error ?? StatusErrors.Unauthorized, hasCredentials: true);
+                ? Attempts.Accept(user, started)
+                : Attempts.Refuse(result.Error ?? StatusErrors.Unauthorized, hasCredentials: true, started);
         }
 
         bool hasCredentials = offered is not null || certificate is not null;
         return !hasCredentials && sources.AllowsAnonymous(http.Request.Path.Value ?? "")
-            ? Attempts.Accept(UserInfo.Anonymous)
-            : Attempts.Refuse(StatusErrors.Unauthorized, hasCredentials);
+            ? Attempts.Accept(UserInfo.Anonymous, started)
+            : Attempts.Refuse(StatusErrors.Unauthorized, hasCredentials, started);
     }
 
     /// <param name="token">As the client sent it.</param>

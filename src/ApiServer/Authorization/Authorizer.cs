@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Authorization.Nodes;
 using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Authorization.Webhooks;
@@ -9,26 +11,30 @@ namespace Keelson.ApiServer.Authorization;
 /// Decides what users may do: nodes may use what their pods need, and anyone what an RBAC rule allows; or a configured
 /// chain of authorizers decides. Members of system:masters may do everything.
 /// </summary>
-internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, AuthorizerChain? chain)
+internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, AuthorizerChain? chain, Meter meter)
 {
     private static readonly AuthorizerStep[] DefaultSteps = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
+
+    private readonly DecisionSeries? _nodeDecisions = chain is null ? new(meter, new(AuthorizerStep.Node)) : null;
+    private readonly DecisionSeries? _rbacDecisions = chain is null ? new(meter, new(AuthorizerStep.Rbac)) : null;
 
     public NodeAuthorizer Nodes => nodes;
 
     public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? DefaultSteps;
 
     /// <summary>For the requests themselves; reviews and the questions of admission do not count.</summary>
-    public AuthorizationAttempts? Attempts { get; init; }
+    public AuthorizationAttempts Attempts { get; } = new(meter);
 
     /// <summary>Counts the attempt if it is allowed without waiting. False is not yet a refusal.</summary>
     public bool TryAllow(AccessRequest request)
     {
+        long started = Stopwatch.GetTimestamp();
         if (DecideSync(request) is not { IsAllowed: true } decision)
         {
             return false;
         }
 
-        Attempts?.Count(decision);
+        Attempts.Count(decision, started);
         return true;
     }
 
@@ -48,8 +54,8 @@ internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, Authorize
             return null;
         }
 
-        AccessDecision ofNode = DecideForNode(request);
-        return ofNode.IsAllowed ? ofNode : rbac.Current.Decide(request).After(ofNode);
+        AccessDecision ofNode = _nodeDecisions!.Count(DecideForNode(request));
+        return ofNode.IsAllowed ? ofNode : _rbacDecisions!.Count(rbac.Current.Decide(request)).After(ofNode);
     }
 
     /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
@@ -66,6 +72,7 @@ internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, Authorize
                 AuthorizerStep.AlwaysDeny => new AccessDecision(false, "Everything is forbidden."),
                 _ => await step.Hook!.DecideAsync(request, cancellation),
             };
+            step.Decisions?.Count(next);
             decision = next.After(decision);
             if (decision.IsAllowed || decision.IsDenied)
             {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Keelson.ApiServer.Authentication;
 using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Authorization.Bootstrap;
@@ -103,6 +104,7 @@ internal sealed class AccessControl : IAsyncDisposable
     private async ValueTask<StatusError?> CheckSlowAsync(
         AccessRequest request, AuditNotes? audit, CancellationToken cancellation)
     {
+        long started = Stopwatch.GetTimestamp();
         AccessDecision decision = await _authorizer.DecideAsync(request, cancellation);
         if (decision is { IsAllowed: false, DependsOnPods: true })
         {
@@ -110,7 +112,7 @@ internal sealed class AccessControl : IAsyncDisposable
             decision = await _authorizer.DecideAsync(request, cancellation);
         }
 
-        _authorizer.Attempts?.Count(decision);
+        _authorizer.Attempts.Count(decision, started);
         audit?.Annotate("authorization.k8s.io/decision", decision.IsAllowed ? "allow" : "forbid");
         audit?.Annotate(
             "authorization.k8s.io/reason", decision.Error is null ? decision.Explain(request.User) : "internal error");

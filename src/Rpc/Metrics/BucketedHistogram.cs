@@ -9,4 +9,7 @@ public static class BucketedHistogram
         this Meter meter, string name, string help, double[] bounds, params KeyValuePair<string, object?>[] labels) =>
         meter.CreateHistogram(
             name, null, help, Labels.Of(labels), new InstrumentAdvice<double> { HistogramBucketBoundaries = bounds });
+
+    internal static double[] Doubling(double first, int count) =>
+        [.. Enumerable.Range(0, count).Select(index => first * (1 << index))];
 }

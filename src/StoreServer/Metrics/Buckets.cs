@@ -1,3 +1,5 @@
+using static Keelson.Rpc.Metrics.BucketedHistogram;
+
 namespace Keelson.StoreServer.Metrics;
 
 /// <summary>The upper bounds of etcd's histograms (etcd 3.5.16, as it exports them).</summary>
@@ -38,16 +40,4 @@ internal static class Buckets
 
     /// <summary>5 ms to 10 s: the default of Prometheus' clients, which gRPC's histograms use.</summary>
     public static readonly double[] Calls = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-
-    private static double[] Doubling(double first, int count)
-    {
-        var bounds = new double[count];
-        // Multiplying the first bound keeps the decimal text short: 0.0001 × 2^k, not a sum of errors.
-        for (int index = 0; index < count; index++)
-        {
-            bounds[index] = first * (1L << index);
-        }
-
-        return bounds;
-    }
 }

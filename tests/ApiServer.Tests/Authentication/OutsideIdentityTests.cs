@@ -87,6 +87,12 @@ internal sealed class OutsideIdentityTests
     [TestCase("ann", "{}", "authorization_attempts_total{result=\"no-opinion\"}", 1)]
     [TestCase("ann", """{"denied":true}""", "authorization_attempts_total{result=\"denied\"}", 1)]
     [TestCase("ann", "404", "authorization_attempts_total{result=\"error\"}", 1)]
+    [TestCase("forger", "{}", "authentication_duration_seconds_count{result=\"error\"}", 1)]
+    [TestCase("ann", "{}", "authorization_duration_seconds_count{result=\"no-opinion\"}", 1)]
+    [TestCase("ann", "{}", "authenticated_user_requests{username=\"other\"}", 2)]
+    [TestCase("ann", Allowed, "_decisions_total{decision=\"allowed\",name=\"default\",type=\"Webhook\"}", 1)]
+    [TestCase("ann", "{}", "_decisions_total{decision=\"denied\",name=\"rbac\",type=\"RBAC\"}", 0)]
+    [TestCase("ann", """{"denied":true}""", "{decision=\"denied\",name=\"default\",type=\"Webhook\"}", 1)]
     [TestCase("ann", "404", "_fail_open_total{name=\"default\",result=\"error\"}", 1)]
     public async Task Request_AndTheScrapeAfterIt_AreCounted(string client, string status, string series, int added)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Admission.Permissions;
@@ -88,7 +89,8 @@ public sealed class RbacCacheTests
             new ObjectStorage(_server.Store, TimeProvider.System), KindTable.Create(TimeProvider.System),
             TimeProvider.System, NullLogger.Instance);
         Assert.That(await view.BeginAsync(default, CancellationToken.None), Is.True);
-        var plugin = new CreateOnUpdate(new Authorizer(view, nodes: null!, chain: null));
+        using var meter = new Meter(nameof(RbacCacheTests));
+        var plugin = new CreateOnUpdate(new Authorizer(view, nodes: null!, chain: null, meter));
         var request = new WriteRequest(new ServedKind(ConfigMap.Definition, ObjectStrategy.Default), "a", "m")
         {
             User = new UserInfo("ann", []),

@@ -12,9 +12,6 @@ namespace Keelson.ApiServer.Authorization.Webhooks;
 /// </summary>
 internal sealed class AuthorizerChain
 {
-    /// <summary>What kube-apiserver's metrics call the webhook that flags configure.</summary>
-    private const string DefaultName = "default";
-
     private readonly WatchedFile? _file;
     private readonly Func<byte[], AuthorizerStep[]> _compile;
     private volatile AuthorizerStep[] _steps;
@@ -25,8 +22,13 @@ internal sealed class AuthorizerChain
             ? new WatchedFile(path, ReloadMetrics.AuthorizationPrefix, meter, time, logger)
             : null;
         var series = new NamedSeries<WebhookSeries>(name => new(meter, name));
-        _compile = content => new AuthorizerRules(options, series, time, logger).Compile(content);
-        _steps = _file is null ? OfModes(options, meter, time, logger) : _compile(_file.Content);
+        Dictionary<string, NamedSeries<DecisionSeries>> decisions = AuthorizerStep.Types.ToDictionary(
+            static type => type,
+            type => new NamedSeries<DecisionSeries>(name => new(meter, new(type) { Name = name })));
+        AuthorizerStep[] Counted(AuthorizerStep[] steps) =>
+            [.. steps.Select(step => step with { Decisions = decisions[step.Type].Find(step.Name) })];
+        _compile = content => Counted(new AuthorizerRules(options, series, time, logger).Compile(content));
+        _steps = _file is null ? Counted(OfModes(options, meter, time, logger)) : _compile(_file.Content);
     }
 
     public IReadOnlyList<AuthorizerStep> Steps => _steps;
@@ -65,7 +67,7 @@ internal sealed class AuthorizerChain
         WebhookAuthorizer? authorizer = hook is null ? null : new(
             new ReviewClient(options.ReadKubeconfig(hook.Kubeconfig), hook.Version, time, logger)
             {
-                Observer = new WebhookSeries(meter, DefaultName).CreateObserver(failsOpen: true),
+                Observer = new WebhookSeries(meter, AuthorizerStep.DefaultWebhookName).CreateObserver(failsOpen: true),
             },
             hook,
             time);

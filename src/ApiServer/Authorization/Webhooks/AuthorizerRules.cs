@@ -55,8 +55,9 @@ internal sealed class AuthorizerRules(
             _errors.Invalid(field.Child("webhook"), "non-null", "may only be specified when type=Webhook");
         }
 
-        return new(
-            section.Type, section.Webhook is { } hook ? Compile(section.Name, hook, field.Child("webhook")) : null);
+        WebhookAuthorizer? webhook =
+            section.Webhook is { } hook ? Compile(section.Name, hook, field.Child("webhook")) : null;
+        return new(section.Type, webhook) { Name = section.Name };
     }
 
     private void CheckName(string name, FieldPath field)

@@ -13,5 +13,12 @@ internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = nul
     public const string AlwaysAllow = AccessOptions.AlwaysAllow;
     public const string AlwaysDeny = "AlwaysDeny";
 
+    public const string DefaultWebhookName = "default";
+
     public static readonly string[] Types = [AlwaysAllow, AlwaysDeny, Node, Rbac, Webhook];
+
+    /// <summary>For metrics. The default is what kube-apiserver calls an authorizer that flags configure.</summary>
+    public string Name { get; init; } = Type == Webhook ? DefaultWebhookName : Type.ToLowerInvariant();
+
+    public DecisionSeries? Decisions { get; init; }
 }

@@ -25,7 +25,7 @@ internal sealed class AuthorizationStage
         Rbac = new RbacCache(storage.Objects, storage.BuiltIn, time, logger);
         Nodes = new NodeGraph(storage.Objects, storage.BuiltIn, logger);
         var nodeAuthorizer = new NodeAuthorizer(Nodes, storage.Objects, storage.Cacher);
-        Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain) { Attempts = new(context.Meter) };
+        Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain, context.Meter);
     }
 
     public AuthenticationSources Sources { get; }

@@ -25,7 +25,7 @@ internal sealed class EncryptionMetrics(Meter meter)
         "apiserver_storage_transformation_duration_seconds",
         "Latency of successful encryptions and decryptions in seconds.",
         ["transformation_type", "transformer_prefix"],
-        ExponentialBuckets(5e-6, 25));
+        BucketedHistogram.Doubling(5e-6, 25));
 
     private static readonly Family Reloads = new(
         "apiserver_encryption_config_controller_automatic_reloads_total",
@@ -39,7 +39,7 @@ internal sealed class EncryptionMetrics(Meter meter)
         "apiserver_envelope_encryption_kms_operations_latency_seconds",
         "Latency of KMS plugin calls in seconds.",
         ["provider_name", "method_name", "grpc_status_code"],
-        ExponentialBuckets(1e-4, 20));
+        BucketedHistogram.Doubling(1e-4, 20));
 
     private static readonly Family KeyUses = new(
         "apiserver_envelope_encryption_key_id_hash_total",
@@ -74,9 +74,6 @@ internal sealed class EncryptionMetrics(Meter meter)
         () => new Measurement<long>(1, new KeyValuePair<string, object?>("hash", hash())),
         null,
         "The encryption configuration that is in effect.");
-
-    private static double[] ExponentialBuckets(double first, int count) =>
-        [.. Enumerable.Range(0, count).Select(index => first * (1 << index))];
 
     private void Count(SeriesKey series) => (Find(series) as Counter<long>)?.Add(1);
 

@@ -24,7 +24,7 @@ internal sealed class ProxyMetrics : IDisposable
         _durations = _meter.CreateBucketed(
             "kubeproxy_sync_proxy_rules_duration_seconds",
             "Latency of rule syncs in seconds.",
-            [.. Enumerable.Range(0, 15).Select(static step => 0.001 * (1 << step))]);
+            BucketedHistogram.Doubling(0.001, 15));
         _delays = _meter.CreateBucketed(
             "kubeproxy_network_programming_duration_seconds",
             "Time from the change of a pod or service until the kernel has its rules.",
