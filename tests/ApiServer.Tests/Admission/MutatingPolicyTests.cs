@@ -37,6 +37,7 @@ public sealed class MutatingPolicyTests : AdmissionFixture
     [TestCase("Object{spec: Object.spec{none: 1}}", ".spec.none: field not declared in schema")]
     [TestCase("Object{spec: Object.spec{containers: [Object.spec.containers{name: 'c', args: ['a']}]}}",
         "may not mutate atomic arrays, maps or structs: .spec.containers[0].args")]
+    [TestCase("Object{spec: Object.spec{overhead: {'cpu': 'abc'}}}", "quantities must match")]
     [TestCase("[JSONPatch{op: 'remove', path: '/spec/none'}]", "JSON Patch: ")]
     [TestCase("[JSONPatch{op: 'add', path: '/a', value: [lists.range(3000)].map(x, x.map(y, x))}]", "larger than")]
     public async Task Failure_DeniesTheRequest_UnlessItIsIgnored(string expression, string reason)
@@ -66,6 +67,15 @@ public sealed class MutatingPolicyTests : AdmissionFixture
         await AddAsync(
             Mutating, "m", Rule("pods"), Patch("""[{"op":"add","path":"/spec/hostname","value":"webhook"}]"""));
         Assert.That((string?)(await CreateAsync(Pods, Pod))["metadata"]!["labels"]!["seen"], Is.EqualTo(seen));
+    }
+
+    [TestCase("Never", "x")]
+    [TestCase("IfNeeded", "xx")]
+    public async Task Policy_SeesItsOwnChange_IfItAsks(string reinvocation, string hostname)
+    {
+        await BindAsync("p", "Object{spec: Object.spec{hostname: object.spec.?hostname.orValue('') + 'x'}}");
+        await SendAsync("PATCH", $"{Policies}/p", $$"""{"spec":{"reinvocationPolicy":"{{reinvocation}}"} }""");
+        Assert.That((string?)(await CreateAsync(Pods, Pod))["spec"]!["hostname"], Is.EqualTo(hostname));
     }
 
     [Test]

@@ -89,7 +89,7 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
 
         var input = new ExpressionInput(shown.Value, services) { Params = call.Params, Variables = policy.Variables };
         (bool holds, string? failure) = policy.Conditions.Length == 0 ? (true, null)
-            : await input.TestAsync(policy.Conditions, call.Bound.Policy.Metadata.Name, "policy", "admit");
+            : await input.TestAsync(policy.Conditions, call.Bound.Policy.Metadata.Name, "policy", "validate");
         if (failure is not null)
         {
             Fail(call.Bound, call.Key.Binding, failure, PolicyFinding.Invalid);
@@ -123,6 +123,8 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
         }
 
         rounds.Record(call.Bound.Policy.Spec.ReinvocationPolicy == "IfNeeded" ? call.Key : null, hasChanged);
+        // Unlike a webhook, a policy also runs again after its own change.
+        rounds.Record(null, hasChanged);
         return null;
     }
 

@@ -32,7 +32,9 @@ internal static class MutationPatch
         }
         catch (ObjectFormatException exception)
         {
-            return InternalErrors.Of(exception.Message);
+            return patch is DocumentList
+                ? InternalErrors.Of(exception.Message)
+                : throw new PatchException(PatchError.Inapplicable, exception.Message);
         }
     }
 
@@ -65,10 +67,12 @@ internal static class MutationPatch
             : throw new PatchException(PatchError.Inapplicable, $"error applying patch: {error}");
     }
 
-    /// <summary>They would replace all that the object has there, which a policy's author rarely means.</summary>
+    /// <summary>
+    /// They would replace all that the object has there, which a policy's author rarely means. A map's values may.
+    /// </summary>
     private static IEnumerable<string> FindAtomics(JsonElement value, MergeType type, string path) =>
         value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) || type.Schema is null ? []
         : !type.IsGranular(value) ? [path]
-        : type.Split(value).SelectMany((part, index) =>
+        : type.Split(value).Where(part => part.Name is null || type.Declares(part.Name)).SelectMany((part, index) =>
             FindAtomics(part.Value, part.Type, part.Name is null ? $"{path}[{index}]" : $"{path}.{part.Name}"));
 }
