@@ -48,6 +48,8 @@ internal static class JobProgress
         }
 
         Set(status, outcome.IsSuccess ? "Complete" : "Failed", "True", why, now);
+        // The last pod can end just after a suspension removed this time, which a finished job must have.
+        status.StartTime ??= job.Spec.Completions == 0 ? null : now;
         status.CompletionTime = outcome.IsSuccess ? now : null;
         return outcome.IsSuccess
             ? PlannedEvent.Normal(job, "Completed", "Job completed")
@@ -59,6 +61,7 @@ internal static class JobProgress
         if (job.Spec.Suspend == true && !Has(status, Suspended, "True"))
         {
             Set(status, Suspended, "True", ("JobSuspended", "Job suspended"), now);
+            status.StartTime = null;
             return PlannedEvent.Normal(job, Suspended, "Job suspended");
         }
 

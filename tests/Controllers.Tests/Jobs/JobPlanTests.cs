@@ -111,19 +111,29 @@ public sealed class JobPlanTests
     public void SuspendedJob_HasNoPods_AndStartsAgain()
     {
         Job job = JobSamples.Job(2, 2);
-        job.Spec.Suspend = true;
+        (job.Spec.Suspend, job.Status.StartTime) = (true, Samples.Now);
         Plan plan = JobPlan.Of(job, JobSamples.Pods(job, "Running"), Samples.Now);
         Assert.That(JobSamples.Changes(plan), Is.EqualTo("delete pod a"));
         Assert.That(
             plan.Writes.TakeWhile(static write => write is not Write.Delete).OfType<Write.Patch>().Single().Json,
             Does.Contain(JobPods.Finalizer), "nobody has to count a pod that has not failed");
         job.Status = JobSamples.StatusIn(plan);
+        Assert.That(job.Status.StartTime, Is.Null);
         job.Spec.Suspend = false;
         Plan resumed = JobPlan.Of(job, [], Samples.Now.AddHours(1));
         Assert.That(JobSamples.StatusIn(resumed).StartTime, Is.EqualTo(Samples.Now.AddHours(1)));
         Assert.That(
             PlanText.EventsOf(plan).Concat(PlanText.EventsOf(resumed)),
             Is.SupersetOf(new[] { "Normal Suspended Job suspended", "Normal Resumed Job resumed" }));
+    }
+
+    [Test]
+    public void SuspendedJob_WhoseLastPodSucceeded_FinishesWithAStartTime()
+    {
+        Job job = JobSamples.Job(1, 1);
+        (job.Spec.Suspend, job.Status.StartTime, job.Status.Succeeded) = (true, null, 1);
+        JobStatus status = JobSamples.StatusIn(JobPlan.Of(job, [], Samples.Now));
+        Assert.That(new[] { status.StartTime, status.CompletionTime }, Is.All.EqualTo(Samples.Now));
     }
 
     [Test]
