@@ -68,7 +68,7 @@ internal static class ClaimStatusRules
         {
             (string, string, string, string?) id = (device.Driver, device.Pool, device.Device, device.ShareID);
             var shown = FieldValue.Of(device, AllocatedDeviceStatus.WriteJson);
-            CheckId((device.Driver, device.Pool, device.Device), path, errors);
+            CheckId(id, path, errors);
             if (!allocated.Contains(id))
             {
                 errors.Invalid(path, shown, "must be an allocated device in the claim");
@@ -88,7 +88,7 @@ internal static class ClaimStatusRules
             CheckNetwork(device.NetworkData ?? new(), path.Child("networkData"), errors);
             if (!seen.Add(id))
             {
-                errors.Duplicate(path.Child("deviceID"), shown);
+                errors.Duplicate(DeviceRules.HasNewErrors(errors) ? path : path.Child("deviceID"), shown);
             }
         });
     }
@@ -110,7 +110,7 @@ internal static class ClaimStatusRules
             allocation.Devices.Results, DeviceRules.ItemsMax, devices.Child("results"), errors, (result, path) =>
             {
                 DeviceClaimRules.CheckReference(result.Request, requests, path.Child("request"), errors);
-                CheckId((result.Driver, result.Pool, result.Device), path, errors);
+                CheckId((result.Driver, result.Pool, result.Device, result.ShareID), path, errors);
                 DeviceRules.CheckBinding(result.BindingConditions, result.BindingFailureConditions, path, errors);
             });
         DeviceRules.CheckList(allocation.Devices.Config, ConfigsMax, devices.Child("config"), errors, (config, path) =>
@@ -125,10 +125,22 @@ internal static class ClaimStatusRules
         }
     }
 
-    private static void CheckId((string Driver, string Pool, string Name) id, FieldPath field, FieldFaults errors)
+    private static void CheckId(
+        (string Driver, string Pool, string Name, string? Share) id, FieldPath field, FieldFaults errors)
     {
         VolumeSourceRules.CheckDriver(id.Driver, field.Child("driver"), errors);
         DeviceRules.CheckPool(id.Pool, field.Child("pool"), errors);
         errors.InvalidIf(field.Child("device"), id.Name, Names.FaultsOfDnsLabel(id.Name));
+        if (id.Share is { } share)
+        {
+            errors.InvalidIf(field.Child("shareID"), share, ValidateUuid(share));
+        }
     }
+
+    private static string? ValidateUuid(string text) =>
+        !Guid.TryParse(text, out Guid parsed)
+            ? $"error validating uid: invalid UUID {(text.Length is 32 or 36 ? "format" : $"length: {text.Length}")}"
+        : parsed.ToString() == text ? null
+        : "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal "
+            + "characters";
 }

@@ -36,9 +36,15 @@ internal static class DeviceClaimRules
 
     private static void CheckConstraint(DeviceConstraint constraint, FieldPath field, FieldFaults errors)
     {
-        // With both, only the first counts.
-        if (constraint.MatchAttribute is not null || constraint.DistinctAttribute is null)
+        if (constraint is { MatchAttribute: null, DistinctAttribute: null } && errors.Version >= KubernetesVersion.V136)
         {
+            // Upstream's words, although none is set.
+            errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but "
+                + "multiple fields are set");
+        }
+        else if (constraint.MatchAttribute is not null || constraint.DistinctAttribute is null)
+        {
+            // With both, only the first counts.
             CheckMatch(constraint.MatchAttribute, field.Child("matchAttribute"), errors);
         }
         else
@@ -57,10 +63,10 @@ internal static class DeviceClaimRules
         }
 
         DeviceRules.CheckQualifiedName(attribute, field, errors);
-        if (attribute.Length > 0 && !attribute.Contains('/', StringComparison.Ordinal))
-        {
-            errors.Invalid(field, attribute, "must include a domain");
-        }
+        errors.InvalidIf(field, attribute, attribute.Contains('/', StringComparison.Ordinal) ? null
+            : DeviceRules.HasNewErrors(errors)
+                ? "a fully qualified name must be a domain and a name separated by a slash"
+            : attribute.Length > 0 ? "must include a domain" : null);
     }
 
     private static void CheckRequest(DeviceRequest request, FieldPath field, FieldFaults errors)

@@ -14,6 +14,21 @@ internal static class DeviceRules
     private const int ExpressionLengthMax = 10 * 1024;
     private const int ParametersLengthMax = 10 * 1024;
 
+    /// <summary>In 1.35 these rules took the paths and words of Kubernetes' declarative validation.</summary>
+    public static bool HasNewErrors(FieldFaults errors) => errors.Version >= KubernetesVersion.V135;
+
+    public static void RefuseEmpty(FieldPath field, string detail, FieldFaults errors)
+    {
+        if (HasNewErrors(errors))
+        {
+            errors.Invalid(field, "", detail);
+        }
+        else
+        {
+            errors.Required(field, detail);
+        }
+    }
+
     /// <summary>Checks the number of items and each item.</summary>
     public static void CheckList<T>(
         List<T>? items, int countMax, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
@@ -40,7 +55,7 @@ internal static class DeviceRules
             FieldPath path = field.At(index++);
             if (!seen.Add(name))
             {
-                errors.Duplicate(child is null ? path : path.Child(child), name);
+                errors.Duplicate(child is null || HasNewErrors(errors) ? path : path.Child(child), name);
             }
         }
     }
@@ -65,7 +80,7 @@ internal static class DeviceRules
     public static void CheckQualifiedName(string name, FieldPath field, FieldFaults errors)
     {
         string[] parts = name.Split('/');
-        if (name.Length == 0)
+        if (name.Length == 0 && !HasNewErrors(errors))
         {
             errors.Required(field, "name required");
         }
@@ -77,7 +92,7 @@ internal static class DeviceRules
         {
             if (parts[0].Length == 0)
             {
-                errors.Required(field, "the domain must not be empty");
+                RefuseEmpty(field, "the domain must not be empty", errors);
             }
             else
             {
@@ -86,7 +101,7 @@ internal static class DeviceRules
 
             if (parts[1].Length == 0)
             {
-                errors.Required(field, "the name must not be empty");
+                RefuseEmpty(field, "the name must not be empty", errors);
             }
             else
             {
@@ -173,7 +188,7 @@ internal static class DeviceRules
     private static void CheckIdentifier(string name, FieldPath field, FieldFaults errors)
     {
         errors.LimitLength(field, name, IdentifierLengthMax);
-        if (char.IsAsciiDigit(name[0]) || !name.All(static character =>
+        if (name.Length == 0 || char.IsAsciiDigit(name[0]) || !name.All(static character =>
             char.IsAsciiLetterOrDigit(character) || character == '_'))
         {
             errors.Invalid(

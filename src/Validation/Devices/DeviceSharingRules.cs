@@ -71,7 +71,7 @@ internal static class DeviceSharingRules
 
         foreach (string key in counters.Keys)
         {
-            errors.InvalidIf(field.Key(key), key, Names.FaultsOfDnsLabel(key));
+            errors.InvalidIf(field, key, Names.FaultsOfDnsLabel(key));
         }
     }
 
@@ -106,7 +106,7 @@ internal static class DeviceSharingRules
     {
         for (int index = 1; index < values.Count; index++)
         {
-            if (values[index] <= values[index - 1])
+            if (values[index] < values[index - 1])
             {
                 errors.Invalid(field.At(index), values[index], "values must be sorted in ascending order");
             }
@@ -114,6 +114,11 @@ internal static class DeviceSharingRules
 
         DeviceRules.CheckList(
             values, ValuesMax, field, errors, (value, path) => CheckWithin("option", value, whole, path, errors));
+        DeviceRules.CheckUnique(
+            values.Select(static value => value.Value.ToString("0.#########", CultureInfo.InvariantCulture)),
+            child: null,
+            field,
+            errors);
         if (!values.Contains(usual))
         {
             errors.Invalid(field, usual, "default value is not valid according to the requestPolicy");
@@ -135,6 +140,11 @@ internal static class DeviceSharingRules
             errors.Invalid(field.Child("min"), usual, $"default is less than min: {min}");
         }
 
+        if (min > range.Max)
+        {
+            errors.Invalid(field.Child("max"), min, $"min is larger than max: {range.Max}");
+        }
+
         CheckWithin("max", range.Max ?? whole, whole, field.Child("max"), errors);
         if (usual > range.Max)
         {
@@ -151,11 +161,10 @@ internal static class DeviceSharingRules
             errors.Invalid(field.Child("step"), step, step.Value <= 0
                 ? "must be greater than zero"
                 : $"one step {min + step} is larger than capacity value: {whole}");
-            return;
         }
 
         foreach (Quantity amount in new[] { usual, range.Max ?? min }.Distinct()
-            .Where(amount => (amount.Value - min.Value) % step.Value != 0))
+            .Where(amount => step.Value > 0 && (amount.Value - min.Value) % step.Value != 0))
         {
             errors.Invalid(
                 field.Child("step"), amount, $"value is not a multiple of a given step ({step}) from ({min})");

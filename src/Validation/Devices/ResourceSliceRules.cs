@@ -107,7 +107,8 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         List<string> chosen = [];
         if (name?.Length == 0)
         {
-            errors.Invalid(field.Child("nodeName"), "", "must be either unset or set to a non-empty string");
+            string rule = field == Spec ? "must be either unset or set to a non-empty string" : "must not be empty";
+            errors.Invalid(field.Child("nodeName"), "", rule);
         }
         else if (name is not null)
         {
@@ -149,7 +150,8 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         }
         else if (chosen.Count > 1)
         {
-            errors.Invalid(field, $"{{{string.Join(", ", chosen)}}}", $"{detail}, but multiple fields are set");
+            string ending = field == Spec ? ", but multiple fields are set" : "";
+            errors.Invalid(field, $"{{{string.Join(", ", chosen)}}}", detail + ending);
         }
     }
 
@@ -158,14 +160,13 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         errors.InvalidIf(field.Child("name"), device.Name, Names.FaultsOfDnsLabel(device.Name));
         foreach ((string name, DeviceAttribute attribute) in device.Attributes ?? [])
         {
-            FieldPath path = field.Child("attributes").Key(Shorten(name));
-            DeviceRules.CheckQualifiedName(name, path, errors);
-            CheckAttribute(attribute, path, errors);
+            CheckKey(name, field.Child("attributes"), errors);
+            CheckAttribute(attribute, field.Child("attributes").Key(Shorten(name)), errors);
         }
 
         foreach (string name in device.Capacity?.Keys.ToArray() ?? [])
         {
-            DeviceRules.CheckQualifiedName(name, field.Child("capacity").Key(Shorten(name)), errors);
+            CheckKey(name, field.Child("capacity"), errors);
         }
 
         int count = (device.Attributes?.Count ?? 0) + (device.Capacity?.Count ?? 0);
@@ -175,6 +176,9 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
                 field, count, $"the total number of attributes and capacities must not exceed {PropertiesMax}");
         }
     }
+
+    private static void CheckKey(string name, FieldPath map, FieldFaults errors) =>
+        DeviceRules.CheckQualifiedName(name, DeviceRules.HasNewErrors(errors) ? map : map.Key(Shorten(name)), errors);
 
     private static void CheckAttribute(DeviceAttribute attribute, FieldPath field, FieldFaults errors)
     {
@@ -194,7 +198,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         int count = values.Count(static value => value is not null);
         if (count == 0)
         {
-            errors.Required(field, "exactly one value must be specified");
+            DeviceRules.RefuseEmpty(field, "exactly one value must be specified", errors);
         }
         else if (count > 1)
         {

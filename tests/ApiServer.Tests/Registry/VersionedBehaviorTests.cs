@@ -121,6 +121,13 @@ public sealed class VersionedBehaviorTests(int minor)
         Assert.That((await response.Content.ReadAsStringAsync()).Contains(cell), Is.EqualTo(minor >= 36));
     }
 
+    [Test]
+    public async Task Driver_WithCapitals_GetsAWarning_From135() => Assert.That(
+        await CountWarningsAsync("/apis/resource.k8s.io/v1/resourceslices", """
+            {"metadata":{"name":"a"},"spec":{"driver":"GPU","allNodes":true,"pool":{"name":"p","resourceSliceCount":1}}}
+            """),
+        Is.EqualTo(minor >= 35 ? 1 : 0));
+
     private async Task<int> CountWarningsAsync(string path, string json)
     {
         using var body = new StringContent(json, Encoding.UTF8, "application/json");

@@ -19,6 +19,11 @@ internal sealed class ResourceSliceStrategy : ObjectStrategy
 
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before) => SetTimes(value, before);
 
+    public override IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version) =>
+        version >= KubernetesVersion.V135 && ((ResourceSlice)value).Spec.Driver is var name && name.Any(char.IsUpper)
+            ? [$"spec.driver: driver names should be lowercase; \"{name}\" contains uppercase characters"]
+            : [];
+
     private static IEnumerable<(string Device, DeviceTaint Taint)> TaintsOf(KubernetesObject? slice) =>
         from device in (slice as ResourceSlice)?.Spec.Devices ?? []
         from taint in device.Taints ?? []
