@@ -16,10 +16,10 @@ internal static class WriteValidation
         (KubernetesObject value, KubernetesObject? before, WriteRequest request) =
             (admitted.Value, admitted.Before, admitted.Write);
         IReadOnlyList<FieldFault> errors = Check(value, before, request);
-        if (errors.Count > 0 && before is { Kind.Custom: null } && MayKeepErrors(request, errors))
+        if (errors.Count > 0 && before is { Kind.Custom: null } && MayKeepErrors(errors))
         {
             // An object that was stored under older rules may keep its errors, or it could never lose a finalizer.
-            HashSet<FieldFault> known = [.. Check(before, before, request)];
+            HashSet<FieldFault> known = [.. StoredErrorsOf(before, request)];
             errors = [.. errors.Where(error => !known.Contains(error))];
         }
 
@@ -41,8 +41,13 @@ internal static class WriteValidation
     }
 
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
-    private static bool MayKeepErrors(WriteRequest request, IReadOnlyList<FieldFault> errors) =>
-        request.Subresource != Strategies.PodResize.Subresource && errors[^1].Field != "[]";
+    private static bool MayKeepErrors(IReadOnlyList<FieldFault> errors) => errors[^1].Field != "[]";
+
+    /// <summary>That a pod's node cannot resize it is no error of the pod.</summary>
+    private static IReadOnlyList<FieldFault> StoredErrorsOf(KubernetesObject stored, WriteRequest request) =>
+        stored is Objects.CoreV1.Pod pod && request.Subresource == Strategies.PodResize.Subresource
+            ? KindRules.CheckResources(pod, pod, request.Version)
+            : Check(stored, stored, request);
 
     private static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, WriteRequest request) => request.Rules is { } view
