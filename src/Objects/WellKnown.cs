@@ -23,6 +23,11 @@ internal static class WellKnown
     public const string BetaClassAnnotation = "volume.beta.kubernetes.io/storage-class";
     public const string TopologyHintsAnnotation = "service.kubernetes.io/topology-aware-hints";
     public const string TopologyModeAnnotation = "service.kubernetes.io/topology-mode";
+    public const string DefaultIngressClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
+    public const string RollbackToAnnotation = "deprecated.deployment.rollback.to";
+
+    public const string PodResizeFeature = "InPlacePodLevelResourcesVerticalScaling";
+    public const string InitContainerResizeFeature = "InPlacePodVerticalScalingInitContainers";
 
     public const string ClaimFinalizer = "kubernetes.io/pvc-protection";
 }

@@ -18,7 +18,7 @@ internal static class DeploymentAnnotations
     public const string MaxReplicas = "deployment.kubernetes.io/max-replicas";
 
     /// <summary>Asks for a rollback to this revision; 0 stands for the one before the newest.</summary>
-    public const string RollbackTo = "deprecated.deployment.rollback.to";
+    public const string RollbackTo = WellKnown.RollbackToAnnotation;
 
     private static readonly HashSet<string> NotCopied = new(StringComparer.Ordinal)
     {

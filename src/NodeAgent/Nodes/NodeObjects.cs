@@ -19,8 +19,7 @@ internal static class NodeObjects
     /// <summary>In the order of their names, which Kubernetes requires.</summary>
     private static readonly string[] Features =
     [
-        "InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers",
-        ContainerRestarts.RestartAllFeature,
+        WellKnown.PodResizeFeature, WellKnown.InitContainerResizeFeature, ContainerRestarts.RestartAllFeature,
     ];
 
     public static Node New(string name, NodeDescription description)

@@ -1,3 +1,4 @@
+using Keelson.Base.Codec;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
@@ -101,13 +102,9 @@ internal sealed class PlanDraft(PodSituation situation)
     private StartError CrashLoop(string name, TimeSpan delay, DateTimeOffset retryAt) =>
         new(
             "CrashLoopBackOff",
-            $"back-off {GoText(delay)} restarting failed container={name} pod={PodIdentity.Of(Situation.Pod)}",
+            $"back-off {GoDuration.Format(delay)} restarting failed container={name} "
+                + $"pod={PodIdentity.Of(Situation.Pod)}",
             retryAt);
-
-    /// <summary>As Go writes whole seconds: 40s, 1m20s, 5m0s.</summary>
-    private static string GoText(TimeSpan delay) => delay < TimeSpan.FromMinutes(1)
-        ? string.Create(CultureInfo.InvariantCulture, $"{delay.Seconds}s")
-        : string.Create(CultureInfo.InvariantCulture, $"{(int)delay.TotalMinutes}m{delay.Seconds}s");
 
     private void Wait(string name, StartError error)
     {

@@ -6,7 +6,7 @@ namespace Keelson.Objects.Columns;
 internal static class IngressClassColumns
 {
     public static string Name(ObjectMeta metadata, KubernetesVersion served) => served >= KubernetesVersion.V136
-        && metadata.Annotations?.GetValueOrDefault("ingressclass.kubernetes.io/is-default-class") == "true"
+        && metadata.Annotations?.GetValueOrDefault(WellKnown.DefaultIngressClassAnnotation) == "true"
             ? $"{metadata.Name} (default)"
             : metadata.Name;
 

@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Admission.Plugins;
 internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlugin
 {
     private const string OldAnnotation = "kubernetes.io/ingress.class";
-    private const string DefaultAnnotation = "ingressclass.kubernetes.io/is-default-class";
+    private const string DefaultAnnotation = WellKnown.DefaultIngressClassAnnotation;
 
     private static readonly StorageCodec Codec = new(IngressClass.Definition);
 

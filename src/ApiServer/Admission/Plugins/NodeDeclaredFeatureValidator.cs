@@ -35,13 +35,13 @@ internal sealed class NodeDeclaredFeatureValidator(ObjectStorage storage) : Resi
     {
         if (!(spec.Resources ?? new()).DeepEquals(before.Resources ?? new()))
         {
-            yield return "InPlacePodLevelResourcesVerticalScaling";
+            yield return WellKnown.PodResizeFeature;
         }
 
         if ((spec.InitContainers ?? []).Zip(before.InitContainers ?? []).Any(static pair =>
             pair.First.RestartPolicy != "Always" && !pair.First.Resources.DeepEquals(pair.Second.Resources)))
         {
-            yield return "InPlacePodVerticalScalingInitContainers";
+            yield return WellKnown.InitContainerResizeFeature;
         }
     }
 }
