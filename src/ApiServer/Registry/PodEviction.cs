@@ -28,6 +28,13 @@ internal sealed class PodEviction(
     /// <param name="request">Targets the pod.</param>
     public async ValueTask<StatusError?> EvictAsync(DeleteOptions options, WriteRequest request)
     {
+        // Upstream skips an empty version when it marks the pod, and then replaces it.
+        if (options.Preconditions?.ResourceVersion is "" && !request.IsDryRun)
+        {
+            options = options.Clone();
+            options.Preconditions!.ResourceVersion = null;
+        }
+
         byte[] key = ObjectKeys.Of(request.Kind.Description, request.Namespace, request.Name);
         for (int tries = 1; ; tries++)
         {

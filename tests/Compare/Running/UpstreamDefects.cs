@@ -78,7 +78,11 @@ internal static partial class UpstreamDefects
 
     /// <summary>Whether the servers may hold different objects after equal responses.</summary>
     public static bool DivergesUnseen(Exchange x) =>
-        MarksBeforeRefusal(x) || StoresHiddenPolicy(x) || ScalesWithoutManager(x);
+        MarksBeforeRefusal(x) || StoresHiddenPolicy(x) || ScalesWithoutManager(x) || MarksForEmptyUid(x);
+
+    /// <summary>An empty uid fails only the deletion of an eviction, after the pod was marked.</summary>
+    private static bool MarksForEmptyUid(Exchange x) =>
+        x.ExpectedCode == 409 && x.Step.Body.At("deleteOptions.preconditions.uid")?.ToString() is "";
 
     /// <summary>A custom resource's scale gets no manager if it has no apiVersion.</summary>
     private static bool ScalesWithoutManager(Exchange x) =>
