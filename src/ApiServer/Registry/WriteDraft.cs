@@ -59,7 +59,18 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         }
 
         converted.Value.Metadata.ManagedFields = intent.DropsOwners ? null : converted.Value.Metadata.ManagedFields;
-        return ObjectLifecycle.Receive(converted.Value, before, request) is { } error ? error : converted;
+        // Converting an object back can change it, which an apply without an effect must not.
+        value = apply is { IsUnchanged: true } && request.View is { IsRecordedAsStored: true } && before is not null
+            ? WithMetadata(before, converted.Value.Metadata)
+            : converted.Value;
+        return ObjectLifecycle.Receive(value, before, request) is { } error ? error : value;
+    }
+
+    private static KubernetesObject WithMetadata(KubernetesObject stored, ObjectMeta metadata)
+    {
+        KubernetesObject copy = stored.Clone();
+        copy.Metadata = metadata;
+        return copy;
     }
 
     /// <summary>Upstream converts an object to its internal form and back before it records the manager.</summary>
