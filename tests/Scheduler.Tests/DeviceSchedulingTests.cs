@@ -151,6 +151,14 @@ public sealed class DeviceSchedulingTests
         Assert.That(_cluster.Place(Samples.Pod("d.io/gpu=1")), Does.Contain("1 cannot allocate all claims"));
     }
 
+    [Test]
+    public void ExtendedResource_OnlyInTheOverhead_GetsNoClaim()
+    {
+        _cluster.Offer(Gpus(1));
+        Scheduler.PutPod(Samples.Pod("cpu=1m", "'overhead':{'d.io/gpu':'1'}"), _cluster.Now);
+        Assert.That(Scheduler.Next(_cluster.Now), Is.InstanceOf<Decision.Bind>());
+    }
+
     private DeviceReservation Decide(Pod pod)
     {
         Scheduler.PutPod(pod, _cluster.Now);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Tests.Extensions;
 
 namespace Keelson.ApiServer.Tests.Admission;
 
@@ -76,6 +77,19 @@ public sealed class MutatingPolicyTests : AdmissionFixture
         await BindAsync("p", "Object{spec: Object.spec{hostname: object.spec.?hostname.orValue('') + 'x'}}");
         await SendAsync("PATCH", $"{Policies}/p", $$"""{"spec":{"reinvocationPolicy":"{{reinvocation}}"} }""");
         Assert.That((string?)(await CreateAsync(Pods, Pod))["spec"]!["hostname"], Is.EqualTo(hostname));
+    }
+
+    [Test]
+    public async Task Mutation_MaySetAnAtomicValue_OfAMap()
+    {
+        await Api.InstallAsync(TestDefinitions.Define(
+            "lists",
+            """{"all":{"type":"object","additionalProperties":{"type":"array","items":{"type":"string"}}}}"""));
+        await BindAsync("p", "Object{spec: Object.spec{all: {'a': ['b']}}}");
+        await SendAsync(
+            "PATCH", $"{Policies}/p", $$"""{"spec":{"matchConstraints":{"resourceRules":{{Rule("widgets")}} } } }""");
+        JsonNode made = await CreateAsync(TestDefinitions.Widgets("lists"), TestDefinitions.Widget("lists", "w", "{}"));
+        Assert.That(made["spec"]!.ToJsonString(), Is.EqualTo("""{"all":{"a":["b"]}}"""));
     }
 
     [Test]

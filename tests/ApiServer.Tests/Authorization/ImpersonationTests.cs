@@ -98,6 +98,15 @@ public sealed class ImpersonationTests
     }
 
     [Test]
+    public async Task Anonymous_IsUnauthenticated_WhateverItsOtherGroups()
+    {
+        (_, JsonNode response) = await _server.Admin.SendAsync(
+            HttpMethod.Post, WhoAmI, "{}",
+            "Impersonate-User: system:anonymous", "Impersonate-Group: system:authenticated");
+        Assert.That(response["status"]!["userInfo"]!.ToJsonString(), Does.Contain("system:unauthenticated"));
+    }
+
+    [Test]
     public async Task Anonymous_ActsAsNobody()
     {
         (int code, _) = await _server.Anonymous.SendAsync(HttpMethod.Get, "/version", null, "Impersonate-User: ann");
