@@ -36,6 +36,20 @@ internal static class ObjectBody
         }
     }
 
+    /// <summary>
+    /// A custom object that names another group or kind has no schema but that of its metadata
+    /// (apiextensions-apiserver, pkg/apiserver/customresource_handler.go: unstructuredSchemaCoercer).
+    /// </summary>
+    public static IReadOnlyList<string> DescribeProblems(
+        KindDescription kind, TypeMeta type, ReadOnlySpan<byte> json, List<FieldProblem> problems)
+    {
+        IReadOnlyList<string> texts = FieldProblems.Describe(json, problems);
+        return kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Split('/')[0] == kind.Group)
+            ? texts
+            : [.. texts.Where(static text => text.StartsWith("duplicate", StringComparison.Ordinal)
+                || text.StartsWith("unknown field \"metadata.", StringComparison.Ordinal))];
+    }
+
     private static ApiResult<KubernetesObject> Accept(ApiCall call, KubernetesObject value)
     {
         AuditNotes.Of(call.Http)?.RecordRequest(value);
@@ -99,7 +113,8 @@ internal static class ObjectBody
     {
         TypeMeta type = TypeMeta.Read(body);
         string validation = call.Query("fieldValidation");
-        if ((ValidateCustom(call, kind, type, body) ?? Mismatch(kind, type)) is { } mismatch)
+        StatusError? mismatch = ValidateCustom(call, kind, type, body) ?? Mismatch(kind, type);
+        if (mismatch is not null && (kind.Custom is null || type.Kind.Length == 0))
         {
             return mismatch;
         }
@@ -108,20 +123,21 @@ internal static class ObjectBody
         var value = (KubernetesObject)ObjectJson.Read(kind, body, problems);
         if (problems is not { Count: > 0 })
         {
-            return value;
+            return mismatch is null ? value : mismatch;
         }
 
         bool repeatsKeys = !yaml.IsEmpty && problems.RemoveAll(static problem => problem.IsDuplicate) > 0;
         List<string> duplicates = repeatsKeys ? YamlReader.DuplicateKeys(yaml) : [];
-        IReadOnlyList<string> texts = FieldProblems.Describe(body, problems);
-        if (validation == "Strict")
+        IReadOnlyList<string> texts = DescribeProblems(kind, type, body, problems);
+        if (validation == "Strict" && duplicates.Count + texts.Count > 0)
         {
             IEnumerable<string> errors = duplicates.Count > 0 ? texts.Prepend(YamlReader.ErrorOf(duplicates)) : texts;
-            return Unreadable(kind, $"strict decoding error: {string.Join(", ", errors)}");
+            string why = $"strict decoding error: {string.Join(", ", errors)}";
+            return mismatch is null ? Unreadable(kind, why) : Unreadable(type, why);
         }
 
         Warnings.Add(call.Http, [.. duplicates, .. texts]);
-        return value;
+        return mismatch is null ? value : mismatch;
     }
 
     /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
@@ -167,6 +183,11 @@ internal static class ObjectBody
     private static bool IsBetaEviction(KindDescription kind, TypeMeta type) =>
         type.ApiVersion == "policy/v1beta1" && kind == Objects.PolicyV1.Eviction.Definition;
 
-    private static StatusError Unreadable(KindDescription kind, string why) => StatusErrors.BadRequest(
-        $"{kind.Name} in version \"{kind.Version}\" cannot be handled as a {kind.Name}: {why}");
+    private static StatusError Unreadable(KindDescription kind, string why) =>
+        Unreadable(new TypeMeta(kind.ApiVersion, kind.Name), why);
+
+    private static StatusError Unreadable(TypeMeta type, string why) => StatusErrors.BadRequest(
+        type.ApiVersion.Split('/')[^1] is { Length: > 0 } version
+            ? $"{type.Kind} in version \"{version}\" cannot be handled as a {type.Kind}: {why}"
+            : "Object 'apiVersion' is missing in 'object has no apiVersion field'");
 }

@@ -138,7 +138,8 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
             type = format == PatchFormat.Strategic ? type : TypeMeta.Read(patched.Written);
             error = Mismatch(kind, type);
             value = (KubernetesObject)ObjectJson.Read(kind, patched.Written, unknown);
-            problems.AddRange(unknown is { Count: > 0 } ? FieldProblems.Describe(patched.Written, unknown) : []);
+            problems.AddRange(
+                unknown is { Count: > 0 } ? ObjectBody.DescribeProblems(kind, type, patched.Written, unknown) : []);
         }
         catch (ObjectFormatException exception)
         {
