@@ -50,7 +50,8 @@ internal static partial class UpstreamDefects
         ("ends a page with a selector otherwise", EndsPageOtherwise),
         ("knows no field after a patch of apiVersion", static x => x.ExpectedCode is 400 or 422
             && x.Step is { Method: "PATCH", IsCustom: false } && x.RequestText.Contains("apiVersion")
-            && NothingDecoded().IsMatch(x.ExpectedMessage)),
+            && (NothingDecoded().IsMatch(x.ExpectedMessage)
+                || (x.IsMissing("unknown field") && x.IsExtra("was undeterminable")))),
         ("loses the name with the last label", static x => x is { ExpectedCode: 400, ActualCode: 200 or 409 or 422 }
             && x.Step.ContentType == Step.Apply && x.ExpectedMessage.Contains("was undeterminable")),
         ("evicts before it checks the options", static x => MarksBeforeRefusal(x)
