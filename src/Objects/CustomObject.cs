@@ -16,6 +16,9 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
     /// <summary>All but apiVersion, kind and metadata.</summary>
     public DocumentObject Content { get; init; } = new();
 
+    /// <summary>The apiVersion and kind that a request gave it, if they are not its own. Writes refuse that.</summary>
+    public TypeMeta? WrongType { get; set; }
+
     public static CustomObject ReadJson(ref JsonObjectReader json, KindDescription kind)
     {
         var value = new CustomObject(kind);
@@ -71,7 +74,7 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
     }
 
     public override CustomObject Clone() =>
-        new(kind) { Metadata = Metadata.Clone(), Content = Documents.Copy(Content) };
+        new(kind) { Metadata = Metadata.Clone(), Content = Documents.Copy(Content), WrongType = WrongType };
 
     public override bool DeepEquals(ApiDocument? other) => other is CustomObject value
         && (value.Kind.ApiVersion, value.Kind.Name) == (kind.ApiVersion, kind.Name)

@@ -3,7 +3,6 @@ using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.Json;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.ApiServer.Handlers;
 
@@ -113,7 +112,7 @@ internal static class ObjectBody
     {
         TypeMeta type = TypeMeta.Read(body);
         string validation = call.Query("fieldValidation");
-        StatusError? mismatch = ValidateCustom(call, kind, type, body) ?? Mismatch(kind, type);
+        StatusError? mismatch = RequireKind(call, kind, type, body) ?? Mismatch(kind, type);
         if (mismatch is not null && (kind.Custom is null || type.Kind.Length == 0))
         {
             return mismatch;
@@ -121,6 +120,7 @@ internal static class ObjectBody
 
         List<FieldProblem>? problems = validation == "Ignore" ? null : [];
         var value = (KubernetesObject)ObjectJson.Read(kind, body, problems);
+        (value as CustomObject)?.WrongType = type.Kind == kind.Name ? null : type;
         if (problems is not { Count: > 0 })
         {
             return mismatch is null ? value : mismatch;
@@ -133,48 +133,41 @@ internal static class ObjectBody
         {
             IEnumerable<string> errors = duplicates.Count > 0 ? texts.Prepend(YamlReader.ErrorOf(duplicates)) : texts;
             string why = $"strict decoding error: {string.Join(", ", errors)}";
-            return mismatch is null ? Unreadable(kind, why) : Unreadable(type, why);
+            return kind.Custom is null ? Unreadable(kind, why) : Unreadable(type, why);
         }
 
         Warnings.Add(call.Http, [.. duplicates, .. texts]);
         return mismatch is null ? value : mismatch;
     }
 
-    /// <summary>Custom objects must say what they are, and upstream has other errors for them.</summary>
-    private static StatusError? ValidateCustom(
-        ApiCall call, KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
+    /// <summary>Custom objects must say what they are.</summary>
+    private static StatusError? RequireKind(ApiCall call, KindDescription kind, TypeMeta type, ReadOnlySpan<byte> body)
     {
         const int ShownMax = 1024;
         const int SummaryMax = 30;
-        if (kind.Custom is null || type.Kind == kind.Name)
+        if (kind.Custom is null || type.Kind.Length > 0)
         {
             return null;
         }
 
-        if (type.Kind.Length == 0)
-        {
-            string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
-            string why = $"Object 'Kind' is missing in '{text}'";
-            return call.Query("fieldValidation") == "Ignore" ? Unreadable(kind, why) : StatusErrors.BadRequest(
-                $"the object provided is unrecognized (must be of type {kind.Name}): {why} "
-                + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
-        }
-
-        KindDescription named = PartialObjectMetadata.Describe(
-            new GroupVersionKind { Group = kind.Group, Version = kind.Version, Kind = type.Kind }, "", false, []);
-        var value = (KubernetesObject)ObjectJson.Read(named, body);
-        return ValidateIdentity(value, call.Info)
-            ?? StatusErrors.ChangedType(kind, value.Metadata.Name, new(kind.ApiVersion, type.Kind));
+        string text = System.Text.Encoding.UTF8.GetString(body[..Math.Min(body.Length, ShownMax)]);
+        string why = $"Object 'Kind' is missing in '{text}'";
+        return call.Query("fieldValidation") == "Ignore" ? Unreadable(kind, why) : StatusErrors.BadRequest(
+            $"the object provided is unrecognized (must be of type {kind.Name}): {why} "
+            + $"({(text.Length > SummaryMax ? $"{text[..SummaryMax]} ..." : text)})");
     }
 
-    /// <summary>apiVersion and kind of a built-in kind may be missing, but must not differ from the path.</summary>
+    /// <summary>
+    /// apiVersion and kind of a built-in kind may be missing, but must not differ from the path. The kind of a custom
+    /// object is validated later, with its fields.
+    /// </summary>
     private static StatusError? Mismatch(KindDescription kind, TypeMeta type) =>
         (type.ApiVersion.Length > 0 || kind.Custom is not null) && type.ApiVersion != kind.ApiVersion
             && !IsBetaEviction(kind, type)
             ? StatusErrors.BadRequest(
                 $"the API version in the data ({type.ApiVersion}) does not match the expected API version "
                 + $"({kind.ApiVersion})")
-        : type.Kind.Length > 0 && type.Kind != kind.Name
+        : kind.Custom is null && type.Kind.Length > 0 && type.Kind != kind.Name
             ? StatusErrors.BadRequest(
                 $"the kind in the data ({type.Kind}) does not match the expected kind ({kind.Name})")
         : null;

@@ -1,4 +1,3 @@
-using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
@@ -152,11 +151,10 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         if (error is null)
         {
             Warnings = problems;
-            if (kind.Custom is not null
+            if (value is CustomObject custom
                 && (IsForStatus ? type.ApiVersion.Length == 0 : type != new TypeMeta(kind.ApiVersion, kind.Name)))
             {
-                return ObjectIdentity.Apply(value!.Metadata, before.Metadata.Namespace, before.Metadata.Name)
-                    ?? StatusErrors.ChangedType(value.Kind, value.Metadata.Name, type);
+                custom.WrongType = type;
             }
 
             return value!;

@@ -111,6 +111,8 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
 
     private async ValueTask<StatusError?> ChangeAsync(WriteAttempt attempt)
     {
+        // Read first: mutations and strategies may replace the object.
+        TypeMeta? wrongType = (attempt.Admitted.Value as CustomObject)?.WrongType;
         StatusError? refusal = await MutateAsync(attempt);
         if (refusal is not null)
         {
@@ -132,7 +134,8 @@ internal sealed class WritePreparation(ObjectLifecycle lifecycle, AdmissionChain
             FieldManager.KeepTimes(admitted.Value, before);
         }
 
-        refusal = WriteValidation.Run(admitted) ?? await admission.ValidateAsync(admitted)
+        refusal = wrongType is { } type ? WriteValidation.RefuseType(admitted, type) : WriteValidation.Run(admitted);
+        refusal ??= await admission.ValidateAsync(admitted)
             ?? (before is null ? ObjectLifecycle.ClearVersion(admitted.Value.Metadata, request) : null);
         if (refusal is not null)
         {

@@ -4,6 +4,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.Objects.Rules;
 using Keelson.Objects.Warnings;
 using Keelson.Validation;
+using Keelson.Validation.Apiextensions;
 using Keelson.Validation.Warnings;
 
 namespace Keelson.ApiServer.Registry;
@@ -40,14 +41,19 @@ internal static class WriteValidation
         return StatusErrors.InvalidIfAny(value, LabelWording.Apply(errors, request.Version));
     }
 
+    /// <summary>For a custom object that names another apiVersion or kind.</summary>
+    public static StatusError RefuseType(AdmissionRequest admitted, TypeMeta type)
+    {
+        (KubernetesObject value, KubernetesVersion version) = (admitted.Value, admitted.Write.Version);
+        IReadOnlyList<FieldFault> errors = CustomObjectRules.CheckType(value, admitted.Before, type, version);
+        return StatusErrors.ChangedType(type, value.Metadata.Name, LabelWording.Apply(errors, version));
+    }
+
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
     private static bool MayKeepErrors(IReadOnlyList<FieldFault> errors) => errors[^1].Field != "[]";
 
-    /// <summary>That a pod's node cannot resize it is no error of the pod.</summary>
     private static IReadOnlyList<FieldFault> StoredErrorsOf(KubernetesObject stored, WriteRequest request) =>
-        stored is Objects.CoreV1.Pod pod && request.Subresource == Strategies.PodResize.Subresource
-            ? KindRules.CheckResources(pod, pod, request.Version)
-            : Check(stored, stored, request);
+        request.Rules is null ? request.Kind.Strategy.CheckStored(stored, request) : Check(stored, stored, request);
 
     private static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, WriteRequest request) => request.Rules is { } view

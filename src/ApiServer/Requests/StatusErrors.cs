@@ -145,14 +145,9 @@ internal static class StatusErrors
         : null;
 
     /// <summary>A request gives a custom object another type, by which Kubernetes then names it.</summary>
-    public static StatusError ChangedType(KindDescription expected, string name, TypeMeta type)
+    public static StatusError ChangedType(TypeMeta type, string name, IReadOnlyList<FieldFault> errors)
     {
-        (string kind, string version) = (expected.Name, expected.ApiVersion);
-        var errors = new FieldFaults();
-        errors.InvalidIf(FieldPath.Of("kind"), type.Kind, type.Kind == kind ? null : $"must be {kind}");
-        errors.InvalidIf(
-            FieldPath.Of("apiVersion"), type.ApiVersion, type.ApiVersion == version ? null : $"must be {version}");
-        IReadOnlyList<StatusCause> causes = [.. errors.All.Select(CauseOf)];
+        IReadOnlyList<StatusCause> causes = [.. errors.Select(CauseOf)];
         string group = GroupVersion.Parse(type.ApiVersion).Group;
         string subject = group.Length == 0 ? type.Kind : $"{type.Kind}.{group}";
         return new(422, "Invalid", $"{subject} \"{name}\" is invalid: {Join(causes)}")

@@ -60,6 +60,23 @@ internal static class CustomObjectRules
         return errors.All;
     }
 
+    /// <summary>An object that names another type has no schema. An update still has its metadata checked.</summary>
+    public static IReadOnlyList<FieldFault> CheckType(
+        KubernetesObject value, KubernetesObject? before, TypeMeta type, KubernetesVersion version)
+    {
+        var errors = new FieldFaults { Version = version };
+        if (before is not null)
+        {
+            ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
+        }
+
+        void Require(string field, string found, string expected) =>
+            errors.InvalidIf(FieldPath.Of(field), found, found == expected ? null : $"must be {expected}");
+        Require("kind", type.Kind, value.Kind.Name);
+        Require("apiVersion", type.ApiVersion, value.Kind.ApiVersion);
+        return errors.All;
+    }
+
     /// <summary>Of the metadata, schemas and rules see only the names.</summary>
     private static DocumentObject WithNames(CustomObject value)
     {

@@ -103,6 +103,10 @@ internal class ObjectStrategy
             : CheckSubresource(request, value, before);
     }
 
+    /// <summary>The errors that a stored object has already, as far as the request would find them.</summary>
+    public virtual IReadOnlyList<FieldFault> CheckStored(KubernetesObject stored, WriteRequest request) =>
+        Check(stored, stored, request);
+
     /// <summary>Validates the result of an update through a subresource, "status" included.</summary>
     public virtual IReadOnlyList<FieldFault> CheckSubresource(
         WriteRequest request, KubernetesObject value, KubernetesObject before) => [];

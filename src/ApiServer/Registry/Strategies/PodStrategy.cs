@@ -113,6 +113,12 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
             _ => [],
         };
 
+    /// <summary>That a pod's node cannot resize it is no error of the pod.</summary>
+    public override IReadOnlyList<FieldFault> CheckStored(KubernetesObject stored, WriteRequest request) =>
+        request.Subresource == PodResize.Subresource
+            ? KindRules.CheckResources((Pod)stored, (Pod)stored, request.Version)
+            : base.CheckStored(stored, request);
+
     /// <summary>
     /// The grace period from the request or the pod's spec; zero for pods that were never scheduled or have finished.
     /// </summary>
