@@ -37,13 +37,14 @@ internal static class ClaimStatusRules
     {
         FieldPath field = Status.Child("reservedFor");
         List<ResourceClaimConsumerReference> consumers = value.Status.ReservedFor ?? [];
-        DeviceRules.CheckList(consumers, ConsumersMax, field, errors, (consumer, path) =>
-        {
-            errors.Require(path.Child("resource"), consumer.Resource);
-            errors.Require(path.Child("name"), consumer.Name);
-            errors.Require(path.Child("uid"), consumer.Uid);
-        });
-        DeviceRules.CheckUnique(consumers.Select(static consumer => consumer.Uid), "uid", field, errors);
+        List<ResourceClaimConsumerReference> visited = DeviceRules.CheckList(
+            consumers, ConsumersMax, field, errors, (consumer, path) =>
+            {
+                errors.Require(path.Child("resource"), consumer.Resource);
+                errors.Require(path.Child("name"), consumer.Name);
+                errors.Require(path.Child("uid"), consumer.Uid);
+            });
+        DeviceRules.CheckUnique(visited.Select(static consumer => consumer.Uid), "uid", field, errors);
         if (consumers.Count > 0 && value.Status.Allocation is null)
         {
             errors.Forbidden(field, "may not be specified when `allocated` is not set");
@@ -88,7 +89,7 @@ internal static class ClaimStatusRules
             CheckNetwork(device.NetworkData ?? new(), path.Child("networkData"), errors);
             if (!seen.Add(id))
             {
-                errors.Duplicate(DeviceRules.HasNewErrors(errors) ? path : path.Child("deviceID"), shown);
+                errors.Duplicate(DeviceRules.IsDeclarative(errors) ? path : path.Child("deviceID"), shown);
             }
         });
     }
@@ -97,9 +98,10 @@ internal static class ClaimStatusRules
     {
         errors.LimitLength(field.Child("interfaceName"), network.InterfaceName, InterfaceLengthMax);
         errors.LimitLength(field.Child("hardwareAddress"), network.HardwareAddress, HardwareLengthMax);
-        DeviceRules.CheckList(network.Ips, AddressesMax, field.Child("ips"), errors, (address, path) =>
+        FieldPath addresses = field.Child("ips");
+        List<string> visited = DeviceRules.CheckList(network.Ips, AddressesMax, addresses, errors, (address, path) =>
             errors.InvalidIf(path, address, NetworkRules.ValidateInterfaceAddress(address)));
-        DeviceRules.CheckUnique(network.Ips, null, field.Child("ips"), errors);
+        DeviceRules.CheckUnique(visited, null, addresses, errors);
     }
 
     private static void CheckAllocation(

@@ -13,9 +13,10 @@ internal static class DeviceClaimRules
     {
         HashSet<string> names = NamesOf(claim);
         FieldPath requests = field.Child("requests");
-        DeviceRules.CheckList(claim.Requests, DeviceRules.ItemsMax, requests, errors, (request, path) =>
-            CheckRequest(request, path, errors));
-        DeviceRules.CheckUnique(claim.Requests?.Select(static request => request.Name), "name", requests, errors);
+        List<DeviceRequest> visited = DeviceRules.CheckList(
+            claim.Requests, DeviceRules.ItemsMax, requests, errors, (request, path) =>
+                CheckRequest(request, path, errors));
+        DeviceRules.CheckUnique(visited.Select(static request => request.Name), "name", requests, errors);
         FieldPath constraints = field.Child("constraints");
         DeviceRules.CheckList(claim.Constraints, DeviceRules.ItemsMax, constraints, errors, (constraint, path) =>
         {
@@ -64,7 +65,7 @@ internal static class DeviceClaimRules
 
         DeviceRules.CheckQualifiedName(attribute, field, errors);
         errors.InvalidIf(field, attribute, attribute.Contains('/', StringComparison.Ordinal) ? null
-            : DeviceRules.HasNewErrors(errors)
+            : DeviceRules.IsDeclarative(errors)
                 ? "a fully qualified name must be a domain and a name separated by a slash"
             : attribute.Length > 0 ? "must include a domain" : null);
     }
@@ -77,6 +78,10 @@ internal static class DeviceClaimRules
         if (request.Exactly is not null && hasAlternatives)
         {
             errors.Invalid(field, FieldValue.Null, $"{Detail}, but multiple fields are set");
+            if (DeviceRules.IsDeclarative(errors))
+            {
+                return;
+            }
         }
 
         if (request.Exactly is { } wanted)
@@ -90,22 +95,25 @@ internal static class DeviceClaimRules
 
         if (hasAlternatives)
         {
-            FieldPath alternatives = field.Child("firstAvailable");
-            DeviceRules.CheckList(request.FirstAvailable, AlternativesMax, alternatives, errors, (other, path) =>
-            {
-                errors.InvalidIf(path.Child("name"), other.Name, Names.FaultsOfDnsLabel(other.Name));
-                CheckDevices(other.DeviceClassName, other.Selectors, path, errors);
-                CheckCount(other.AllocationMode, other.Count, path, errors);
-                DeviceTaintRules.Check(other.Tolerations, path.Child("tolerations"), errors);
-                DeviceSharingRules.CheckRequests(other.Capacity, path.Child("capacity"), errors);
-            });
-            DeviceRules.CheckUnique(
-                request.FirstAvailable!.Select(static other => other.Name), "name", alternatives, errors);
+            CheckAlternatives(request.FirstAvailable, field.Child("firstAvailable"), errors);
         }
         else if (request.Exactly is null)
         {
             errors.Required(field, Detail);
         }
+    }
+
+    private static void CheckAlternatives(List<DeviceSubRequest>? requests, FieldPath field, FieldFaults errors)
+    {
+        List<DeviceSubRequest> visited = DeviceRules.CheckList(requests, AlternativesMax, field, errors, (each, path) =>
+        {
+            errors.InvalidIf(path.Child("name"), each.Name, Names.FaultsOfDnsLabel(each.Name));
+            CheckDevices(each.DeviceClassName, each.Selectors, path, errors);
+            CheckCount(each.AllocationMode, each.Count, path, errors);
+            DeviceTaintRules.Check(each.Tolerations, path.Child("tolerations"), errors);
+            DeviceSharingRules.CheckRequests(each.Capacity, path.Child("capacity"), errors);
+        });
+        DeviceRules.CheckUnique(visited.Select(static each => each.Name), "name", field, errors);
     }
 
     private static void CheckDevices(
@@ -143,9 +151,9 @@ internal static class DeviceClaimRules
     public static void CheckReferences(
         List<string>? references, HashSet<string> names, FieldPath field, FieldFaults errors)
     {
-        DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, errors, (reference, path) =>
-            CheckReference(reference, names, path, errors));
-        DeviceRules.CheckUnique(references, null, field, errors);
+        List<string> visited = DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, errors, (name, path) =>
+            CheckReference(name, names, path, errors));
+        DeviceRules.CheckUnique(visited, null, field, errors);
     }
 
     public static void CheckReference(string reference, HashSet<string> names, FieldPath field, FieldFaults errors)

@@ -14,12 +14,12 @@ internal static class DeviceRules
     private const int ExpressionLengthMax = 10 * 1024;
     private const int ParametersLengthMax = 10 * 1024;
 
-    /// <summary>In 1.35 these rules took the paths and words of Kubernetes' declarative validation.</summary>
-    public static bool HasNewErrors(FieldFaults errors) => errors.Version >= KubernetesVersion.V135;
+    /// <summary>From 1.35 on these rules give the errors of Kubernetes' declarative validation.</summary>
+    public static bool IsDeclarative(FieldFaults errors) => errors.Version >= KubernetesVersion.V135;
 
     public static void RefuseEmpty(FieldPath field, string detail, FieldFaults errors)
     {
-        if (HasNewErrors(errors))
+        if (IsDeclarative(errors))
         {
             errors.Invalid(field, "", detail);
         }
@@ -29,19 +29,23 @@ internal static class DeviceRules
         }
     }
 
-    /// <summary>Checks the number of items and each item.</summary>
-    public static void CheckList<T>(
+    /// <summary>Checks the number of items and each item. From 1.35 on, an overlong list is only counted.</summary>
+    /// <returns>The items that were checked.</returns>
+    public static List<T> CheckList<T>(
         List<T>? items, int countMax, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
     {
-        for (int index = 0; index < (items?.Count ?? 0); index++)
+        List<T> visited = items is null || (items.Count > countMax && IsDeclarative(errors)) ? [] : items;
+        for (int index = 0; index < visited.Count; index++)
         {
-            check(items![index], field.At(index));
+            check(visited[index], field.At(index));
         }
 
         if (items?.Count > countMax)
         {
             errors.TooMany(field, items.Count, countMax);
         }
+
+        return visited;
     }
 
     /// <summary>Checks that names are unique.</summary>
@@ -55,7 +59,7 @@ internal static class DeviceRules
             FieldPath path = field.At(index++);
             if (!seen.Add(name))
             {
-                errors.Duplicate(child is null || HasNewErrors(errors) ? path : path.Child(child), name);
+                errors.Duplicate(child is null || IsDeclarative(errors) ? path : path.Child(child), name);
             }
         }
     }
@@ -80,7 +84,7 @@ internal static class DeviceRules
     public static void CheckQualifiedName(string name, FieldPath field, FieldFaults errors)
     {
         string[] parts = name.Split('/');
-        if (name.Length == 0 && !HasNewErrors(errors))
+        if (name.Length == 0 && !IsDeclarative(errors))
         {
             errors.Required(field, "name required");
         }

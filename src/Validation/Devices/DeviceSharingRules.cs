@@ -15,18 +15,18 @@ internal static class DeviceSharingRules
 
     public static void CheckSets(List<CounterSet>? sets, FieldPath field, FieldFaults errors)
     {
-        DeviceRules.CheckList(sets, SetsMax, field, errors, (set, path) =>
+        List<CounterSet> visited = DeviceRules.CheckList(sets, SetsMax, field, errors, (set, path) =>
             CheckCounters(set.Name, path.Child("name"), set.Counters, path.Child("counters"), errors));
-        DeviceRules.CheckUnique(sets?.Select(static set => set.Name), "name", field, errors);
+        DeviceRules.CheckUnique(visited.Select(static set => set.Name), "name", field, errors);
     }
 
     public static void Check(Device device, FieldPath field, FieldFaults errors)
     {
         FieldPath uses = field.Child("consumesCounters");
-        DeviceRules.CheckList(device.ConsumesCounters, UsesMax, uses, errors, (use, path) =>
-            CheckCounters(use.CounterSet, path.Child("counterSet"), use.Counters, path.Child("counters"), errors));
-        DeviceRules.CheckUnique(
-            device.ConsumesCounters?.Select(static use => use.CounterSet), "counterSet", uses, errors);
+        List<DeviceCounterConsumption> visited = DeviceRules.CheckList(
+            device.ConsumesCounters, UsesMax, uses, errors, (use, path) =>
+                CheckCounters(use.CounterSet, path.Child("counterSet"), use.Counters, path.Child("counters"), errors));
+        DeviceRules.CheckUnique(visited.Select(static use => use.CounterSet), "counterSet", uses, errors);
         foreach ((string name, DeviceCapacity capacity) in device.Capacity ?? [])
         {
             FieldPath path = field.Child("capacity").Key(name).Child("requestPolicy");
@@ -67,6 +67,7 @@ internal static class DeviceSharingRules
         if (counters.Count > CountersMax)
         {
             errors.TooMany(field, counters.Count, CountersMax);
+            return;
         }
 
         foreach (string key in counters.Keys)
@@ -112,14 +113,15 @@ internal static class DeviceSharingRules
             }
         }
 
-        DeviceRules.CheckList(
+        List<Quantity> visited = DeviceRules.CheckList(
             values, ValuesMax, field, errors, (value, path) => CheckWithin("option", value, whole, path, errors));
         DeviceRules.CheckUnique(
-            values.Select(static value => value.Value.ToString("0.#########", CultureInfo.InvariantCulture)),
+            visited.Select(static value => value.Value.ToString("0.#########", CultureInfo.InvariantCulture)),
             child: null,
             field,
             errors);
-        if (!values.Contains(usual))
+        // Upstream does not find the default in an overlong list either.
+        if (!visited.Contains(usual))
         {
             errors.Invalid(field, usual, "default value is not valid according to the requestPolicy");
         }

@@ -72,7 +72,8 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
             static each => each is { Taints.Count: > 0 } or { ConsumesCounters.Count: > 0 })
             == true;
         FieldPath field = Spec.Child("devices");
-        DeviceRules.CheckList(spec.Devices, areLarge ? LargeDevicesMax : DevicesMax, field, errors, (device, path) =>
+        int countMax = areLarge ? LargeDevicesMax : DevicesMax;
+        List<Device> visited = DeviceRules.CheckList(spec.Devices, countMax, field, errors, (device, path) =>
         {
             CheckDevice(device, path, errors);
             CheckNodes(device, spec.PerDeviceNodeSelection == true, path, errors);
@@ -80,7 +81,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
             DeviceTaintRules.Check(device.Taints, path.Child("taints"), errors);
             DeviceRules.CheckBinding(device.BindingConditions, device.BindingFailureConditions, path, errors);
         });
-        DeviceRules.CheckUnique(spec.Devices?.Select(static device => device.Name), "name", field, errors);
+        DeviceRules.CheckUnique(visited.Select(static device => device.Name), "name", field, errors);
     }
 
     private static void CheckNodes(Device device, bool isAllowed, FieldPath field, FieldFaults errors)
@@ -178,7 +179,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
     }
 
     private static void CheckKey(string name, FieldPath map, FieldFaults errors) =>
-        DeviceRules.CheckQualifiedName(name, DeviceRules.HasNewErrors(errors) ? map : map.Key(Shorten(name)), errors);
+        DeviceRules.CheckQualifiedName(name, DeviceRules.IsDeclarative(errors) ? map : map.Key(Shorten(name)), errors);
 
     private static void CheckAttribute(DeviceAttribute attribute, FieldPath field, FieldFaults errors)
     {
