@@ -38,6 +38,9 @@ public sealed class MutatingPolicyTests : AdmissionFixture
     [TestCase("Object{spec: Object.spec{none: 1}}", ".spec.none: field not declared in schema")]
     [TestCase("Object{spec: Object.spec{containers: [Object.spec.containers{name: 'c', args: ['a']}]}}",
         "may not mutate atomic arrays, maps or structs: .spec.containers[0].args")]
+    [TestCase("Object{spec: Object.spec{volumes: [{'name': dyn('v'), "
+        + "'downwardAPI': dyn({'items': [{'fieldRef': {'fieldPath': 'p'}}]})}]}}",
+        "structs: .spec.volumes[0].downwardAPI.items, .spec.volumes[0].downwardAPI.items[0].fieldRef")]
     [TestCase("Object{spec: Object.spec{overhead: {'cpu': 'abc'}}}", "quantities must match")]
     [TestCase("[JSONPatch{op: 'remove', path: '/spec/none'}]", "JSON Patch: ")]
     [TestCase("[JSONPatch{op: 'add', path: '/a', value: [lists.range(3000)].map(x, x.map(y, x))}]", "larger than")]

@@ -68,11 +68,20 @@ internal static class MutationPatch
     }
 
     /// <summary>
-    /// They would replace all that the object has there, which a policy's author rarely means. A map's values may.
+    /// An atomic value would replace all that the object has there, which a policy's author rarely means. Upstream
+    /// follows only declared fields, so the values of a map can be replaced.
     /// </summary>
-    private static IEnumerable<string> FindAtomics(JsonElement value, MergeType type, string path) =>
-        value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) || type.Schema is null ? []
-        : !type.IsGranular(value) ? [path]
-        : type.Split(value).Where(part => part.Name is null || type.Declares(part.Name)).SelectMany((part, index) =>
-            FindAtomics(part.Value, part.Type, part.Name is null ? $"{path}[{index}]" : $"{path}.{part.Name}"));
+    private static IEnumerable<string> FindAtomics(JsonElement value, MergeType type, string path)
+    {
+        if (value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) || type.Schema is null)
+        {
+            return [];
+        }
+
+        IEnumerable<string> inner = value.ValueKind == JsonValueKind.Array
+            ? value.EnumerateArray().SelectMany((item, index) => FindAtomics(item, type.Item, $"{path}[{index}]"))
+            : value.EnumerateObject().Where(field => type.Declares(field.Name))
+                .SelectMany(field => FindAtomics(field.Value, type.Member(field.Name), $"{path}.{field.Name}"));
+        return type.IsGranular(value) ? inner : inner.Prepend(path);
+    }
 }
