@@ -65,10 +65,10 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     {
         (string name, IReadOnlyList<string> groups) = CertificateSubject.Read(certificate.SubjectName.RawData);
         string id = $"X509SHA256={Convert.ToHexStringLower(SHA256.HashData(certificate.RawData))}";
-        return name.Length == 0 ? null : new UserInfo(name, [.. groups.Append(UserInfo.Authenticated).Distinct()])
+        return name.Length == 0 ? null : new UserInfo(name, groups)
         {
             Extra = new Dictionary<string, List<string>> { [CredentialId] = [id] },
-        };
+        }.AsAuthenticated();
     }
 
     private sealed record Verification(UserInfo? User, DateTimeOffset Expiry)

@@ -44,7 +44,7 @@ internal sealed class TokenFile : IAuthenticator
         string[] groups = columns.Count == ColumnsMin
             ? []
             : columns[ColumnsMin].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var user = new UserInfo(columns[1], [.. groups.Append(UserInfo.Authenticated).Distinct()]) { Uid = columns[2] };
+        UserInfo user = new UserInfo(columns[1], groups) { Uid = columns[2] }.AsAuthenticated();
         // As in kube-apiserver, a line without a token is skipped, and the last line of a token wins.
         if (columns[0].Length > 0)
         {

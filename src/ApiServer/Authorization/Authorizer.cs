@@ -13,14 +13,13 @@ namespace Keelson.ApiServer.Authorization;
 /// </summary>
 internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, AuthorizerChain? chain, Meter meter)
 {
-    private static readonly AuthorizerStep[] DefaultSteps = [new(AuthorizerStep.Node), new(AuthorizerStep.Rbac)];
-
-    private readonly DecisionSeries? _nodeDecisions = chain is null ? new(meter, new(AuthorizerStep.Node)) : null;
-    private readonly DecisionSeries? _rbacDecisions = chain is null ? new(meter, new(AuthorizerStep.Rbac)) : null;
+    /// <summary>Empty if there is a chain, which has its own series.</summary>
+    private readonly AuthorizerStep[] _defaultSteps =
+        chain is null ? [Counted(new(AuthorizerStep.Node), meter), Counted(new(AuthorizerStep.Rbac), meter)] : [];
 
     public NodeAuthorizer Nodes => nodes;
 
-    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? DefaultSteps;
+    public IReadOnlyList<AuthorizerStep> Steps => chain?.Steps ?? _defaultSteps;
 
     /// <summary>For the requests themselves; reviews and the questions of admission do not count.</summary>
     public AuthorizationAttempts Attempts { get; } = new(meter);
@@ -49,14 +48,17 @@ internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, Authorize
             return new AccessDecision(true, "");
         }
 
-        if (chain is not null)
+        if (_defaultSteps is not [var node, var roles])
         {
             return null;
         }
 
-        AccessDecision ofNode = _nodeDecisions!.Count(DecideForNode(request));
-        return ofNode.IsAllowed ? ofNode : _rbacDecisions!.Count(rbac.Current.Decide(request)).After(ofNode);
+        AccessDecision ofNode = node.Count(DecideForNode(request));
+        return ofNode.IsAllowed ? ofNode : roles.Count(rbac.Current.Decide(request)).After(ofNode);
     }
+
+    private static AuthorizerStep Counted(AuthorizerStep step, Meter meter) =>
+        step with { Decisions = new(meter, step) };
 
     /// <summary>The first that allows or denies decides (apiserver, pkg/authorization/union).</summary>
     private async ValueTask<AccessDecision> RunChainAsync(AccessRequest request, CancellationToken cancellation)
@@ -72,8 +74,7 @@ internal sealed class Authorizer(RbacCache rbac, NodeAuthorizer nodes, Authorize
                 AuthorizerStep.AlwaysDeny => new AccessDecision(false, "Everything is forbidden."),
                 _ => await step.Hook!.DecideAsync(request, cancellation),
             };
-            step.Decisions?.Count(next);
-            decision = next.After(decision);
+            decision = step.Count(next).After(decision);
             if (decision.IsAllowed || decision.IsDenied)
             {
                 break;

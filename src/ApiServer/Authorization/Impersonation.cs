@@ -85,14 +85,18 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
         return null;
     }
 
-    private AccessRequest[] QuestionsFor(UserInfo user, UserInfo wanted) =>
-    [
-        RequestForUser(user, wanted.Name),
-        .. wanted.Groups.Select(group => RequestFor(user, "", "groups", group)),
-        .. from pair in wanted.Extra from value in pair.Value
-           select RequestFor(user, Group, "userextras", value) with { Subresource = pair.Key },
-        .. wanted.Uid.Length == 0 ? Array.Empty<AccessRequest>() : [RequestFor(user, Group, "uids", wanted.Uid)],
-    ];
+    private AccessRequest[] QuestionsFor(UserInfo user, UserInfo wanted)
+    {
+        AccessRequest name = RequestForUser(user, wanted.Name);
+        AccessRequest[] uid = wanted.Uid.Length == 0 ? [] : [RequestFor(user, Group, "uids", wanted.Uid)];
+        AccessRequest[] rest =
+        [
+            .. wanted.Groups.Select(group => RequestFor(user, "", "groups", group)),
+            .. from pair in wanted.Extra from value in pair.Value
+               select RequestFor(user, Group, "userextras", value) with { Subresource = pair.Key },
+        ];
+        return HasModes ? [name, .. uid, .. rest] : [name, .. rest, .. uid];
+    }
 
     private AccessRequest RequestFor(UserInfo user, string group, string resource, string name) =>
         new(user, "impersonate")
@@ -117,7 +121,7 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
     {
         List<string> all = groups.Count == 0 && ServiceAccountName.TrySplit(name, out string ns, out _)
             ? [ServiceAccountName.Group, ServiceAccountName.GroupOf(ns)]
-            : [.. groups.Distinct()];
+            : [.. groups];
         string implied = name == UserInfo.AnonymousName ? UserInfo.Unauthenticated : UserInfo.Authenticated;
         if (!all.Contains(implied) && !all.Contains(UserInfo.Unauthenticated))
         {

@@ -2,7 +2,7 @@ namespace Keelson.ApiServer.Requests;
 
 /// <summary>The user that sent a request.</summary>
 /// <param name="Name">"system:anonymous" if not authenticated.</param>
-/// <param name="Groups">Distinct.</param>
+/// <param name="Groups">As the authenticator gives them: one may occur twice.</param>
 internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 {
     /// <summary>Every user that is authenticated.</summary>
@@ -36,12 +36,9 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
     /// The user with the group system:authenticated, after an external authenticator has accepted it (apiserver,
     /// pkg/authentication/group).
     /// </summary>
-    public UserInfo AsAuthenticated() => this with
-    {
-        Groups = Name == AnonymousName || IsMember(Unauthenticated)
-            ? [.. Groups.Distinct()]
-            : [.. Groups.Append(Authenticated).Distinct()],
-    };
+    public UserInfo AsAuthenticated() => Name == AnonymousName || IsMember(Unauthenticated) || IsMember(Authenticated)
+        ? this
+        : this with { Groups = [.. Groups, Authenticated] };
 
     /// <summary>As in the API's documents.</summary>
     public Objects.AuthenticationV1.UserInfo ToDocument() => new()

@@ -30,7 +30,7 @@ internal sealed class UserMapping(
     public TokenResult Map()
     {
         MappingsSection mappings = section.ClaimMappings;
-        var user = new UserInfo(ReadName(mappings.Username), [.. ReadGroups(mappings.Groups).Distinct()])
+        var user = new UserInfo(ReadName(mappings.Username), [.. ReadGroups(mappings.Groups)])
         {
             Uid = ReadUid(mappings.Uid),
             Extra = ReadExtra(mappings.Extra),

@@ -21,4 +21,6 @@ internal sealed record AuthorizerStep(string Type, WebhookAuthorizer? Hook = nul
     public string Name { get; init; } = Type == Webhook ? DefaultWebhookName : Type.ToLowerInvariant();
 
     public DecisionSeries? Decisions { get; init; }
+
+    public AccessDecision Count(AccessDecision decision) => Decisions?.Count(decision) ?? decision;
 }
