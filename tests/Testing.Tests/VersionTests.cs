@@ -1,4 +1,5 @@
 using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
 
 namespace Keelson.Testing.Tests;
 
@@ -20,6 +21,25 @@ public sealed class VersionTests
 
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(30));
         Assert.That(await CountAsync(cluster), Is.EqualTo(terminating * 0));
+    }
+
+    [TestCase(35, true)]
+    [TestCase(36, false)]
+    public async Task SuspendedJob_LosesItsStartTime_From36(int minor, bool hasStartTime)
+    {
+        const string Manifest = """
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: j}
+            spec: {suspend: false, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}
+            """;
+        await using TestCluster cluster = await TestCluster.StartAsync(new() { Version = new(minor), NodeCount = 0 });
+        await cluster.ApplyAsync(Manifest);
+        await cluster.WaitForAsync<Job>("default", "j", job => job.Status.StartTime is not null);
+
+        await cluster.ApplyAsync(Manifest.Replace("suspend: false", "suspend: true"));
+        Job suspended = await cluster.WaitForConditionAsync<Job>("default", "j", "Suspended");
+        Assert.That(suspended.Status.StartTime.HasValue, Is.EqualTo(hasStartTime));
     }
 
     private static async Task<int?> CountAsync(TestCluster cluster) =>

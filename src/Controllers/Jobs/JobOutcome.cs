@@ -18,9 +18,13 @@ internal sealed record JobOutcome(bool IsSuccess, string Reason, string Message)
         Known(job.Status) ?? PolicyOf(job, pods) ?? LimitOf(job, pods) ?? DeadlineOf(job, now)
         ?? IndexesOf(job, pods) ?? SuccessPolicyOf(job, pods) ?? CompletionOf(job, pods);
 
-    /// <summary>When the deadline passes; null if the job has none, or does not run.</summary>
+    /// <summary>
+    /// When the deadline passes; null if the job has none, or does not run. One that is being resumed may still have
+    /// the start time from before its suspension.
+    /// </summary>
     public static TimeSpan? UntilDeadline(Job job, Moment now) =>
         job.Spec is { Suspend: not true, ActiveDeadlineSeconds: { } seconds } && job.Status.StartTime is { } start
+        && !JobProgress.IsSuspended(job.Status)
             ? Seconds.ToTimeSpan(seconds) - now.Since(start)
             : null;
 

@@ -36,22 +36,39 @@ internal static class JobPlan
             job.Metadata.DeletionTimestamp is not null ? ([], null)
             : outcome is not null ? (pods.Active.Select(pod => PodWrites.Delete(job, pod)), null)
             : JobWork.Next(job, pods, now);
-        return new Plan
+        Plan PlanFor(JobStatus next) => new()
         {
             // The outcome must be stored before the pods that caused it are released. They are released even if a new
             // pod is refused (kubernetes, pkg/controller/job/job_controller.go: syncJob).
             Writes =
             [
-                .. claims.Writes, .. WriteStatus(job, status, planned), .. spared.Select(JobPods.Release), .. changes,
+                .. claims.Writes, .. WriteStatus(job, next, planned), .. spared.Select(JobPods.Release), .. changes,
                 .. pods.Countable.Select(JobPods.Release),
             ],
             RequeueAfter = outcome is null ? new[] { again, JobOutcome.UntilDeadline(job, now) }.Min() : null,
         };
+        bool isSuspension = JobProgress.IsSuspended(status) && !JobProgress.IsSuspended(job.Status);
+        return isSuspension && status.StartTime is not null ? SuspendStarted(status, PlanFor) : PlanFor(status);
     }
 
     /// <summary>For pods that nobody has to count any more, because their job has ended or is gone.</summary>
     public static Plan Release(IEnumerable<Pod> pods) =>
         new() { Writes = [.. pods.Where(JobPods.IsHeld).Select(JobPods.Release)] };
+
+    /// <summary>
+    /// From 1.36 on, a suspension removes the start time (kubernetes, pkg/features:
+    /// MutableSchedulingDirectivesForSuspendedJobs). If the version is refused, the time stays and the pods still stop.
+    /// </summary>
+    private static Plan SuspendStarted(JobStatus status, Func<JobStatus, Plan> planFor)
+    {
+        JobStatus unstarted = status.Clone();
+        unstarted.StartTime = null;
+        return new Plan
+        {
+            Query = new ServerQuery.Version(version => planFor(version >= KubernetesVersion.V136 ? unstarted : status)),
+            WhenRefused = _ => planFor(status),
+        };
+    }
 
     private static IEnumerable<Write> WriteStatus(Job job, JobStatus status, PlannedEvent? planned)
     {

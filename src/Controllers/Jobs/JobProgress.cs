@@ -12,6 +12,8 @@ internal static class JobProgress
 
     public static bool IsFinished(JobStatus status) => Has(status, "Complete", "True") || Has(status, "Failed", "True");
 
+    public static bool IsSuspended(JobStatus status) => Has(status, Suspended, "True");
+
     /// <summary>
     /// The next status, and the event that reports the change; the event is null if there is nothing new.
     /// </summary>
@@ -58,14 +60,13 @@ internal static class JobProgress
 
     private static PlannedEvent? Suspend(Job job, JobStatus status, DateTimeOffset now)
     {
-        if (job.Spec.Suspend == true && !Has(status, Suspended, "True"))
+        if (job.Spec.Suspend == true && !IsSuspended(status))
         {
             Set(status, Suspended, "True", ("JobSuspended", "Job suspended"), now);
-            status.StartTime = null;
             return PlannedEvent.Normal(job, Suspended, "Job suspended");
         }
 
-        if (job.Spec.Suspend != true && Has(status, Suspended, "True"))
+        if (job.Spec.Suspend != true && IsSuspended(status))
         {
             Set(status, Suspended, "False", ("JobResumed", "Job resumed"), now);
             // The deadline counts from here.

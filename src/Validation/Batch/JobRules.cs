@@ -159,8 +159,9 @@ internal sealed class JobRules : RulesOf<Job>
     {
         PodTemplateSpec template = value.Spec.Template;
         PodTemplateSpec old = before.Spec.Template;
-        bool isRelaxed = errors.Version >= KubernetesVersion.V136;
-        if (before.Spec.Suspend == true && (before.Status.StartTime is null || (isRelaxed && HasStopped(before))))
+        bool isRelaxed = errors.Version >= KubernetesVersion.V136 && before.Status.Active == 0;
+        if (before.Spec.Suspend == true
+            && (before.Status.StartTime is null || (isRelaxed && JobConditionRules.Is(before.Status, "Suspended"))))
         {
             old = WithSchedulingOf(template, old);
             if (isRelaxed)
@@ -185,10 +186,6 @@ internal sealed class JobRules : RulesOf<Job>
             errors.Immutable(Spec.Child("template").Child("spec"), FieldValue.Of(spec, PodSpec.WriteJson));
         }
     }
-
-    private static bool HasStopped(Job job) => job.Status.Active == 0
-        && job.Status.Conditions?.Exists(
-            static condition => condition is { Type: "Suspended", Status: "True" }) == true;
 
     private static void CopyResources(List<Container>? from, List<Container>? to)
     {

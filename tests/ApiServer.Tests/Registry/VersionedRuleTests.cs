@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.Tests.Authorization;
 
 namespace Keelson.ApiServer.Tests.Registry;
 
@@ -171,6 +172,9 @@ public sealed class VersionedRuleTests(int minor)
         Assert.That(
             (await SendAsync("PATCH", $"{Jobs}/j", "{'spec':{'template':{'spec':{'hostname':'h'}}}}")).Body,
             Does.Contain(minor >= 36 ? "spec.template.spec: Invalid" : "spec.template: Invalid"));
+
+        await SendAsync("PATCH", $"{Jobs}/j/status", "{'status':{'active':1}}");
+        Assert.That((await SendAsync("PATCH", $"{Jobs}/j", Change.Replace("'1'", "'2'"))).Code, Is.EqualTo(422));
     }
 
     [Test]
@@ -209,6 +213,16 @@ public sealed class VersionedRuleTests(int minor)
         Assert.That(
             (await response.Content.ReadAsStringAsync()).Contains("cannot impersonate:user-info"),
             Is.EqualTo(user == "eve" && minor >= 36));
+    }
+
+    [Test]
+    public async Task Impersonation_ChecksTheUidBeforeGroups_From36()
+    {
+        await GrantAsync("ann", "{'apiGroups':[''],'resources':['users'],'verbs':['impersonate']}");
+        using HttpClient ann = _api.CreateUser("ann");
+        (_, JsonNode response) = await ann.SendAsync(
+            HttpMethod.Post, Pods, "{}", "Impersonate-User: bob", "Impersonate-Group: g", "Impersonate-Uid: 7");
+        Assert.That((string?)response["message"], Does.StartWith(minor >= 36 ? "uids." : "groups "));
     }
 
     [Test]

@@ -112,8 +112,10 @@ public sealed class JobPlanTests
     {
         Job job = JobSamples.Job(2, 2);
         (job.Spec.Suspend, job.Status.StartTime) = (true, Samples.Now);
-        Plan plan = JobPlan.Of(job, JobSamples.Pods(job, "Running"), Samples.Now);
-        Assert.That(JobSamples.Changes(plan), Is.EqualTo("delete pod a"));
+        Plan asking = JobPlan.Of(job, JobSamples.Pods(job, "Running"), Samples.Now);
+        Plan plan = ((ServerQuery.Version)asking.Query!).Then(KubernetesVersion.V136);
+        Plan refused = asking.WhenRefused!(new ApiException(new() { Code = 403 }));
+        Assert.That(new[] { plan, refused }.Select(JobSamples.Changes), Is.All.EqualTo("delete pod a"));
         Assert.That(
             plan.Writes.TakeWhile(static write => write is not Write.Delete).OfType<Write.Patch>().Single().Json,
             Does.Contain(JobPods.Finalizer), "nobody has to count a pod that has not failed");
@@ -125,6 +127,19 @@ public sealed class JobPlanTests
         Assert.That(
             PlanText.EventsOf(plan).Concat(PlanText.EventsOf(resumed)),
             Is.SupersetOf(new[] { "Normal Suspended Job suspended", "Normal Resumed Job resumed" }));
+    }
+
+    [Test]
+    public void SuspendedJob_ThatKeptItsStartTime_ResumesAfterItsDeadline()
+    {
+        Job job = JobSamples.Job(1, 1);
+        (job.Spec.ActiveDeadlineSeconds, job.Status.StartTime) = (60, Samples.Now);
+        job.Status.Conditions = [new() { Type = "Suspended", Status = "True" }];
+        Plan plan = JobPlan.Of(job, [], Samples.Now.AddHours(1));
+        Assert.That(JobSamples.Changes(plan), Is.EqualTo("create pod web-*"));
+
+        job.Status = JobSamples.StatusIn(plan);
+        Assert.That(JobPlan.Of(job, [], Samples.Now.AddHours(1)).RequeueAfter, Is.EqualTo(TimeSpan.FromSeconds(60)));
     }
 
     [Test]
