@@ -35,6 +35,7 @@ internal sealed class Cacher : IAsyncDisposable
     private Task _running = Task.CompletedTask;
     private long _reached;
     private long _writtenBytes;
+    private long? _lastWarning;
 
     /// <param name="windowBytesMax">Memory for events. Watches read older ones from the store's history.</param>
     public Cacher(
@@ -161,7 +162,7 @@ internal sealed class Cacher : IAsyncDisposable
             {
                 // A remote store also ends the watch because this watch cache is stopping.
                 cancellation.ThrowIfCancellationRequested();
-                _logger.WatchCacheInterrupted(end.ToString());
+                WarnOfInterruption(end.ToString());
                 // Events were compacted before the watch cache read them: it must begin anew.
                 Volatile.Write(ref _reached, end == EtcdErrors.Compacted ? 0 : _reached);
                 return;
@@ -175,6 +176,16 @@ internal sealed class Cacher : IAsyncDisposable
             }
 
             isEstablished = true;
+        }
+    }
+
+    /// <summary>While the store is down or has no leader, the watch ends ten times a second.</summary>
+    private void WarnOfInterruption(string reason)
+    {
+        if (_lastWarning is not { } last || _time.GetElapsedTime(last) >= RetryDelays.AfterLastingFailure)
+        {
+            _lastWarning = _time.GetTimestamp();
+            _logger.WatchCacheInterrupted(reason);
         }
     }
 

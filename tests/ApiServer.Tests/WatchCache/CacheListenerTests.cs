@@ -22,6 +22,7 @@ public sealed class CacheListenerTests
     private InterruptedStore _store = null!;
     private RbacCache _rbac = null!;
     private Cacher _cacher = null!;
+    private RecordingLoggers _log = null!;
 
     [SetUp]
     public async Task StartCacher()
@@ -33,7 +34,8 @@ public sealed class CacheListenerTests
         var storage = new ObjectStorage(store, TimeProvider.System);
         ServedKinds kinds = KindTable.Create(TimeProvider.System);
         _rbac = new RbacCache(storage, kinds, TimeProvider.System, NullLogger.Instance);
-        _cacher = new Cacher(storage, kinds.All, 1 << 20, TimeProvider.System, NullLogger.Instance);
+        _log = new RecordingLoggers();
+        _cacher = new Cacher(storage, kinds.All, 1 << 20, TimeProvider.System, _log.CreateLogger(""));
         _cacher.Start(_rbac);
         await _cacher.WaitAsync(new Revision(1), TestTimeout, CancellationToken.None);
     }
@@ -43,6 +45,7 @@ public sealed class CacheListenerTests
     {
         await _cacher.DisposeAsync();
         await _server.DisposeAsync();
+        _log.Dispose();
     }
 
     // After an interruption the store delivers the missed events; if it has compacted them, everything is read anew.
@@ -56,6 +59,16 @@ public sealed class CacheListenerTests
         _store.Interrupt(hasForgotten ? EtcdErrors.Compacted : EtcdErrors.ServerStopped);
         Assert.That(await _cacher.WaitAsync(last, TestTimeout, CancellationToken.None), Is.True);
         Assert.That((Has("old"), Has("new")), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public async Task Outage_OfTheStore_DoesNotFloodTheLog()
+    {
+        Revision last = await PutAsync("/registry/last", "");
+        _store.Failures = 10;
+        _store.Interrupt(EtcdErrors.NoLeader);
+        Assert.That(await _cacher.WaitAsync(last, TestTimeout, CancellationToken.None), Is.True);
+        Assert.That(_log.Lines, NUnit.Framework.Has.Count.InRange(1, _store.Failures - 1));
     }
 
     // A watch that begins in the past reports the store's revision before the first event.

@@ -14,6 +14,9 @@ public class InterruptedStore : DispatchProxy
     /// <summary>Called after a batch of a later watch was processed.</summary>
     public Action Taken { get; set; } = static () => { };
 
+    /// <summary>The interruption lasts for at least this many watches.</summary>
+    public int Failures { get; set; }
+
     /// <summary>How many were started.</summary>
     public int Watches { get; private set; }
 
@@ -35,7 +38,7 @@ public class InterruptedStore : DispatchProxy
         WatchCommand query, [EnumeratorCancellation] CancellationToken cancellation)
     {
         Watches++;
-        if (!_end.Task.IsCompleted)
+        if (!_end.Task.IsCompleted || Watches <= Failures)
         {
             yield return new WatchReply(default, []) { End = await _end.Task.WaitAsync(cancellation) };
             yield break;
