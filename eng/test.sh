@@ -119,11 +119,12 @@ run_suite() {
     { time wait $!; } 2>"$logs/$name.time"
 }
 
-# $1: a project. Suites that compute leave the processors to the program's build, and later fill the pauses of the
-# suites that had to wait for it.
+# $1: a project. Suites that compute leave the processors to the program's build until nothing else runs beside it:
+# its last minutes use only one.
 can_start() {
     [ "${suites_now[$(lane "$1")]}" -lt "${suites_max[$(lane "$1")]}" ] || return 1
-    ! $is_program_pending || { [ "$(lane "$1")" = waits ] && ! needs_program "$1"; }
+    $is_program_pending || return 0
+    { [ "$(lane "$1")" = waits ] || [ "${suites_now[waits]}" -eq 0 ]; } && ! needs_program "$1"
 }
 
 # Starts the waiting suites that have room and all that they need.
