@@ -14,7 +14,7 @@ public static class CallStatus
         { Detail: "Call canceled by the client." } => RpcStatus.Canceled,
         { StatusCode: GrpcCode.DeadlineExceeded, Detail: "" } => RpcStatus.DeadlineExceeded,
         { DebugException: HttpRequestException or IOException or SocketException } status =>
-            new RpcStatus(CodeOf(status.DebugException), $"connection error: {ReasonOf(status.DebugException)}"),
+            OfConnection(status.DebugException),
         var status => new RpcStatus((StatusCode)status.StatusCode, status.Detail),
     };
 
@@ -36,6 +36,9 @@ public static class CallStatus
             return false;
         }
     }
+
+    internal static RpcStatus OfConnection(Exception exception) =>
+        new(CodeOf(exception), $"connection error: {ReasonOf(exception)}");
 
     /// <summary>True if the client could not connect, so that the server cannot have executed the call.</summary>
     internal static bool WasNeverSent(RpcException exception) => NeverConnected(exception.Status.DebugException);

@@ -37,20 +37,27 @@ public sealed class EtcdChannel : CallInvoker, IDisposable
         CallOptions settings = options.ToCallOptions(cancellationToken);
         for (int tries = 1; ; tries++)
         {
-            try
+            EtcdEndpoint endpoint = Next();
+            bool wasSent = false;
+            // A new call always connects, and the library reports a deadline that has passed.
+            if (tries == 1 || settings.Deadline <= DateTime.UtcNow || endpoint.TryBeginRetry(out RpcStatus status))
             {
-                CallInvoker invoker = options.IsPage ? Next().PageInvoker : Next().Invoker;
-                using AsyncUnaryCall<TResponse> call = invoker.AsyncUnaryCall(method, null, settings, request);
-                return await call.ResponseAsync;
-            }
-            catch (RpcException exception)
-            {
-                RpcStatus status = CallStatus.Of(exception);
-                if (!RetryPolicy.MayRetry(options.Retry, status, !CallStatus.WasNeverSent(exception), tries)
-                    && !RetryPolicy.MayTryAnother(options.Retry, status, tries, _endpoints.Length))
+                try
                 {
-                    return status;
+                    CallInvoker invoker = options.IsPage ? endpoint.PageInvoker : endpoint.Invoker;
+                    using AsyncUnaryCall<TResponse> call = invoker.AsyncUnaryCall(method, null, settings, request);
+                    return await call.ResponseAsync;
                 }
+                catch (RpcException exception)
+                {
+                    (status, wasSent) = (CallStatus.Of(exception), !CallStatus.WasNeverSent(exception));
+                }
+            }
+
+            if (!RetryPolicy.MayRetry(options.Retry, status, wasSent, tries)
+                && !RetryPolicy.MayTryAnother(options.Retry, status, tries, _endpoints.Length))
+            {
+                return status;
             }
 
             if (!await BackOffAsync(tries, cancellationToken))

@@ -34,6 +34,14 @@ internal sealed class EtcdEndpoint : IDisposable
 
     public bool IsSkipped => _reachability.IsSkipped;
 
+    /// <summary>False if a connection has only just failed: its error then stands for this attempt too.</summary>
+    public bool TryBeginRetry(out RpcStatus error)
+    {
+        ConnectionFailure? failure = _reachability.Failure;
+        error = failure?.Status ?? RpcStatus.OK;
+        return failure?.TryBeginRetry() ?? true;
+    }
+
     public void Dispose()
     {
         _channel.Dispose();

@@ -22,11 +22,14 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
     private static readonly TimeSpan ProbeIntervalMin = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _disposed = new();
-    private volatile bool _isUnreachable;
+    private volatile ConnectionFailure? _failure;
     private long _sentTimestamp;
     private int _givenUp;
 
-    public bool IsSkipped => _isUnreachable || IsUnresponsive;
+    /// <summary>The last failed connection; null if the server has responded since.</summary>
+    public ConnectionFailure? Failure => _failure;
+
+    public bool IsSkipped => _failure is not null || IsUnresponsive;
 
     /// <summary>Whether the oldest call since the server's last response has waited too long.</summary>
     private bool IsUnresponsive => Volatile.Read(ref _sentTimestamp) is not 0 and var sent
@@ -45,14 +48,15 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         catch (OperationCanceledException exception) when (exception.InnerException is TimeoutException)
         {
             // The transport reports its ConnectTimeout as a cancellation, which no caller would retry.
-            NoteUnreachable(request.RequestUri!);
-            throw new HttpRequestException(
+            var timeout = new HttpRequestException(
                 HttpRequestError.ConnectionError,
                 $"no connection in {options.ConnectTimeout.TotalSeconds} s ({request.RequestUri!.Authority})");
+            NoteUnreachable(request.RequestUri, timeout);
+            throw timeout;
         }
         catch (HttpRequestException exception) when (CallStatus.NeverConnected(exception))
         {
-            NoteUnreachable(request.RequestUri!);
+            NoteUnreachable(request.RequestUri!, exception);
             throw;
         }
         catch
@@ -74,13 +78,13 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
 
     private void NoteResponse()
     {
-        _isUnreachable = false;
+        _failure = null;
         Volatile.Write(ref _sentTimestamp, 0);
     }
 
-    private void NoteUnreachable(Uri address)
+    private void NoteUnreachable(Uri address, HttpRequestException error)
     {
-        _isUnreachable = true;
+        _failure = new ConnectionFailure(CallStatus.OfConnection(error), options.Time);
         _ = ProbeAsync(address);
     }
 
@@ -99,7 +103,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
             // Wait first: most calls are cancelled for other reasons, and other calls are answered meanwhile.
             await Task.Delay(interval, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             int known = Volatile.Read(ref _givenUp);
-            if ((!_isUnreachable && Volatile.Read(ref _sentTimestamp) == 0)
+            if ((_failure is null && Volatile.Read(ref _sentTimestamp) == 0)
                 || await RespondsAsync(new Uri(address, "/grpc.health.v1.Health/Check")))
             {
                 NoteResponse();
