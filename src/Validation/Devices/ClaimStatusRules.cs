@@ -37,14 +37,12 @@ internal static class ClaimStatusRules
     {
         FieldPath field = Status.Child("reservedFor");
         List<ResourceClaimConsumerReference> consumers = value.Status.ReservedFor ?? [];
-        List<ResourceClaimConsumerReference> visited = DeviceRules.CheckList(
-            consumers, ConsumersMax, field, errors, (consumer, path) =>
-            {
-                errors.Require(path.Child("resource"), consumer.Resource);
-                errors.Require(path.Child("name"), consumer.Name);
-                errors.Require(path.Child("uid"), consumer.Uid);
-            });
-        DeviceRules.CheckUnique(visited.Select(static consumer => consumer.Uid), "uid", field, errors);
+        DeviceRules.CheckSet(consumers, new(ConsumersMax, each => each.Uid, "uid"), field, errors, (consumer, path) =>
+        {
+            errors.Require(path.Child("resource"), consumer.Resource);
+            errors.Require(path.Child("name"), consumer.Name);
+            errors.Require(path.Child("uid"), consumer.Uid);
+        });
         if (consumers.Count > 0 && value.Status.Allocation is null)
         {
             errors.Forbidden(field, "may not be specified when `allocated` is not set");
@@ -98,10 +96,8 @@ internal static class ClaimStatusRules
     {
         errors.LimitLength(field.Child("interfaceName"), network.InterfaceName, InterfaceLengthMax);
         errors.LimitLength(field.Child("hardwareAddress"), network.HardwareAddress, HardwareLengthMax);
-        FieldPath addresses = field.Child("ips");
-        List<string> visited = DeviceRules.CheckList(network.Ips, AddressesMax, addresses, errors, (address, path) =>
+        DeviceRules.CheckSet(network.Ips, new(AddressesMax, ip => ip), field.Child("ips"), errors, (address, path) =>
             errors.InvalidIf(path, address, NetworkRules.ValidateInterfaceAddress(address)));
-        DeviceRules.CheckUnique(visited, null, addresses, errors);
     }
 
     private static void CheckAllocation(

@@ -12,11 +12,9 @@ internal static class DeviceClaimRules
     public static void Check(DeviceClaim claim, FieldPath field, FieldFaults errors)
     {
         HashSet<string> names = NamesOf(claim);
-        FieldPath requests = field.Child("requests");
-        List<DeviceRequest> visited = DeviceRules.CheckList(
-            claim.Requests, DeviceRules.ItemsMax, requests, errors, (request, path) =>
-                CheckRequest(request, path, errors));
-        DeviceRules.CheckUnique(visited.Select(static request => request.Name), "name", requests, errors);
+        var shape = new SetShape<DeviceRequest>(DeviceRules.ItemsMax, each => each.Name, "name");
+        DeviceRules.CheckSet(claim.Requests, shape, field.Child("requests"), errors, (request, path) =>
+            CheckRequest(request, path, errors));
         FieldPath constraints = field.Child("constraints");
         DeviceRules.CheckList(claim.Constraints, DeviceRules.ItemsMax, constraints, errors, (constraint, path) =>
         {
@@ -105,7 +103,7 @@ internal static class DeviceClaimRules
 
     private static void CheckAlternatives(List<DeviceSubRequest>? requests, FieldPath field, FieldFaults errors)
     {
-        List<DeviceSubRequest> visited = DeviceRules.CheckList(requests, AlternativesMax, field, errors, (each, path) =>
+        DeviceRules.CheckSet(requests, new(AlternativesMax, each => each.Name, "name"), field, errors, (each, path) =>
         {
             errors.InvalidIf(path.Child("name"), each.Name, Names.FaultsOfDnsLabel(each.Name));
             CheckDevices(each.DeviceClassName, each.Selectors, path, errors);
@@ -113,7 +111,6 @@ internal static class DeviceClaimRules
             DeviceTaintRules.Check(each.Tolerations, path.Child("tolerations"), errors);
             DeviceSharingRules.CheckRequests(each.Capacity, path.Child("capacity"), errors);
         });
-        DeviceRules.CheckUnique(visited.Select(static each => each.Name), "name", field, errors);
     }
 
     private static void CheckDevices(
@@ -151,9 +148,8 @@ internal static class DeviceClaimRules
     public static void CheckReferences(
         List<string>? references, HashSet<string> names, FieldPath field, FieldFaults errors)
     {
-        List<string> visited = DeviceRules.CheckList(references, DeviceRules.ItemsMax, field, errors, (name, path) =>
+        DeviceRules.CheckSet(references, new(DeviceRules.ItemsMax, name => name), field, errors, (name, path) =>
             CheckReference(name, names, path, errors));
-        DeviceRules.CheckUnique(visited, null, field, errors);
     }
 
     public static void CheckReference(string reference, HashSet<string> names, FieldPath field, FieldFaults errors)

@@ -48,9 +48,18 @@ internal static class DeviceRules
         return visited;
     }
 
+    /// <summary>The same for a list whose items have unique keys.</summary>
+    public static List<T> CheckSet<T>(
+        List<T>? items, SetShape<T> shape, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
+    {
+        List<T> visited = CheckList(items, shape.CountMax, field, errors, check);
+        CheckUnique(visited.Select(shape.KeyOf), shape.KeyField, field, errors);
+        return visited;
+    }
+
     /// <summary>Checks that names are unique.</summary>
     /// <param name="child">The name's field in an item; null if the item is the name.</param>
-    public static void CheckUnique(IEnumerable<string>? names, string? child, FieldPath field, FieldFaults errors)
+    private static void CheckUnique(IEnumerable<string>? names, string? child, FieldPath field, FieldFaults errors)
     {
         HashSet<string> seen = new(StringComparer.Ordinal);
         int index = 0;
@@ -142,6 +151,7 @@ internal static class DeviceRules
         {
             CheckList(types, ConditionsMax, list, errors, (type, path) =>
                 errors.InvalidIf(path, type, Names.FaultsOfQualifiedName(type)));
+            // Unlike in a set, duplicates are also reported if the list is overlong.
             CheckUnique(types, null, list, errors);
         }
 

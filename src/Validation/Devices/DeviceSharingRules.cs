@@ -15,18 +15,15 @@ internal static class DeviceSharingRules
 
     public static void CheckSets(List<CounterSet>? sets, FieldPath field, FieldFaults errors)
     {
-        List<CounterSet> visited = DeviceRules.CheckList(sets, SetsMax, field, errors, (set, path) =>
+        DeviceRules.CheckSet(sets, new(SetsMax, set => set.Name, "name"), field, errors, (set, path) =>
             CheckCounters(set.Name, path.Child("name"), set.Counters, path.Child("counters"), errors));
-        DeviceRules.CheckUnique(visited.Select(static set => set.Name), "name", field, errors);
     }
 
     public static void Check(Device device, FieldPath field, FieldFaults errors)
     {
-        FieldPath uses = field.Child("consumesCounters");
-        List<DeviceCounterConsumption> visited = DeviceRules.CheckList(
-            device.ConsumesCounters, UsesMax, uses, errors, (use, path) =>
-                CheckCounters(use.CounterSet, path.Child("counterSet"), use.Counters, path.Child("counters"), errors));
-        DeviceRules.CheckUnique(visited.Select(static use => use.CounterSet), "counterSet", uses, errors);
+        var shape = new SetShape<DeviceCounterConsumption>(UsesMax, use => use.CounterSet, "counterSet");
+        DeviceRules.CheckSet(device.ConsumesCounters, shape, field.Child("consumesCounters"), errors, (use, path) =>
+            CheckCounters(use.CounterSet, path.Child("counterSet"), use.Counters, path.Child("counters"), errors));
         foreach ((string name, DeviceCapacity capacity) in device.Capacity ?? [])
         {
             FieldPath path = field.Child("capacity").Key(name).Child("requestPolicy");
@@ -113,13 +110,9 @@ internal static class DeviceSharingRules
             }
         }
 
-        List<Quantity> visited = DeviceRules.CheckList(
-            values, ValuesMax, field, errors, (value, path) => CheckWithin("option", value, whole, path, errors));
-        DeviceRules.CheckUnique(
-            visited.Select(static value => value.Value.ToString("0.#########", CultureInfo.InvariantCulture)),
-            child: null,
-            field,
-            errors);
+        static string KeyOf(Quantity value) => value.Value.ToString("0.#########", CultureInfo.InvariantCulture);
+        List<Quantity> visited = DeviceRules.CheckSet(values, new(ValuesMax, KeyOf), field, errors, (value, path) =>
+            CheckWithin("option", value, whole, path, errors));
         // Upstream does not find the default in an overlong list either.
         if (!visited.Contains(usual))
         {

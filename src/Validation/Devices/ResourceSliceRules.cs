@@ -71,9 +71,8 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         bool areLarge = spec.Devices?.Exists(
             static each => each is { Taints.Count: > 0 } or { ConsumesCounters.Count: > 0 })
             == true;
-        FieldPath field = Spec.Child("devices");
-        int countMax = areLarge ? LargeDevicesMax : DevicesMax;
-        List<Device> visited = DeviceRules.CheckList(spec.Devices, countMax, field, errors, (device, path) =>
+        var shape = new SetShape<Device>(areLarge ? LargeDevicesMax : DevicesMax, device => device.Name, "name");
+        DeviceRules.CheckSet(spec.Devices, shape, Spec.Child("devices"), errors, (device, path) =>
         {
             CheckDevice(device, path, errors);
             CheckNodes(device, spec.PerDeviceNodeSelection == true, path, errors);
@@ -81,7 +80,6 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
             DeviceTaintRules.Check(device.Taints, path.Child("taints"), errors);
             DeviceRules.CheckBinding(device.BindingConditions, device.BindingFailureConditions, path, errors);
         });
-        DeviceRules.CheckUnique(visited.Select(static device => device.Name), "name", field, errors);
     }
 
     private static void CheckNodes(Device device, bool isAllowed, FieldPath field, FieldFaults errors)
