@@ -49,6 +49,15 @@ public sealed class AccessTests
     }
 
     [Test]
+    public async Task Request_ThatARoleAllows_CountsAsADecisionOfRbac()
+    {
+        await _server.Anonymous.GetStringAsync("/version");
+        Assert.That(
+            await _server.Admin.GetStringAsync("/metrics"),
+            Does.Match("""_decisions_total\{decision="allowed",name="rbac",type="RBAC"} [1-9]"""));
+    }
+
+    [Test]
     public async Task Headers_OfAFrontProxy_AreIgnored()
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps);

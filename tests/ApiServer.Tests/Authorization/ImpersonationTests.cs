@@ -48,17 +48,6 @@ public sealed class ImpersonationTests
         Assert.That(user["groups"]!.AsArray().Select(group => (string?)group), Is.EqualTo(groups.Split(' ')));
     }
 
-    [TestCase("a a", "a a system:authenticated")]
-    [TestCase("system:unauthenticated", "system:unauthenticated")]
-    public async Task Groups_OfACertificate_StayAsTheyAre(string given, string groups)
-    {
-        using HttpClient joe = _server.CreateUser("joe", ["system:masters", .. given.Split(' ')]);
-        (_, JsonNode response) = await joe.SendAsync(HttpMethod.Post, WhoAmI, "{}");
-        Assert.That(
-            response["status"]!["userInfo"]!["groups"]!.AsArray().Select(group => (string?)group),
-            Is.EquivalentTo($"system:masters {groups}".Split(' ')));
-    }
-
     [Test]
     public async Task User_WhoMayActAsAnother_BringsUidAndExtra()
     {
@@ -68,15 +57,6 @@ public sealed class ImpersonationTests
         Assert.That(
             response["status"]!["userInfo"]!.ToJsonString(), Does.Contain("\"uid\":\"7\"").And.Contain(
                 "\"scopes\":[\"read\"]"));
-    }
-
-    [Test]
-    public async Task Permission_ToActAsAnother_CountsAsADecisionOfRbac()
-    {
-        await _ann.SendAsync(HttpMethod.Post, WhoAmI, "{}", "Impersonate-User: bob");
-        Assert.That(
-            await _server.Admin.GetStringAsync("/metrics"),
-            Does.Match("""_decisions_total\{decision="allowed",name="rbac",type="RBAC"} [1-9]"""));
     }
 
     [TestCase("Impersonate-User: joe", "users \"joe\"", "users", "", "at the cluster scope")]

@@ -137,6 +137,17 @@ public sealed class ReviewTests
             Does.Match("^X509SHA256=[0-9a-f]{64}$"));
     }
 
+    [TestCase("a a", "a a system:authenticated")]
+    [TestCase("system:unauthenticated", "system:unauthenticated")]
+    public async Task SelfSubjectReview_HasTheGroupsOfTheCertificate(string given, string groups)
+    {
+        using HttpClient joe = _server.CreateUser("joe", ["system:masters", .. given.Split(' ')]);
+        (_, JsonNode response) = await joe.SendAsync(HttpMethod.Post, $"{Authentication}/selfsubjectreviews", "{}");
+        Assert.That(
+            response["status"]!["userInfo"]!["groups"]!.AsArray().Select(group => (string?)group),
+            Is.EquivalentTo($"system:masters {groups}".Split(' ')));
+    }
+
     [TestCase("secret-of-bob", true)]
     [TestCase("guess", false)]
     public async Task TokenReview_SaysWhoseATokenIs(string token, bool isKnown)
