@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
@@ -39,7 +40,7 @@ public sealed class UnreachableServerTests
     [Test]
     public async Task Call_ThatSharesAFailure_KeepsItsDeadline()
     {
-        using EtcdChannel channel = CreateChannel(UnusedPath());
+        using EtcdChannel channel = CreateChannel(UnusedPath(), _time);
         RpcResult<LeaseKeepAliveRequest> result =
             await channel.CallAsync("Echo", 1, new EtcdCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
         Assert.That(result.Status, Is.EqualTo(RpcStatus.DeadlineExceeded));
@@ -50,13 +51,45 @@ public sealed class UnreachableServerTests
     {
         string path = UnusedPath();
         var once = new EtcdCallOptions { Retry = RetryRule.Never };
-        using EtcdChannel channel = CreateChannel(path);
+        using EtcdChannel channel = CreateChannel(path, _time);
         Assert.That((await channel.CallAsync("Echo", 1, once)).Status.Code, Is.EqualTo(StatusCode.Unavailable));
 
         await using TestServer server = await TestServer.StartAsync(new() { Listen = [ListenAddress.Unix(path)] });
 
-        // Polled, because a dial that was slow to fail is not repeated at once. Nothing else ends the failure here.
-        Assert.That(async () => (await channel.CallAsync("Echo", 1, once)).IsOK, Is.True.After(30_000, 10));
+        Assert.That((await channel.CallAsync("Echo", 1, once)).Status, Is.EqualTo(RpcStatus.OK));
+    }
+
+    [Test]
+    public async Task WaitingCalls_WhenTheServerIsBack_Succeed()
+    {
+        (string hidden, string path) = (UnusedPath(), UnusedPath());
+        await using TestServer server = await TestServer.StartAsync(new() { Listen = [ListenAddress.Unix(hidden)] });
+        using EtcdChannel channel = CreateChannel(path, TimeProvider.System);
+        Task<RpcStatus[]> calls = Task.WhenAll(
+            Enumerable.Range(0, 10).Select(async _ => (await channel.CallAsync("Echo", 1)).Status));
+        await Task.Delay(RetryDelays.UntilReady);
+
+        FileSystemInfo link = File.CreateSymbolicLink(path, hidden);
+        RpcStatus[] statuses = await calls;
+        link.Delete();
+
+        Assert.That(statuses, Is.All.EqualTo(RpcStatus.OK));
+    }
+
+    [TestCase(false, "no such file or directory")]
+    [TestCase(true, "connection refused")]
+    public async Task Error_OfAUnixSocket_NamesItsPath(bool exists, string reason)
+    {
+        string path = UnusedPath();
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        if (exists)
+        {
+            socket.Bind(new UnixDomainSocketEndPoint(path));
+        }
+
+        using EtcdChannel channel = CreateChannel(path, _time);
+        RpcStatus status = (await channel.CallAsync("Echo", 1, new EtcdCallOptions { Retry = RetryRule.Never })).Status;
+        Assert.That($"{status}", Is.EqualTo($"Unavailable: connection error: dial unix {path}: connect: {reason}"));
     }
 
     [TestCase(0.5, 0)]
@@ -71,8 +104,8 @@ public sealed class UnreachableServerTests
 
     private static string UnusedPath() => Path.Combine(Path.GetTempPath(), $"keelson-{Guid.NewGuid():N}.sock");
 
-    private EtcdChannel CreateChannel(string path) =>
-        new(new() { Endpoints = [new Uri($"unix://{path}")], Time = _time, PenaltyTime = TimeSpan.FromHours(1) });
+    private static EtcdChannel CreateChannel(string path, TimeProvider time) =>
+        new(new() { Endpoints = [new Uri($"unix://{path}")], Time = time, PenaltyTime = TimeSpan.FromHours(1) });
 
     /// <summary>Timers fire as usual, but nothing ages by itself.</summary>
     private sealed class ManualStopwatch : TimeProvider

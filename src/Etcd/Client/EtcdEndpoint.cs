@@ -88,14 +88,8 @@ internal sealed class EtcdEndpoint : IDisposable
         CancellationToken cancellationToken)
     {
         Stream stream = await (address.Scheme is "unix" or "unixs"
-            ? ConnectAsync(
-                new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
-                new UnixDomainSocketEndPoint(Uri.UnescapeDataString(address.AbsolutePath)),
-                cancellationToken)
-            : ConnectAsync(
-                new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
-                Reachable(context.DnsEndPoint),
-                cancellationToken));
+            ? UnixDialer.ConnectAsync(Uri.UnescapeDataString(address.AbsolutePath), cancellationToken)
+            : ConnectAsync(Reachable(context.DnsEndPoint), cancellationToken));
         return options.TlsPerConnection is { } tls && address.Scheme is ("https" or "unixs")
             ? await SecureAsync(stream, tls(), context.DnsEndPoint.Host, cancellationToken)
             : stream;
@@ -128,9 +122,9 @@ internal sealed class EtcdEndpoint : IDisposable
         }
     }
 
-    private static async ValueTask<Stream> ConnectAsync(
-        Socket socket, EndPoint target, CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectAsync(EndPoint target, CancellationToken cancellationToken)
     {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             await socket.ConnectAsync(target, cancellationToken);

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Keelson.NodeAgent.Clocks;
@@ -30,7 +29,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         {
             HttpHandler = new SocketsHttpHandler
             {
-                ConnectCallback = (_, cancellation) => ConnectAsync(socketPath, cancellation),
+                ConnectCallback = (_, cancellation) => Rpc.UnixDialer.ConnectAsync(socketPath, cancellation),
                 EnableMultipleHttp2Connections = true,
                 UseProxy = false,
             },
@@ -308,21 +307,6 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public void Dispose() => _channel.Dispose();
 
-    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellation)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
     private static void Select(Google.Protobuf.Collections.MapField<string, string> labels, string podUid)
     {
         if (podUid.Length > 0)
@@ -405,5 +389,6 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     private static Exception ErrorOf(RpcException exception, CancellationToken cancellation) =>
         cancellation.IsCancellationRequested
             ? new OperationCanceledException(exception.Message, exception, cancellation)
-            : new RuntimeException(exception.Status.Detail, exception);
+            : new RuntimeException(
+                exception.Status.DebugException?.GetBaseException().Message ?? exception.Status.Detail, exception);
 }

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Keelson.NodeAgent.Files;
@@ -75,19 +74,12 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
         int file = NativeFiles.OpenName(NativeFiles.Resolve(path) ?? path);
         if (file < 0)
         {
-            throw new IOException($"dial unix {path}: no such file or directory");
+            throw new IOException($"dial unix {path}: connect: no such file or directory");
         }
 
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(NativeFiles.PathOf(file)), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
+            return await Rpc.UnixDialer.ConnectAsync(NativeFiles.PathOf(file), path, cancellation);
         }
         finally
         {

@@ -58,7 +58,7 @@ internal sealed class KmsTests
         Assert.That(
             (await IsWellAfterAsync(encryption, 179), Encrypt(encryption).Error is null), Is.EqualTo((false, true)));
         _time.Advance(TimeSpan.FromSeconds(2));
-        Assert.That(Encrypt(encryption).Error, Does.Contain("code = Unavailable desc = cannot connect to unix://"));
+        Assert.That(Encrypt(encryption).Error, Does.Contain("code = Unavailable desc = dial unix "));
         Assert.That((await DecryptAsync(encryption, stored)).Error, Is.Null);
         await _plugin.StartAsync();
         Assert.That(

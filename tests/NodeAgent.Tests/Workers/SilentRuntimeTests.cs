@@ -29,6 +29,16 @@ public sealed class SilentRuntimeTests
     }
 
     [Test]
+    public async Task Call_WhileTheRuntimeIsStopped_NamesItsSocket()
+    {
+        using var runtime = new CriRuntime("/no/such.sock", TimeProvider.System);
+        await Assert.ThatAsync(
+            () => runtime.ListUsageAsync(default),
+            Throws.TypeOf<RuntimeException>()
+                .With.Message.EqualTo("dial unix /no/such.sock: connect: no such file or directory"));
+    }
+
+    [Test]
     [Category("Long")]
     public async Task Node_StaysReady_WhileItsRuntimeRestarts()
     {

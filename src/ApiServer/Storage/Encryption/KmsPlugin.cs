@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -63,9 +62,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
         {
             code = exception.StatusCode;
             string detail = code == StatusCode.DeadlineExceeded ? "context deadline exceeded"
-                : exception.Status.DebugException?.GetBaseException() is not { } cause ? exception.Status.Detail
-                : cause is SocketException ? $"cannot connect to {settings.Endpoint}"
-                : cause.Message;
+                : exception.Status.DebugException?.GetBaseException().Message ?? exception.Status.Detail;
             return (null, $"rpc error: code = {NameOf(code)} desc = {detail}");
         }
         finally
@@ -74,18 +71,6 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
         }
     }
 
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(settings.ReadSocket()!), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation) =>
+        Rpc.UnixDialer.ConnectAsync(settings.ReadSocket()!, cancellation);
 }
