@@ -8,7 +8,11 @@ namespace Keelson.StoreServer.Gateway;
 /// is written to the response between two flushes is sent as one message.
 /// </summary>
 /// <param name="closed">Called when the client has closed it.</param>
-internal sealed class WebSocketBody(WebSocket socket, Action closed) : Stream
+/// <param name="aborted">
+/// Cancels a send in progress, which resets the connection (.NET, ManagedWebSocket). The call's cancellation only
+/// prevents the next send.
+/// </param>
+internal sealed class WebSocketBody(WebSocket socket, Action closed, CancellationToken aborted) : Stream
 {
     private readonly ProtoBuffer _message = new();
 
@@ -69,10 +73,10 @@ internal sealed class WebSocketBody(WebSocket socket, Action closed) : Stream
             return;
         }
 
+        cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            await socket.SendAsync(
-                _message.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, cancellationToken);
+            await socket.SendAsync(_message.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, aborted);
             _message.Clear();
         }
         catch (WebSocketException exception)

@@ -34,6 +34,34 @@ internal sealed class WebSocketTests
     }
 
     [Test]
+    public async Task Close_WhileEventsAreSent_IsAnswered()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        // More than the buffers of the connection hold.
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFrom(new byte[1 << 20]) };
+        for (int count = 0; count < 16; count++)
+        {
+            await node.CallAsync("/etcdserverpb.KV/Put", put, PutResponse.Parser);
+        }
+
+        using var socket = new ClientWebSocket();
+        await socket.ConnectAsync(new Uri($"ws://{node.Uri.Authority}/v3/watch"), Limit());
+        await SendAsync(socket, """{"create_request":{"key":"YQ==","start_revision":1}}""");
+        await ReceiveAsync(socket);
+        await Task.Delay(300);
+        await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, Limit());
+        await Task.Delay(100);
+
+        var buffer = new byte[64 << 10];
+        while (socket.CloseStatus is null)
+        {
+            await socket.ReceiveAsync(buffer, Limit());
+        }
+
+        Assert.That(socket.CloseStatus, Is.EqualTo(WebSocketCloseStatus.NormalClosure));
+    }
+
+    [Test]
     public async Task Message_ThatIsNoRequest_IsAnsweredWithAnError()
     {
         using var socket = new ClientWebSocket();
