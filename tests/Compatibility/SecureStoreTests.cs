@@ -82,6 +82,8 @@ public sealed partial class SecureStoreTests
         using (var puts = new SteadyPuts(cluster, 0))
         {
             _files.Renew(isGradual: true);
+            // An etcdctl that has read the former CA file would refuse the new certificate.
+            puts.WaitForOne();
             _files.Add(TlsSetting.Member).Dispose();
             _files.Add("renewed").Dispose();
             cluster.Client = "renewed";
