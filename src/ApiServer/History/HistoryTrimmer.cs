@@ -104,9 +104,9 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
     /// <summary>Deletes the whole history, as when it was turned off.</summary>
     public static async Task ClearAsync(IKeyValueStore store, TimeProvider time, CancellationToken cancellation)
     {
-        // In pages: one deletion of everything would reach each server's watch as one huge response.
+        // The indexes sort first, so each record goes with the entry that has its size.
         var all = KeyBounds.Prefix(Encoding.UTF8.GetBytes(ChangeKey.Root));
-        while (!(await DeleteAsync(store, all, static stored => [stored.Key.ToArray()], cancellation)).IsOK)
+        while (!(await DeleteAsync(store, all, cancellation)).IsOK)
         {
             await Task.Delay(RetryDelays.AfterLastingFailure, time, cancellation);
         }
@@ -116,8 +116,22 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
         ? [change.OfRecord, entry.Key.ToArray()]
         : [entry.Key.ToArray()];
 
-    private static async Task<RpcStatus> DeleteAsync(
-        IKeyValueStore store, KeyBounds keys, Func<StoredValue, IEnumerable<byte[]>> keysOf, CancellationToken stop)
+    /// <summary>
+    /// How many entries to delete together, at least one. Each server's watch gets all values that a transaction has
+    /// deleted in one response.
+    /// </summary>
+    private static int CountBatch(IReadOnlyList<StoredValue> entries)
+    {
+        int count = 0;
+        for (long bytes = 0; count < entries.Count && bytes < ObjectPages.PageBytes; count++)
+        {
+            bytes += ChangeKey.TryReadCost(entries[count].Key.Span, out _, out _, out long cost) ? cost : 0;
+        }
+
+        return count;
+    }
+
+    private static async Task<RpcStatus> DeleteAsync(IKeyValueStore store, KeyBounds keys, CancellationToken stop)
     {
         while (true)
         {
@@ -129,11 +143,12 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
                 return read.Status;
             }
 
+            int count = CountBatch(page.Values);
             var deletion = new TxnCommand
             {
                 Success =
                 [
-                    .. from key in page.Values.SelectMany(keysOf)
+                    .. from key in page.Values.Take(count).SelectMany(KeysOf)
                        select new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(key))),
                 ],
             };
@@ -142,7 +157,7 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
                 return failed.Status;
             }
 
-            keys = keys with { Key = page.Values[^1].Key.ToArray() };
+            keys = keys with { Key = page.Values[count - 1].Key.ToArray() };
         }
     }
 
@@ -181,6 +196,6 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
         }
 
         KeyBounds older = ChangeKey.Between(ChangeKey.IndexOf(source), ChangeKey.StampOf(cutoff - 1), since: 0);
-        return await DeleteAsync(store, older, KeysOf, cancellation) is { IsOK: false } failed ? failed : status;
+        return await DeleteAsync(store, older, cancellation) is { IsOK: false } failed ? failed : status;
     }
 }

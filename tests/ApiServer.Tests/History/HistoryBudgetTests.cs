@@ -84,6 +84,34 @@ internal sealed class HistoryBudgetTests
         await Assert.ThatAsync(() => ReadStoredAsync(off.Store), Is.Empty.After(30_000, 20));
     }
 
+    // A retention of zero turns the history off, which clears it.
+    [Test]
+    public async Task LargeChanges_AreDeletedAboutAPageAtATime([Values(0, 1)] int retentionMilliseconds)
+    {
+        const int Count = 20;
+        await using (TestApiServer first = await StartAsync(new()))
+        {
+            for (int index = 0; index < Count; index++)
+            {
+                await first.ExpectAsync(201, HttpMethod.Post, Maps, MapOf($"m{index}", new('x', 250_000)));
+            }
+        }
+
+        await using TestApiServer second =
+            await StartAsync(new() { Retention = TimeSpan.FromMilliseconds(retentionMilliseconds) });
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        var records = KeyBounds.Prefix("/keelson/history/objects/configmaps/default/m"u8.ToArray());
+        var deletions = await _store.KeyValues!
+            .WatchAsync(new(records) { Start = new(1), ReturnPrevious = true }, timeout.Token)
+            .SelectMany(static reply => reply.Events).Where(static each => each.IsDelete).Take(Count)
+            .Select(static each => (each.Current.ModRevision, each.Previous!.Value.Length)).ToListAsync();
+
+        Assert.That(deletions, Has.Count.EqualTo(Count));
+        Assert.That(
+            deletions.GroupBy(static each => each.ModRevision).Max(static same => same.Sum(static each => each.Length)),
+            Is.LessThan(2 * ObjectPages.PageBytes));
+    }
+
     [Test]
     public async Task Store_ThatFills_GetsTheHistorysRoomBack_AndTheGapIsKnown()
     {
