@@ -105,15 +105,19 @@ internal static partial class ManagerDefects
     }
 
     /// <summary>
-    /// It forgets all managers of an object when a list's element lacks its key, or when a part that it then discards
-    /// has the wrong type.
+    /// It forgets all managers of an object when a list's element lacks its key, when a part that it then discards has
+    /// the wrong type, or when a custom object is given a manager of another API group.
     /// </summary>
     public static bool ForgetsManagers(Exchange x) =>
         x.Actual.At(Managers) is { } managers
         && (managers.Text().Contains("\"k:{}\"") || (x.Expected.At(Managers) is null
-            && (LacksKey().IsMatch(x.RequestText)
+            && (LacksKey().IsMatch(x.RequestText) || HasForeignManager(x.Step)
                 || (x.Step.IsCustom && $"{x.Step.Resource}{x.RequestText}".Contains("status")))))
         && DiffersOnlyInManagers(x);
+
+    private static bool HasForeignManager(Step step) =>
+        step.IsCustom && step.Body.At("metadata.managedFields").Children().Any(static manager =>
+            manager.TextAt("apiVersion").Split('/') is [not ("" or "example.org"), ..]);
 
     /// <summary>Within an atomic value, Go tells an empty list or map from the missing one that it stores.</summary>
     public static bool CountsEmptyAsChange(Exchange x)

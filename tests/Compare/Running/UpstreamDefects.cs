@@ -57,6 +57,8 @@ internal static partial class UpstreamDefects
         ("evicts before it checks the options", static x => MarksBeforeRefusal(x)
             && (x.ExpectedCode is 404 or 409 or 429
                 || (x.ExpectedCode == 422 && x.Expected["warnings"].Children().Any()))),
+        ("checks an eviction's empty uid last", static x => MarksForEmptyUid(x)
+            && x.IsMissing("the ResourceVersion in the precondition") && x.IsExtra("the UID in the precondition")),
         ("takes a list for a string with a format", static x => x.IsExtra("in body must be of type string: \"array\"")),
         ("takes an unknown null for any other field in CEL", static x => x.RequestText.Contains(":null")
             && x.IsExtra("failed rule: self == oldSelf")),
