@@ -220,6 +220,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private async Task StartServicesAsync(ApiServerOptions api, IKeyValueStore store)
     {
+        new Troubles(Directory, _context.Warnings.WriteLine).ClearAll();
         bool hasRunBefore = File.Exists(HintFile.Flags.PathIn(Directory));
         ILogger logger = _context.LoggerOf("ApiServer");
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));

@@ -2,7 +2,7 @@ using Keelson.Hosting.Manifests;
 
 namespace Keelson.Hosting.Status;
 
-/// <summary>Diagnoses a node's images, and a master's keys, manifests and scheduled backups.</summary>
+/// <summary>Diagnoses background work: its troubles, a node's images, a master's keys, manifests and backups.</summary>
 internal static class ChoreDiagnosis
 {
     private const int ErrorsShownMax = 5;
@@ -17,6 +17,9 @@ internal static class ChoreDiagnosis
     [
         .. facts.ImageErrors.Take(ErrorsShownMax)
             .Select(static error => Finding.Warn("images", error, "correct that, and restart this machine's service")),
+        .. from trouble in facts.Troubles
+           where facts.Runs
+           select Finding.Warn(trouble.Topic, trouble.Text, trouble.Advice),
         .. facts.IsRotating ? [Rotating] : (Finding[])[],
         .. OfManifests(facts),
         .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[],

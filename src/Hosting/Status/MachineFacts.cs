@@ -54,6 +54,8 @@ internal sealed record MachineFacts
     /// <inheritdoc cref="HintFile.ImageErrors"/>
     public IReadOnlyList<string> ImageErrors { get; init; } = [];
 
+    public IReadOnlyList<Trouble> Troubles { get; init; } = [];
+
     /// <summary>A rotation of the cluster's keys is under way.</summary>
     public bool IsRotating { get; init; }
 

@@ -189,6 +189,8 @@ internal sealed class DiagnosisTests
             "WARN*DiskPressure: n1*describe node n1*"),
         Case("upgrade", Well with { Nodes = [new("n1", "v1.34.0+keelson")] },
             "WARN*keelson.2.0.0 on 10.0.0.1:6443, *; v1.34.0+keelson on n1*finish the upgrade*"),
+        Case("trouble", Well with { Troubles = [new("history", "it is short", "make room")] },
+            "WARN*history*it is short*make room"),
         Case("emulation", Well with { Nodes = [new("n1", "v1.36.0+keelson.2.0.0")] }),
         Case("kubelet", Well with { Nodes = [new("n1", "v1.34.9")] }),
     ];
