@@ -11,8 +11,9 @@ internal static class YamlReader
     /// <summary>Limit of the result: through aliases a short text can describe a huge document.</summary>
     private const int BytesMax = 16 * 1024 * 1024;
 
+    /// <param name="mustEnd">Whether text after the first document is an error. Kubernetes ignores it.</param>
     /// <exception cref="ObjectFormatException">The text is not valid YAML, or exceeds the limits.</exception>
-    public static void CopyTo(JsonWriter json, ReadOnlySpan<byte> yaml)
+    public static void CopyTo(JsonWriter json, ReadOnlySpan<byte> yaml, bool mustEnd = false)
     {
         string text = Decode(yaml);
         // SharpYaml reads NUL as the end of the text; go-yaml refuses control characters.
@@ -21,7 +22,14 @@ internal static class YamlReader
             throw new ObjectFormatException("yaml: control characters are not allowed");
         }
 
-        Read(text, parser => Write(json, parser.Parse(), parser, depth: 0));
+        Read(text, parser =>
+        {
+            Write(json, parser.Parse(), parser, depth: 0);
+            if (mustEnd && parser.FindExcess() is { } line)
+            {
+                throw new FormatException($"yaml: line {line}: expected --- before another object");
+            }
+        });
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using System.CommandLine;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
+using Keelson.Hosting.Text;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Client.Yaml;
+using Keelson.Hosting.Text;
 using SharpYaml;
 
 namespace Keelson.Cli.Flags;
@@ -42,7 +43,7 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
     public FormatException Error(string message) => new($"{File}:{Line}: {message}");
 
     /// <summary>A relative path begins at the file's directory.</summary>
-    /// <exception cref="FormatException">A switch is neither on nor off.</exception>
+    /// <exception cref="FormatException">A switch is neither on nor off, or a path needs a shell.</exception>
     public IEnumerable<string> ToWords(Option option)
     {
         if (option.ValueType == typeof(bool) && !(Values is [var only] && bool.TryParse(only, out _)))
@@ -53,7 +54,14 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
         // The parser takes "--name=" for a flag whose value is the next word.
         IEnumerable<string> words = (option is Option<string[]> ? Values : [string.Join(',', Values)])
             .SelectMany(value => value.Length == 0 ? [option.Name, ""] : (string[])[$"{option.Name}={value}"]);
-        return AbsolutePaths.Of([.. words], Path.GetDirectoryName(File)!);
+        try
+        {
+            return AbsolutePaths.Of([.. words], Path.GetDirectoryName(File)!);
+        }
+        catch (FormatException exception)
+        {
+            throw Error(exception.Message);
+        }
     }
 
     private static string ReadText(string path)

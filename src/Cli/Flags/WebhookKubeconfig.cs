@@ -1,5 +1,6 @@
 using Keelson.ApiServer;
 using Keelson.Client.Connections;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Flags;
 

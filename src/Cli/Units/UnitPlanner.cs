@@ -6,6 +6,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Text;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Units;

@@ -38,6 +38,20 @@ internal sealed class YamlParser<TScalar>(
         }
     }
 
+    /// <summary>After <see cref="Parse"/>: the line of what follows the document; null if nothing does.</summary>
+    public int? FindExcess()
+    {
+        try
+        {
+            _events.Allow<DocumentEnd>();
+            return _events.Accept<StreamEnd>() ? null : _events.Parser.Current?.Start.Line + 1;
+        }
+        catch (YamlException exception)
+        {
+            return exception.Start.Line + 1;
+        }
+    }
+
     /// <summary>Counts a node against the limits.</summary>
     public void Step(int depth)
     {

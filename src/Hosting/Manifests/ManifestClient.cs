@@ -1,4 +1,3 @@
-using System.Text;
 using Keelson.Client;
 using Keelson.Objects;
 using Keelson.Objects.MetaV1;
@@ -19,7 +18,7 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
             Namespace = !kind.IsNamespaced ? "" : manifest.Namespace.Length > 0 ? manifest.Namespace : "default",
             Name = manifest.Name,
             PatchType = PatchType.Apply,
-            Patch = Encoding.UTF8.GetBytes(manifest.Json.GetRawText()),
+            Patch = manifest.ToPatch(),
             FieldManager = fieldManager,
             Force = true,
         };
@@ -29,7 +28,10 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
         }
         catch (ApiException refusal)
         {
-            refusal.Status.Message = $"{manifest}: {refusal.Message}";
+            // Another 404 names what is missing, such as the namespace.
+            bool isVersionGone = refusal.IsNotFound && string.IsNullOrEmpty(refusal.Status.Details?.Name);
+            string cause = isVersionGone ? $"{manifest.ApiVersion} is not served{AdviseOn(manifest)}" : refusal.Message;
+            refusal.Status.Message = $"{manifest}: {cause}";
             throw new ApiException(refusal.Status);
         }
     }
@@ -46,7 +48,21 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
             {
                 Code = 404,
                 Reason = "NotFound",
-                Message = $"{manifest}: {manifest.ApiVersion} has no such kind; apply its definition first",
+                Message = $"{manifest}: {manifest.ApiVersion} has no such kind{AdviseOn(manifest)}",
             });
+    }
+
+    /// <summary>Kinds have moved between versions, and between groups, as Ingress did from extensions.</summary>
+    private string AdviseOn(ManifestObject manifest)
+    {
+        string[] served =
+        [
+            .. from kind in _kinds
+               where kind.Name == manifest.Kind && kind.ApiVersion != manifest.ApiVersion
+               select kind.ApiVersion,
+        ];
+        return served.Length > 0
+            ? $"; this cluster has {manifest.Kind} in {string.Join(" and ", served)}"
+            : "; apply its definition first";
     }
 }

@@ -1,7 +1,5 @@
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Text;
-using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Hosting.Manifests;
 
@@ -19,11 +17,11 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
     /// <summary>The pause after a failure doubles, up to 32 periods.</summary>
     private const int DoublingsMax = 5;
 
+    /// <summary>How much of an unchanged file is read for each check, on average.</summary>
+    private const int BytesPerCheck = 2 << 20;
+
     /// <summary>A changed file must stay the same for this long, or it may be half written.</summary>
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(2);
-
-    /// <summary>The defaults skip names that begin with a dot, such as .git and the lock files of editors.</summary>
-    private static readonly EnumerationOptions Search = new() { RecurseSubdirectories = true, MaxRecursionDepth = 8 };
 
     private readonly SortedDictionary<string, KnownFile> _files = new(StringComparer.Ordinal);
     private ManifestResult[] _recorded = ManifestResult.ReadAll(directory);
@@ -31,6 +29,9 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
 
     /// <summary>Manifests outside the folder.</summary>
     public IReadOnlyList<string> OtherFiles { get; init; } = [];
+
+    /// <summary>Whether a missing folder is an error, as it is for one that somebody has named.</summary>
+    public bool MustExist { get; init; }
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -45,70 +46,84 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
         }
     }
 
-    /// <summary>Of the file that a link leads to. The default if it cannot be opened: reading says why.</summary>
-    private static (long Length, DateTime Written) VersionOf(string path)
-    {
-        try
-        {
-            using SafeFileHandle file = File.OpenHandle(path);
-            return (RandomAccess.GetLength(file), File.GetLastWriteTimeUtc(file));
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return default;
-        }
-    }
-
-    private static List<ManifestObject> Read(string path, Dictionary<string, string> errors)
-    {
-        try
-        {
-            return ManifestObject.Parse(File.ReadAllText(path), path);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
-        {
-            errors[path] = exception.Message;
-            return [];
-        }
-    }
-
     private void FindChanges()
     {
-        string[] paths = Directory.Exists(folder)
-            ? [.. OtherFiles, .. Directory.EnumerateFiles(folder, "*", Search).Where(YamlDocument.HasExtension)]
-            : [.. OtherFiles];
-        Array.ForEach([.. _files.Keys.Except(paths)], path => _files.Remove(path));
-        foreach (string path in paths)
+        Dictionary<string, string> found = folder is null ? [] : ManifestFiles.Find(folder);
+        if (MustExist && folder is not null && !Directory.Exists(folder))
         {
-            (long, DateTime) version = VersionOf(path);
-            if (_files.GetValueOrDefault(path)?.Version != version)
+            found[folder] = $"the directory {folder} does not exist";
+        }
+
+        foreach (string path in OtherFiles)
+        {
+            found[path] = "";
+        }
+
+        Array.ForEach([.. _files.Keys.Except(found.Keys)], path => _files.Remove(path));
+        foreach ((string path, string refusal) in found)
+        {
+            KnownFile? known = _files.GetValueOrDefault(path);
+            (long Length, DateTime) stamp = ManifestFiles.StampOf(path);
+            // Package stores give all files one time, so only the content tells. Large files are read less often.
+            bool isReadNow = known?.Version.Stamp != stamp || _check % (1 + (stamp.Length / BytesPerCheck)) == 0;
+            string digest = isReadNow ? ManifestFiles.DigestOf(path) : known!.Version.Digest;
+            var version = new FileVersion(stamp, digest, refusal);
+            if (known?.Version != version)
             {
                 _files[path] = new KnownFile(path, version) { DueAt = _check == 0 ? 0 : _check + 1 };
             }
         }
     }
 
+    /// <summary>Each file is read once for each round, so that only one is in memory.</summary>
     private async Task ApplyAsync(KnownFile[] files, CancellationToken stop)
     {
-        Dictionary<string, string> errors = [];
+        var errors = files.ToDictionary(static file => file.Path, static file => file.Version.Refusal);
         var server = new ManifestClient(client, FieldManager);
-        foreach ((string path, ManifestObject manifest) in
-            from file in files
-            from manifest in Read(file.Path, errors)
-            orderby !manifest.GoesFirst
-            select (file.Path, manifest))
+        foreach (bool goesFirst in (bool[])[true, false])
+        {
+            foreach (KnownFile file in files.Where(static file => file.Version.Refusal.Length == 0))
+            {
+                string error = await ApplyAsync(server, file.Path, goesFirst, stop);
+                errors[file.Path] = errors[file.Path].Length > 0 ? errors[file.Path] : error;
+            }
+        }
+
+        Array.ForEach(files, file => Finish(file, errors[file.Path]));
+    }
+
+    /// <returns>The first error; empty for none.</returns>
+    private static async Task<string> ApplyAsync(
+        ManifestClient server, string path, bool goesFirst, CancellationToken stop)
+    {
+        List<ManifestObject> manifests;
+        try
+        {
+            manifests = ManifestFiles.Read(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
+        {
+            return exception.Message;
+        }
+        catch (OutOfMemoryException)
+        {
+            return $"{path} is too large for this master's memory: split it";
+        }
+
+        string? first = null;
+        foreach (ManifestObject manifest in manifests.Where(each => each.GoesFirst == goesFirst))
         {
             try
             {
                 await server.ApplyAsync(manifest, stop);
             }
-            catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception) || exception is FormatException)
             {
-                errors.TryAdd(path, exception is ApiException ? exception.Message : $"{manifest}: {exception.Message}");
+                first ??= exception is ApiException ? exception.Message : $"{manifest}: {exception.Message}";
             }
         }
 
-        Array.ForEach(files, file => Finish(file, errors.GetValueOrDefault(file.Path, "")));
+        return first ?? "";
     }
 
     private void Finish(KnownFile file, string error)
@@ -134,7 +149,10 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
         }
     }
 
-    private sealed record KnownFile(string Path, (long, DateTime) Version)
+    /// <param name="Refusal">Why the entry is not read at all; empty if it is.</param>
+    private sealed record FileVersion((long Length, DateTime Written) Stamp, string Digest, string Refusal);
+
+    private sealed record KnownFile(string Path, FileVersion Version)
     {
         /// <summary>The number of the check at which it is applied next.</summary>
         public long DueAt { get; set; }

@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Keelson.Client;
 using Keelson.Hosting.Text;
 
@@ -7,11 +7,19 @@ namespace Keelson.Hosting.Manifests;
 
 /// <summary>One object of a YAML or JSON text.</summary>
 /// <param name="Source">Where its document begins, for messages.</param>
-internal sealed partial record ManifestObject(string Source, JsonElement Json)
+internal sealed record ManifestObject(string Source, JsonElement Json)
 {
-    public string ApiVersion => TextAt("apiVersion");
+    private const string ListSuffix = "List";
 
-    public string Kind => TextAt("kind");
+    private static readonly string[] ServerFields =
+    [
+        "uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds",
+        "managedFields", "selfLink",
+    ];
+
+    public string ApiVersion => TextAt("apiVersion") is [_, ..] own ? own : TypeInList.ApiVersion;
+
+    public string Kind => TextAt("kind") is [_, ..] own ? own : TypeInList.Kind;
 
     public string Name => TextAt("metadata", "name");
 
@@ -20,31 +28,53 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
     /// <summary>Other objects may need it.</summary>
     public bool GoesFirst => Kind is "Namespace" or "CustomResourceDefinition";
 
+    private (string ApiVersion, string Kind) TypeInList { get; init; } = ("", "");
+
     /// <summary>Reads a file, or those of a directory, as <c>kubectl apply -f</c> does.</summary>
     public static List<ManifestObject> Load(string path) =>
-        [.. YamlDocument.FilesAt(path).SelectMany(static file => Parse(File.ReadAllText(file), file))];
+        [.. YamlDocument.FilesAt(path).SelectMany(static file => Parse(TextFile.Read(file), file))];
 
     /// <param name="adviceForText">Ends the error for a document that is only a text.</param>
     /// <exception cref="FormatException">A document is not YAML, or no object.</exception>
-    public static List<ManifestObject> Parse(string text, string file, string adviceForText = "")
+    public static List<ManifestObject> Parse(string text, string file, string adviceForText = "") =>
+    [
+        .. from document in ManifestText.Split(text, file)
+           from manifest in new ManifestObject($"{file}:{document.Line}", document.Json).Flatten(adviceForText)
+           select manifest,
+    ];
+
+    /// <summary>
+    /// What is applied. An object that was exported has the fields that its former cluster gave it, and an apply would
+    /// take them for preconditions.
+    /// </summary>
+    public byte[] ToPatch()
     {
-        List<ManifestObject> found = [];
-        int line = 1;
-        foreach (string document in DocumentStart().Split(text))
+        var output = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(output))
         {
-            string source = $"{file}:{line}";
-            found.AddRange(new ManifestObject(source, YamlDocument.ToJson(document, source)).Flatten(adviceForText));
-            line += document.AsSpan().Count('\n');
+            json.WriteStartObject();
+            json.WriteString("apiVersion", ApiVersion);
+            json.WriteString("kind", Kind);
+            json.WriteStartObject("metadata");
+            Copy(At("metadata"), ServerFields, json);
+            json.WriteEndObject();
+            Copy(Json, ["apiVersion", "kind", "metadata"], json);
+            json.WriteEndObject();
         }
 
-        return found;
+        return output.WrittenSpan.ToArray();
     }
 
     public override string ToString() => $"{Source}: {Kind} {new ObjectKey(Namespace, Name)}";
 
-    /// <summary>YAML allows no such line within a document, not even in a quoted text.</summary>
-    [GeneratedRegex(@"^(?=---(?:\s|$))", RegexOptions.Multiline)]
-    private static partial Regex DocumentStart();
+    private static void Copy(JsonElement parent, string[] skipped, Utf8JsonWriter json)
+    {
+        foreach (JsonProperty field in parent.EnumerateObject().Where(field => !skipped.Contains(field.Name)))
+        {
+            json.WritePropertyName(field.Name);
+            json.WriteRawValue(field.Value.GetRawText(), skipInputValidation: true);
+        }
+    }
 
     private IEnumerable<ManifestObject> Flatten(string adviceForText)
     {
@@ -53,9 +83,17 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
             return [];
         }
 
-        if (Kind.EndsWith("List", StringComparison.Ordinal) && At("items") is { ValueKind: JsonValueKind.Array } items)
+        if (Kind.EndsWith(ListSuffix, StringComparison.Ordinal))
         {
-            return items.EnumerateArray().SelectMany(item => new ManifestObject(Source, item).Flatten(adviceForText));
+            if (At("items") is { ValueKind: JsonValueKind.Array } items)
+            {
+                return items.EnumerateArray().SelectMany(item => ItemOf(item).Flatten(adviceForText));
+            }
+
+            if (At("items").ValueKind == JsonValueKind.Null)
+            {
+                return [];
+            }
         }
 
         string? missing = ApiVersion.Length == 0 ? "apiVersion"
@@ -65,6 +103,10 @@ internal sealed partial record ManifestObject(string Source, JsonElement Json)
             ? $"{Source}: expected an object, found the text \"{Json}\"{adviceForText}"
             : $"{Source}: expected an object with {missing}");
     }
+
+    /// <summary>The items of a list such as ConfigMapList need not repeat their type.</summary>
+    private ManifestObject ItemOf(JsonElement item) =>
+        new(Source, item) { TypeInList = (ApiVersion, Kind[..^ListSuffix.Length]) };
 
     private string TextAt(params string[] path) => At(path) is { ValueKind: JsonValueKind.String } at ? $"{at}" : "";
 

@@ -18,13 +18,14 @@ internal static class YamlDocument
         : [path];
 
     /// <param name="source">Where the text is from, for errors.</param>
+    /// <param name="mustEnd">Whether text after the first document is an error.</param>
     /// <exception cref="FormatException">The text is not YAML.</exception>
-    public static JsonElement ToJson(string yaml, string source)
+    public static JsonElement ToJson(string yaml, string source, bool mustEnd = false)
     {
         var json = new PooledBuffer();
         try
         {
-            YamlReader.CopyTo(new JsonWriter(json), Encoding.UTF8.GetBytes(yaml));
+            YamlReader.CopyTo(new JsonWriter(json), Encoding.UTF8.GetBytes(yaml), mustEnd);
             // The reader has limited the depth, and schemas exceed the default.
             return JsonElement.Parse(json.Written, new JsonDocumentOptions { MaxDepth = int.MaxValue });
         }

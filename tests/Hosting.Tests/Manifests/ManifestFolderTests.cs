@@ -73,6 +73,77 @@ internal sealed class ManifestFolderTests : HostFixture
         Assert.That(await plane.Admin.FindAsync<ConfigMap>("harbour", "chart"), Is.Not.Null);
     }
 
+    [Test]
+    public async Task Files_ThatKubectlApplies_AreApplied()
+    {
+        Write("exported.yaml", """
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {name: exported, resourceVersion: "48211", uid: 0b0d5f6e-1111-4222-8333-444455556666,
+              creationTimestamp: "2026-01-01T00:00:00Z", managedFields: [{manager: kubectl, operation: Update}]}
+            """);
+        Write("listed.yaml", "{apiVersion: v1, kind: ConfigMapList, items: [{metadata: {name: listed}}]}");
+        await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
+        await UntilErrorsAsync(static errors => errors.Length == 2);
+
+        Assert.That(ManifestResult.ReadAll(Root).Select(static result => result.Error), Has.All.Empty);
+        Assert.That(await plane.Admin.FindAsync<ConfigMap>("default", "exported"), Is.Not.Null);
+        Assert.That(await plane.Admin.FindAsync<ConfigMap>("default", "listed"), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task Files_ThatCannotBeApplied_AreNamedWithTheCause_AndHoldUpNoOther()
+    {
+        Write("a-large.json", "");
+        await using (FileStream large = File.OpenWrite($"{Folder}/a-large.json"))
+        {
+            large.SetLength(ManifestFiles.BytesMax + 1);
+        }
+
+        Write("b-latin.yaml", MapWith("street: Hauptstraße"), Encoding.Latin1);
+        Write("c-gone.yaml", "{apiVersion: policy/v1beta1, kind: PodDisruptionBudget, metadata: {name: web}}");
+        Write("d-moved.yaml", "{apiVersion: extensions/v1beta1, kind: Ingress, metadata: {name: web}}");
+        Write("e-loud.YAML", MapWith(""));
+        File.CreateSymbolicLink($"{Folder}/f-device.yaml", "/dev/zero");
+        Write("g/1/2/3/4/5/6/7/8/deep.yaml", MapWith(""));
+        Write("h-good.yaml", MapWith(""));
+        string[] causes =
+        [
+            "may have 32 MiB", "is not UTF-8", "policy/v1beta1 is not served; this cluster has PodDisruptionBudget in "
+            + "policy/v1", "has Ingress in networking.k8s.io/v1", "lower case", "not a regular file", "deep", "",
+        ];
+
+        await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
+        await UntilErrorsAsync(errors => errors.Length == causes.Length);
+
+        foreach ((ManifestResult result, string cause) in ManifestResult.ReadAll(Root).Zip(causes))
+        {
+            Assert.That(result.Error, cause.Length == 0 ? Is.Empty : Does.Contain(result.File).And.Contain(cause));
+        }
+    }
+
+    [Test]
+    public async Task File_ThatChangesOnlyItsContent_IsApplied()
+    {
+        await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
+        foreach (string version in (string[])["1.4.1", "1.4.2"])
+        {
+            Write(".next", MapWith($"version: {version}"));
+            File.SetLastWriteTimeUtc($"{Folder}/.next", DateTime.UnixEpoch);
+            File.Move($"{Folder}/.next", $"{Folder}/chart.yaml", overwrite: true);
+            await AdvanceUntilAsync(
+                Step,
+                async () => (await plane.Admin.FindAsync<ConfigMap>("default", "chart"))?.Data?["version"] == version);
+        }
+    }
+
+    [Test]
+    public async Task NamedFolder_ThatIsMissing_IsAnError()
+    {
+        await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = $"{Root}/misspelt" });
+        await UntilErrorsAsync(static errors => errors is [var error] && error.Contains("misspelt does not exist"));
+    }
+
     private static string MapWith(string data, string ns = "default") =>
         $$"""{apiVersion: v1, kind: ConfigMap, metadata: {name: chart, namespace: {{ns}} }, data: { {{data}} } }""";
 

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Keelson.Cli.Flags;
+namespace Keelson.Hosting.Text;
 
 /// <summary>Reads text files in UTF-8, or in the encoding of their byte order mark.</summary>
 internal static class TextFile
