@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
 
@@ -96,11 +95,21 @@ internal static class ConfigFile
             throw entry.Error($"{entry.Key} is for the command line only");
         }
 
-        return option ?? throw entry.Error(Find(others, entry.Flag).Any()
-            ? $"{entry.Key} is not for a {(isMaster ? "master" : "node")}, which this machine is"
-            : $"unknown key {entry.Key}; the nearest is "
-                + known.Select(static each => each.Name).Except(OneTimeFlags)
-                    .MinBy(name => EditDistance.Between(name, entry.Flag))![2..]);
+        if (option is not null)
+        {
+            return option;
+        }
+
+        if (Find(others, entry.Flag).Any())
+        {
+            throw entry.Error($"{entry.Key} is not for a {(isMaster ? "master" : "node")}, which this machine is");
+        }
+
+        string[] keys =
+            [.. known.Select(static each => each.Name).Except(OneTimeFlags).Select(static name => name[2..])];
+        throw entry.Error(KeyHints.Find(entry.Key, keys) is { } hint
+            ? $"unknown key {entry.Key}; the nearest is {hint}"
+            : $"unknown key {entry.Key}; `keelson {(isMaster ? "up" : "node")} --help` lists the flags");
     }
 
     /// <summary>The command itself reports what is wrong with the command line.</summary>

@@ -25,7 +25,8 @@ internal static class Define
     public static Option<string> DataDirectory() =>
         Text("--data-dir", DefaultDataDirectory, "Data directory of this machine.");
 
-    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "Name of the node.");
+    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "Name of the node.")
+        .Accepting(static name => !string.IsNullOrWhiteSpace(name), "a name, or is left out for the host's");
 
     public static Option<string> LogLevel()
     {

@@ -48,6 +48,11 @@ internal sealed class ConfigFileTests : IDisposable
 
     [TestCase("up", "max-pods: 1\n\nnode-label:\n- a=b", ":3: unknown key node-label; the nearest is node-labels")]
     [TestCase("up", "maxPods: 1", ":1: unknown key maxPods; the nearest is max-pods")]
+    [TestCase("up", "node-name: a", ":1: unknown key node-name; the nearest is hostname-override")]
+    [TestCase("up", "cluster-init: true", ":1: unknown key cluster-init; `keelson up --help` lists")]
+    [TestCase("up", "hostname-override:", ":1: --hostname-override takes a name")]
+    [TestCase("up", "backup-dir: ~/backups", ":1: --backup-dir takes a path, and ~ is not expanded")]
+    [TestCase("up", "registry-ca: {a.test: $HOME/ca.crt}", ":1: --registry-ca takes a path, and $HOME is not")]
     [TestCase("up", "joined: true", ":1: unknown key joined")]
     [TestCase("up", "dns: true\nmax-pods: many", ":2: --max-pods takes a positive number, not \"many\"")]
     [TestCase("up", "keep-pods: yes", ":1: keep-pods takes true or false, not \"yes\"")]
