@@ -17,11 +17,18 @@ internal sealed class MasterChores : IAsyncDisposable
     {
         string directory = options.DataDirectory;
         var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
+        var troubles = new Troubles(directory, context.Warnings.WriteLine);
+        foreach ((int index, Trouble setting) in options.IdleSettings.Index())
+        {
+            troubles.Report($"setting-{index}", setting);
+        }
+
         if (options.ManifestDirectory is not null || options.HasIngressController)
         {
             ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
             var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
             {
+                MustExist = options.ManifestDirectory != Path.Combine(directory, "manifests"),
                 OtherFiles =
                     options.HasIngressController ? [IngressManifest.Write(directory, context.Warnings.WriteLine)] : [],
             };

@@ -1,228 +1,196 @@
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
-using Amazon;
 using Amazon.Runtime;
-using Amazon.Runtime.CredentialManagement;
-using Amazon.S3;
-using Amazon.S3.Model;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Backups;
 
 /// <summary>
-/// Encrypted backups in a bucket, named as the local ones with a suffix. Other objects are left alone.
+/// Encrypted backups in a bucket. A master removes only its own copies of its own cluster, and leaves all other objects
+/// alone.
 /// </summary>
-internal sealed partial class S3Backups(S3Location place) : IBackupCopies
+internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCopies
 {
-    private const string Suffix = ".enc";
-
-    /// <summary>One is in memory. S3 takes 10,000 of them, which is more than a store can hold.</summary>
-    private const int PartBytes = 8 << 20;
-
     /// <summary>Without it, a connection that goes silent would end all further backups.</summary>
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(2);
 
-    /// <summary>The last object that is known to be there, and checked.</summary>
-    private string? _copied;
+    private static readonly BackupHead Unknown = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
+
+    /// <summary>What was read from the copies of the last listing, by their keys.</summary>
+    private Dictionary<string, BackupHead> _heads = [];
+
+    /// <summary>The key of the last copy that was read back.</summary>
+    private string? _checked;
 
     public Task CopyAsync(string file, int keep, CancellationToken stop)
     {
-        string key = place.Folder + Path.GetFileName(file) + Suffix;
-        return key == _copied ? Task.CompletedTask : CallAsync(StoreAsync, stop);
+        BackupHead head = BackupHead.Find(file) ?? throw new IOException($"{file} is no longer a backup");
+        CopyName name = CopyName.Parse(Path.GetFileName(file) + CopyName.Suffix)! with { Head = head };
+        string key = place.Folder + name;
+        return CallAsync(place.Key, StoreAsync, stop);
 
-        async Task StoreAsync(AmazonS3Client client, CancellationToken cancellation)
+        async Task StoreAsync(S3Bucket bucket, CancellationToken cancellation)
         {
-            string master = BackupName().Match(key).Groups["master"].Value;
-            if (!(await ListAsync(client, master, cancellation)).Contains(key))
+            CopyName[] listed = await ListAsync(bucket, name.Master, cancellation);
+            bool isThere = listed.Any(each => place.Folder + each == key);
+            if (!isThere || (key != _checked && !await IsEqualAsync(bucket, file, key, cancellation)))
             {
-                await UploadAsync(client, file, key, cancellation);
+                await UploadAsync(bucket, file, key, cancellation);
             }
 
-            await CheckAsync(client, file, key, cancellation);
-            List<string> all = await ListAsync(client, master, cancellation);
-            foreach (string old in all.Where(each => each != key).Skip(keep - 1))
-            {
-                await client.DeleteObjectAsync(place.Bucket, old, cancellation);
-            }
-
-            _copied = key;
+            _checked = key;
+            CopyName[] others = [.. listed.Where(each => each.Master == name.Master && place.Folder + each != key)];
+            await ReadHeadsAsync(bucket, others.Where(static each => each.Head is null), cancellation);
+            SavedBackup[] older =
+                BackupChoice.Own(others.Select(Describe), head.Cluster, head.Revision, time.GetUtcNow());
+            await RemoveAsync(bucket, older.Skip(keep - 1), cancellation);
         }
     }
 
     /// <summary>Decrypts the object that the location names, or else the newest backup in it.</summary>
     /// <returns>Its URL.</returns>
-    /// <exception cref="IOException">There is none, the service fails, or the key is another.</exception>
+    /// <exception cref="IOException">No backup is clearly meant, or it cannot be read.</exception>
     public async Task<string> DownloadAsync(Stream plain, CancellationToken stop)
     {
         string key = place.Key;
-        await CallAsync(FetchAsync, stop);
-        return place.UrlOf(key);
-
-        async Task FetchAsync(AmazonS3Client client, CancellationToken cancellation)
+        if (!key.EndsWith(CopyName.Suffix, StringComparison.Ordinal))
         {
-            key = key.EndsWith(Suffix, StringComparison.Ordinal) ? key
-                : (await ListAsync(client, master: null, cancellation)).FirstOrDefault()
-                    ?? throw new IOException("there is no backup");
-            await DecryptAsync(client, key, plain, cancellation);
+            await CallAsync(key, async (bucket, cancellation) => key = await ChooseAsync(bucket, cancellation), stop);
         }
+
+        await CallAsync(key, (bucket, cancellation) => DecryptAsync(bucket, key, plain, cancellation), stop);
+        return place.UrlOf(key);
     }
 
-    [GeneratedRegex(@"(?<master>[^/]+)-(?<time>\d{8}T\d{6}Z)\.tar\.enc$")]
-    private static partial Regex BackupName();
+    private static async Task<CopyName[]> ListAsync(S3Bucket bucket, string start, CancellationToken stop) =>
+        [.. (await bucket.ListAsync(start, stop)).Select(CopyName.Parse).OfType<CopyName>()];
 
-    private async Task CallAsync(Func<AmazonS3Client, CancellationToken, Task> work, CancellationToken stop)
+    private static bool IsUndecryptable(IOException exception) =>
+        exception.InnerException is CryptographicException or ArgumentException;
+
+    /// <param name="key">Of the object or folder that errors name.</param>
+    private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(TransferTimeout);
         try
         {
-            using AmazonS3Client client = Connect();
-            await work(client, timeout.Token);
+            using var bucket = new S3Bucket(place);
+            await work(bucket, timeout.Token);
         }
-        catch (Exception exception) when (exception is AmazonClientException or AmazonServiceException or IOException
-            or HttpRequestException or TimeoutException or InvalidDataException or OperationCanceledException)
+        catch (Exception exception) when (S3Bucket.IsFailure(exception) || exception is OperationCanceledException)
         {
             stop.ThrowIfCancellationRequested();
-            throw new IOException($"{place.UrlOf(place.Key)}: {exception.Message}", exception);
+            string cause = exception is OperationCanceledException ? "the service did not respond in time"
+                : exception.Explain();
+            throw new IOException($"{place.UrlOf(key)}: {cause}", exception);
         }
     }
 
-    private AmazonS3Client Connect()
+    private async Task<string> ChooseAsync(S3Bucket bucket, CancellationToken stop)
     {
-        var config = new AmazonS3Config
+        CopyName[] names = await ListAsync(bucket, "", stop);
+        if (names.Any(static name => name.Head is null))
         {
-            // Many other services refuse the checksums that the SDK adds by default. Each copy is read back instead.
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-            MaxErrorRetry = 2,
-        };
-        if (place.Endpoint is { } endpoint)
-        {
-            (config.ServiceURL, config.AuthenticationRegion, config.ForcePathStyle) =
-                ($"{endpoint}", place.Region, true);
-        }
-        else
-        {
-            config.RegionEndpoint = RegionEndpoint.GetBySystemName(place.Region);
+            // Only the CAs in the copies show whether those of an earlier version are of the same cluster.
+            await ReadHeadsAsync(bucket, names, stop);
         }
 
-        return place.CredentialsFile is not { } file ? new AmazonS3Client(config)
-            : new SharedCredentialsFile(file).TryGetProfile("default", out CredentialProfile? profile)
-                && profile.Options is { AccessKey: [_, ..] id, SecretKey: [_, ..] secret } options
-                ? new AmazonS3Client(
-                    options.Token is [_, ..] token
-                        ? new SessionAWSCredentials(id, secret, token)
-                        : new BasicAWSCredentials(id, secret),
-                    config)
-            : throw new IOException($"expected [default] with aws_access_key_id and aws_secret_access_key in {file}");
+        return KeyOf(BackupChoice.ToRestore(names.Select(Describe), time.GetUtcNow()));
     }
 
-    /// <summary>The newest first.</summary>
-    /// <param name="master">Null for those of all.</param>
-    private async Task<List<string>> ListAsync(AmazonS3Client client, string? master, CancellationToken stop)
+    private SavedBackup Describe(CopyName name)
     {
-        var request =
-            new ListObjectsV2Request { BucketName = place.Bucket, Prefix = place.Folder + master, Delimiter = "/" };
-        List<Match> found = [];
-        do
-        {
-            ListObjectsV2Response page = await client.ListObjectsV2Async(request, stop);
-            found.AddRange((page.S3Objects ?? []).Select(static each => BackupName().Match(each.Key)));
-            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (request.ContinuationToken is not null);
-        return
-        [
-            .. found.Where(name => name.Success && (master is null || name.Groups["master"].Value == master))
-                .OrderByDescending(static name => name.Groups["time"].Value, StringComparer.Ordinal)
-                .Select(name => place.Folder + name.Value),
-        ];
+        string key = place.Folder + name;
+        BackupHead head = _heads.GetValueOrDefault(key) ?? name.Head ?? Unknown;
+        return new SavedBackup(place.UrlOf(key), name.Time, head.Cluster, head.Revision);
     }
 
-    private async Task UploadAsync(AmazonS3Client client, string file, string key, CancellationToken stop)
+    private string KeyOf(SavedBackup copy) => copy.Place[place.UrlOf("").Length..];
+
+    private async Task ReadHeadsAsync(S3Bucket bucket, IEnumerable<CopyName> names, CancellationToken stop)
+    {
+        Dictionary<string, BackupHead> heads = [];
+        foreach (CopyName name in names)
+        {
+            string key = place.Folder + name;
+            BackupHead? read = _heads.GetValueOrDefault(key) ?? await FindHeadAsync(bucket, key, stop);
+            heads[key] = read ?? name.Head ?? Unknown;
+        }
+
+        _heads = heads;
+    }
+
+    /// <summary>Null if the object is something else, has another key, or is withheld, as in an archive tier.</summary>
+    private async Task<BackupHead?> FindHeadAsync(S3Bucket bucket, string key, CancellationToken stop)
     {
         var cipher = new BackupCipher(place.KeyFile);
-        await using FileStream plain = File.OpenRead(file);
-        string id = (await client.InitiateMultipartUploadAsync(place.Bucket, key, stop)).UploadId;
-        var completion =
-            new CompleteMultipartUploadRequest { BucketName = place.Bucket, Key = key, UploadId = id, PartETags = [] };
+        using var start = new MemoryStream();
         try
         {
-            foreach (MemoryStream part in PartsOf(cipher.Encrypt(plain)))
-            {
-                var request = new UploadPartRequest
-                {
-                    BucketName = place.Bucket,
-                    Key = key,
-                    UploadId = id,
-                    PartNumber = completion.PartETags.Count + 1,
-                    InputStream = part,
-                    // Not every service takes a body with signed chunks.
-                    UseChunkEncoding = false,
-                };
-                completion.AddPartETags(await client.UploadPartAsync(request, stop));
-            }
-
-            await client.CompleteMultipartUploadAsync(completion, stop);
+            await bucket.ReadAsync(
+                key, encrypted => cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop), stop);
+            return BackupHead.Parse(start.ToArray());
         }
-        catch
+        catch (Exception exception) when ((exception is IOException failure && IsUndecryptable(failure))
+            || exception is AmazonServiceException { ErrorType: ErrorType.Sender })
         {
-            // The parts would cost money for good.
-            using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-            await Task.WhenAny(client.AbortMultipartUploadAsync(place.Bucket, key, id, brief.Token));
-            throw;
+            return null;
         }
     }
 
-    /// <summary>All but the last have the same size, as some services require.</summary>
-    private static IEnumerable<MemoryStream> PartsOf(IEnumerable<ReadOnlyMemory<byte>> pieces)
+    private async Task UploadAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
     {
-        (byte[] part, int length) = (new byte[PartBytes], 0);
-        foreach (ReadOnlyMemory<byte> piece in pieces)
+        await using (FileStream plain = File.OpenRead(file))
         {
-            int fitting = Math.Min(piece.Length, PartBytes - length);
-            piece[..fitting].CopyTo(part.AsMemory(length));
-            length += fitting;
-            if (fitting < piece.Length)
-            {
-                yield return new MemoryStream(part, writable: false);
-                piece[fitting..].CopyTo(part);
-                length = piece.Length - fitting;
-            }
+            await bucket.WriteAsync(key, new BackupCipher(place.KeyFile).Encrypt(plain), stop);
         }
 
-        yield return new MemoryStream(part, 0, length, writable: false);
+        if (!await IsEqualAsync(bucket, file, key, stop))
+        {
+            // A restore would choose it. The next attempt writes it again.
+            await Task.WhenAny(bucket.DeleteAsync(key, stop));
+            throw new IOException($"the service returns something else than the copy of {file} that it was given");
+        }
     }
 
-    /// <summary>A copy that is wrong is deleted, and the next attempt writes it again.</summary>
-    private async Task CheckAsync(AmazonS3Client client, string file, string key, CancellationToken stop)
+    private async Task RemoveAsync(S3Bucket bucket, IEnumerable<SavedBackup> copies, CancellationToken stop)
+    {
+        try
+        {
+            foreach (SavedBackup copy in copies)
+            {
+                await bucket.DeleteAsync(KeyOf(copy), stop);
+            }
+        }
+        catch (AmazonServiceException refusal)
+        {
+            throw new IOException(
+                $"the newest backup is copied, but older copies cannot be removed: {refusal.Message}", refusal);
+        }
+    }
+
+    private async Task<bool> IsEqualAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
     {
         using var hash = SHA256.Create();
         try
         {
-            await using (var hashing = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
-            {
-                await DecryptAsync(client, key, hashing, stop);
-            }
-
-            await using FileStream original = File.OpenRead(file);
-            if (!(await SHA256.HashDataAsync(original, stop)).SequenceEqual(hash.Hash!))
-            {
-                throw new IOException($"{key} differs from {file}", new CryptographicException());
-            }
+            await using var hashing = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write);
+            await DecryptAsync(bucket, key, hashing, stop);
         }
-        catch (IOException exception) when (exception.InnerException is CryptographicException or ArgumentException)
+        catch (IOException exception) when (IsUndecryptable(exception))
         {
-            await client.DeleteObjectAsync(place.Bucket, key, stop);
-            throw;
+            return false;
         }
+
+        await using FileStream original = File.OpenRead(file);
+        return (await SHA256.HashDataAsync(original, stop)).SequenceEqual(hash.Hash!);
     }
 
-    private async Task DecryptAsync(AmazonS3Client client, string key, Stream plain, CancellationToken stop)
+    private Task DecryptAsync(S3Bucket bucket, string key, Stream plain, CancellationToken stop)
     {
         var cipher = new BackupCipher(place.KeyFile);
-        using GetObjectResponse response = await client.GetObjectAsync(place.Bucket, key, stop);
-        await cipher.DecryptAsync(response.ResponseStream, plain, stop);
+        return bucket.ReadAsync(key, encrypted => cipher.DecryptAsync(encrypted, plain, stop), stop);
     }
 }

@@ -12,7 +12,10 @@ internal static class BackupCommand
 {
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "File to write. An earlier backup is overwritten." };
+        var file = new Argument<string>("file")
+        {
+            Description = "File to write. An earlier backup of this cluster is overwritten.",
+        };
         Option<string> directory = Define.DataDirectory();
         var command = new Command("backup", "Back up the cluster's objects, keys and flags (run on a master)")
         {

@@ -19,7 +19,7 @@ internal static class RestoreCommand
 
         Stop the old masters that still run. Then, once this one does:
           masters  `keelson leave --force` on an old one, and the line of `keelson token create --master`
-          nodes    start them once as `keelson join ADDRESS:PORT`, if this master has a new address
+          nodes    `keelson reconnect ADDRESS:PORT` on each, if this master has a new address
           others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
         """;
 

@@ -55,7 +55,8 @@ internal sealed class RestoreInput
     private static async Task DownloadAsync(S3Location place, Stream plain, CancellationToken stop)
     {
         await Console.Out.WriteLineAsync($"downloading from {place.UrlOf(place.Key)}");
-        await Console.Out.WriteLineAsync($"decrypted {await new S3Backups(place).DownloadAsync(plain, stop)}");
+        string url = await new S3Backups(place, TimeProvider.System).DownloadAsync(plain, stop);
+        await Console.Out.WriteLineAsync($"decrypted {url}");
     }
 
     private static async Task DecryptAsync(string file, BackupCipher cipher, Stream plain, CancellationToken stop)

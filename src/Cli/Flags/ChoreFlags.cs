@@ -12,6 +12,8 @@ namespace Keelson.Cli.Flags;
 /// <summary>What each master does beside serving: manifests, scheduled backups and the virtual IP.</summary>
 internal static class ChoreFlags
 {
+    public const string EncryptionFlag = "--secrets-encryption";
+
     private const int BackupsKept = 5;
 
     private static readonly Option<string?> Manifests = Define.Flag<string?>(
@@ -49,7 +51,7 @@ internal static class ChoreFlags
     private static readonly S3Flags S3 = new();
 
     private static readonly Option<bool> Encrypts = Define.Flag<bool>(
-        "--secrets-encryption", "Encrypt Secrets in the store, with a key that the masters share. It stays on.");
+        EncryptionFlag, "Encrypt Secrets in the store, with a key that the masters share. It stays on.");
 
     public static void AddTo(Command command)
     {
@@ -71,6 +73,7 @@ internal static class ChoreFlags
             HasIngressController = flags.GetValue(Ingress) != "none",
             VirtualAddress = address,
             RotatesKeys = true,
+            IdleSettings = [.. FindIdle(flags)],
             EncryptsSecrets = flags.GetValue(Encrypts),
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
@@ -92,6 +95,24 @@ internal static class ChoreFlags
             ? $"{Encrypts.Name} keeps its own configuration: leave it out, or {EncryptionFlags.FileFlag}"
         : FindAddressError(options);
 
+    /// <summary>Whoever gives these believes that there are backups, or copies of them.</summary>
+    private static IEnumerable<Trouble> FindIdle(ParseResult flags)
+    {
+        bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
+        bool isScheduled = flags.ReadDuration(Interval) > TimeSpan.Zero;
+        if (!isScheduled && !IsGiven(Interval) && Array.Find<Option>([Backups, Kept], IsGiven) is { } local)
+        {
+            yield return new Trouble(
+                "backups", $"{local.Name} has no effect, and no backups are made", $"add {Interval.Name} 12h");
+        }
+
+        if (isScheduled && !IsGiven(Bucket) && Array.Find(S3.Options, IsGiven) is { } remote)
+        {
+            yield return new Trouble(
+                "backups", $"{remote.Name} has no effect, and no backup is copied", $"add {Bucket.Name}");
+        }
+    }
+
     /// <exception cref="IOException">The key cannot be used.</exception>
     private static S3Backups? ReadCopies(ParseResult flags)
     {
@@ -103,7 +124,7 @@ internal static class ChoreFlags
         S3Location place = S3.Read(flags, url, static _ => null);
         // Refused at the start, and not hours later.
         _ = new BackupCipher(place.KeyFile);
-        return new S3Backups(place);
+        return new S3Backups(place, TimeProvider.System);
     }
 
     /// <summary>Null unless the master could not serve at its virtual IP.</summary>

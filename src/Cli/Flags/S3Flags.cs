@@ -23,8 +23,9 @@ internal sealed class S3Flags
     private readonly Option<string?> _credentials = Define.Flag<string?>(
         CredentialsFile, "AWS credentials file. Defaults to the usual sources, such as an instance's role.");
 
-    public void AddTo(Command command, HelpGroup group) =>
-        command.AddFlags(group, _key, _endpoint, _region, _credentials);
+    public Option[] Options => [_key, _endpoint, _region, _credentials];
+
+    public void AddTo(Command command, HelpGroup group) => command.AddFlags(group, Options);
 
     /// <param name="configured">The value of a flag that the command line lacks; null for none.</param>
     /// <exception cref="FormatException">There is none.</exception>

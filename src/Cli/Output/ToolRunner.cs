@@ -1,5 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Client;
+using Keelson.Hosting.Text;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 
@@ -85,7 +86,8 @@ internal static class ToolRunner
         }
         catch (HttpRequestException exception)
         {
-            throw new IOException($"the API server does not respond: {exception.Message}. Is it running?", exception);
+            throw new IOException(
+                $"the API server does not respond: {exception.Explain().TrimEnd('.')}. Is it running?", exception);
         }
         catch (Exception exception) when (exception is ApiException or FormatException)
         {

@@ -24,8 +24,8 @@ internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandl
         }
         catch (HttpRequestException exception) when (exception.InnerException is AuthenticationException refusal)
         {
-            // The outer message only refers to the inner exception.
-            throw new HttpRequestException(exception.HttpRequestError, refusal.Message, refusal);
+            // The outer messages only refer to the inner exception.
+            throw new HttpRequestException(exception.HttpRequestError, refusal.GetBaseException().Message, refusal);
         }
     }
 }

@@ -142,14 +142,18 @@ internal static class BackupArchive
                 + "take another backup",
                 exception);
         }
-        catch (Exception exception) when (exception is InvalidDataException or JsonException or FormatException
-            or OverflowException or ArgumentException or InvalidOperationException or NotSupportedException)
+        catch (Exception exception) when (IsDamage(exception))
         {
             throw new IOException(
                 $"{file} is damaged: {exception.Message.TrimEnd('.')}. Copy it again, or take another backup",
                 exception);
         }
     }
+
+    /// <summary>Whether the readers of tar and JSON throw this for malformed input.</summary>
+    public static bool IsDamage(Exception exception) => exception is InvalidDataException or JsonException
+        or FormatException or OverflowException or ArgumentException or InvalidOperationException
+        or NotSupportedException;
 
     private static void RequireEqual(string listed, Dictionary<string, string> sums)
     {

@@ -53,14 +53,20 @@ internal sealed class BackupCipher
     }
 
     /// <exception cref="IOException">The key is another, or the file is damaged or cut off.</exception>
-    public async Task DecryptAsync(Stream encrypted, Stream plain, CancellationToken stop)
+    public Task DecryptAsync(Stream encrypted, Stream plain, CancellationToken stop) =>
+        DecryptAsync(encrypted, plain, long.MaxValue, stop);
+
+    /// <summary>Ends early, once it has written enough bytes.</summary>
+    /// <inheritdoc cref="DecryptAsync(Stream, Stream, CancellationToken)"/>
+    public async Task DecryptAsync(Stream encrypted, Stream plain, long enoughBytes, CancellationToken stop)
     {
         byte[] chunk = new byte[ChunkBytes + TagBytes];
         int head = Magic.Length + SaltBytes;
         int length = await encrypted.ReadAtLeastAsync(chunk.AsMemory(..head), head, throwOnEndOfStream: false, stop);
         using AesGcm cipher = chunk.AsSpan(..length).StartsWith(Magic)
             ? CreateCipher(chunk[Magic.Length..length])
-            : throw new IOException("expected an encrypted backup of Keelson, found something else");
+            : throw new IOException(
+                "expected an encrypted backup of Keelson, found something else", new CryptographicException());
         long index = 0;
         do
         {
@@ -69,7 +75,7 @@ internal sealed class BackupCipher
             Decrypt(cipher, index++, chunk, length);
             await plain.WriteAsync(chunk.AsMemory(..length), stop);
         }
-        while (length == ChunkBytes);
+        while (length == ChunkBytes && index * ChunkBytes < enoughBytes);
     }
 
     private static void Decrypt(AesGcm cipher, long index, byte[] chunk, int length)

@@ -18,6 +18,13 @@ internal sealed record BackupManifest
 
     public required DateTimeOffset Created { get; init; }
 
+    /// <summary>See <see cref="ClusterIdentity.Id"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Cluster { get; init; }
+
+    /// <summary>Of the store when the backup began; 0 in those of earlier versions.</summary>
+    public long Revision { get; init; }
+
     /// <summary>Otherwise the cluster listened on its own machine only.</summary>
     public required bool AcceptsMachines { get; init; }
 

@@ -12,7 +12,8 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
 
     private long _bytes;
 
-    public bool WasLacking { get; private set; }
+    /// <summary>How much more room the backup would have needed; not positive if it has enough.</summary>
+    public long LackingBytes { get; private set; }
 
     /// <param name="value">The bytes that are still to come.</param>
     /// <exception cref="IOException">There is no room for them.</exception>
@@ -24,8 +25,8 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
         long needed = (long)value + _bytes;
         long kept = freeBytesMin
             ?? Math.Clamp((long)(disk.TotalSize * FreeShare), SmallDiskFreeBytes, LargeDiskFreeBytes);
-        WasLacking = disk.AvailableFreeSpace - needed < kept;
-        if (WasLacking)
+        LackingBytes = kept - (disk.AvailableFreeSpace - needed);
+        if (LackingBytes > 0)
         {
             throw new IOException(
                 $"the disk of {folder} has {HumanBytes.Format(disk.AvailableFreeSpace)} left; a backup needs "

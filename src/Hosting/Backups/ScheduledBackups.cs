@@ -2,11 +2,13 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Backups;
 
-/// <summary>Backs a master's cluster up whenever the newest backup is too old, and removes the oldest ones.</summary>
+/// <summary>
+/// Backs a master's cluster up whenever its newest backup is too old, and removes its oldest ones. Those of other
+/// clusters are neither counted nor removed.
+/// </summary>
 internal sealed class ScheduledBackups(BackupSchedule schedule, string directory, string master, HostContext context)
 {
     /// <summary>
@@ -17,69 +19,95 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
     private readonly BackupFolder _folder = new(schedule.Folder, master);
 
+    /// <summary>The cluster's backups at the last look, the newest first.</summary>
+    private SavedBackup[] _own = [];
+
     private DateTimeOffset Now => context.Time.GetUtcNow();
 
     public async Task RunAsync(CancellationToken stop)
     {
-        _folder.Record(directory, "", context.Warnings.WriteLine);
+        // Until the store says which cluster this is, its CA does.
+        await RecordAsync(
+            () => Task.FromResult(_own = FindOwn(ClusterIdentity.Of(directory, id: null), long.MaxValue)), stop);
         while (true)
         {
             await Task.Delay(schedule.Interval < CheckPeriod ? schedule.Interval : CheckPeriod, context.Time, stop);
-            _folder.Record(directory, await CheckAsync(stop), context.Warnings.WriteLine);
+            await RecordAsync(() => CheckAsync(stop), stop);
         }
     }
 
-    /// <returns>Why a backup that is due was not made; empty if none is missing.</returns>
-    private async Task<string> CheckAsync(CancellationToken stop)
+    private static void Delete(IEnumerable<SavedBackup> backups) =>
+        Array.ForEach([.. backups.Select(static backup => backup.Place)], File.Delete);
+
+    /// <summary>Does some work, and tells <c>keelson status</c> how it ended.</summary>
+    private async Task RecordAsync(Func<Task> work, CancellationToken stop)
     {
+        string error = "";
         try
         {
-            if (_folder.List(Now) is not [var newest, ..] || Now - newest >= schedule.Interval)
-            {
-                await SaveAsync(stop);
-            }
-
-            Prune(schedule.Keep);
-            if (schedule.Copies is { } copies && _folder.List(Now) is [var last, ..])
-            {
-                await copies.CopyAsync(_folder.PathOf(last), schedule.Keep, stop);
-            }
-
-            return "";
+            await work();
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or StoreDamageException)
         {
             stop.ThrowIfCancellationRequested();
             context.LoggerOf("Backups").BackupFailed(schedule.Folder, exception.Message);
-            return exception.Message;
+            error = exception.Message;
+        }
+
+        new BackupResult(_folder, _own.FirstOrDefault()?.Time, error).Write(directory, context.Warnings.WriteLine);
+    }
+
+    private async Task CheckAsync(CancellationToken stop)
+    {
+        await LookAsync();
+        // A backup from the future was made while the clock was wrong, so its age is not known.
+        if (_own is not [var newest, ..] || newest.Time > Now || Now - newest.Time >= schedule.Interval)
+        {
+            await SaveAsync(stop);
+            await LookAsync();
+        }
+
+        Delete(_own.Skip(schedule.Keep));
+        if (schedule.Copies is { } copies && _own is [var last, ..])
+        {
+            await copies.CopyAsync(last.Place, schedule.Keep, stop);
         }
     }
 
-    /// <summary>For lack of room, older backups go one by one. The newest stays until there is a newer one.</summary>
+    private async Task LookAsync()
+    {
+        using BackupSource source = await BackupSource.OpenAsync(directory);
+        _own = FindOwn(source.Cluster, source.Revision);
+    }
+
+    private SavedBackup[] FindOwn(ClusterIdentity cluster, long revision) =>
+        BackupChoice.Own(SavedBackup.In(_folder), cluster, revision, Now);
+
+    /// <summary>
+    /// For lack of room, older backups go if that makes enough. The newest stays until there is a newer.
+    /// </summary>
     private async Task SaveAsync(CancellationToken stop)
     {
         PrivateFiles.CreateDirectory(schedule.Folder);
-        foreach (DateTimeOffset killed in _folder.FindTimes(SnapshotRestore.PartialSuffix))
+        BackupWork.RemoveKilled(_folder);
+        var room = new BackupRoom(schedule.Folder, schedule.FreeBytesMin);
+        try
         {
-            Directory.Delete(_folder.PathOf(killed) + SnapshotRestore.PartialSuffix, recursive: true);
+            await new ClusterBackup(context, room).RunAsync(directory, _folder.PathOf(Now), stop);
         }
-
-        while (true)
+        catch (IOException) when (room.LackingBytes > 0)
         {
-            var room = new BackupRoom(schedule.Folder, schedule.FreeBytesMin);
-            try
+            SavedBackup[] oldest =
+                BackupChoice.ToMakeRoom(_own, room.LackingBytes, static backup => new FileInfo(backup.Place).Length);
+            if (oldest.Length == 0)
             {
-                await new ClusterBackup(context, room).RunAsync(directory, _folder.PathOf(Now), stop);
-                return;
+                throw;
             }
-            catch (IOException) when (room.WasLacking && _folder.List(Now) is { Length: > 1 } all)
-            {
-                Prune(all.Length - 1);
-            }
+
+            Delete(oldest);
+            _own = _own[..^oldest.Length];
+            await SaveAsync(stop);
         }
     }
-
-    private void Prune(int kept) =>
-        Array.ForEach([.. _folder.List(Now).Skip(kept).Select(_folder.PathOf)], File.Delete);
 }

@@ -110,6 +110,9 @@ internal sealed record ControlPlaneOptions
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }
 
+    /// <summary>Settings that were given and have no effect, for <c>keelson status</c>.</summary>
+    public IReadOnlyList<Trouble> IdleSettings { get; init; } = [];
+
     public AddressTracking? AddressTracking { get; init; }
 
     public SharedFlags SharedFlags { get; init; } = new();

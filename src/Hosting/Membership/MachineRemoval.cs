@@ -72,7 +72,7 @@ internal sealed class MachineRemoval(HostContext context)
         }
 
         await using FileStream held = MachineDirectory.Hold(directory);
-        BackupFolder? backups = BackupFolder.Find(directory)?.Folder;
+        BackupFolder? backups = BackupResult.Find(directory)?.Folder;
         MachineDirectory.Forget(directory);
         await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
         if (backups?.FindTimes("").Any() == true)

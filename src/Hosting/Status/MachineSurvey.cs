@@ -46,7 +46,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Troubles = Troubles.ReadAll(directory),
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
-            Backups = BackupFolder.Find(directory) is var (folder, failure) ? ReadBackups(folder, failure) : null,
+            Backups = ReadBackups(),
         };
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
@@ -150,15 +150,15 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         };
     }
 
-    private BackupFacts ReadBackups(BackupFolder backups, string error)
+    private BackupFacts? ReadBackups()
     {
         try
         {
-            return new(backups.Folder, backups.List(time.GetUtcNow()) is [var last, ..] ? last : null, error);
+            return BackupResult.Find(directory) is { } last ? new(last.Folder.Folder, last.Newest, last.Error) : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return new(backups.Folder, null, exception.Message);
+            return new(HintFile.Backups.Read(directory)[0], null, exception.Message);
         }
     }
 

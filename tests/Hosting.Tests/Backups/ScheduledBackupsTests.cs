@@ -17,45 +17,94 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
     private BackupFolder Folder => new(Path.Combine(Root, "backups"), "m1");
 
-    private DateTimeOffset[] Saved => Folder.List(_days.GetUtcNow());
+    private DateTimeOffset[] Saved => [.. SavedBackup.In(Folder).Select(static each => each.Time).OrderDescending()];
+
+    private string? Error => BackupResult.Find(Root)?.Error;
 
     [Test]
     public async Task Backups_AreMadeAndPruned_AndTheNewestRestores()
     {
         await using ControlPlaneHost plane = await StartAsync(Options);
         DateTimeOffset start = _days.GetUtcNow();
-        string killed = Directory.CreateDirectory($"{Folder.PathOf(start.AddDays(-1))}.partial").FullName;
-        string[] others = [Folder.PathOf(start.AddYears(1)), $"{Folder.Folder}/m1-2-20200101T000000Z.tar"];
-        Array.ForEach([.. others, $"{killed}/store.db"], static path => File.WriteAllText(path, "kept"));
+        string WorkOf(int days) => Directory.CreateDirectory($"{Folder.PathOf(start.AddDays(days))}.partial").FullName;
+        (string killed, string foreign) = (WorkOf(-1), WorkOf(-2));
+        string[] others = [Folder.PathOf(start.AddYears(-1)), $"{Folder.Folder}/m1-2-20200101T000000Z.tar"];
+        string[] files = [.. others, $"{killed}/store.db", $"{killed}/machine.lock", $"{foreign}/store.db"];
+        Array.ForEach(files, static path => File.WriteAllText(path, "kept"));
 
         await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
         DateTimeOffset oldest = Saved[1];
         Assert.That(Saved[0] - oldest, Is.GreaterThanOrEqualTo(Interval));
-        await plane.Admin.CreateAsync(new ConfigMap { Metadata = { Namespace = "default", Name = "late" } });
+        await WriteAsync(plane, "late");
         await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2 && Saved[1] > oldest);
 
         Assert.That(
             Directory.GetFileSystemEntries(Folder.Folder),
-            Is.EquivalentTo([.. others, .. Saved.Select(Folder.PathOf)]));
+            Is.EquivalentTo([.. others, foreign, .. Saved.Select(Folder.PathOf)]));
+        Assert.That($"{foreign}/store.db", Does.Exist);
         string restored = Path.Combine(Root, "restored");
         await new ClusterRestore(Clock).RunAsync(Folder.PathOf(Saved[0]), restored, default);
         await using ControlPlaneHost copy = await StartAsync(Options with { DataDirectory = restored });
         Assert.That(await copy.Admin.FindAsync<ConfigMap>("default", "late"), Is.Not.Null);
+        using BackupSource source = await BackupSource.OpenAsync(restored);
+        Assert.That(source.Cluster.Id, Is.Not.Null.And.EqualTo(SavedBackup.In(Folder).First().Cluster.Id));
     }
 
     [Test]
-    public async Task WithoutRoom_OnlyTheNewestStays_AndStatusSaysWhy_UntilThereIsRoom()
+    public async Task WithoutRoom_AllBackupsStay_AndStatusSaysWhy_UntilThereIsRoom()
     {
         await using ControlPlaneHost plane = await StartAsync(Options);
         await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
-        string newest = Folder.PathOf(Saved[0]);
+        DateTimeOffset[] before = Saved;
 
-        await RunUntilAsync(freeBytesMin: long.MaxValue, () => BackupFolder.Find(Root)?.Error.Length > 0);
-        Assert.That(BackupFolder.Find(Root)?.Error, Does.StartWith($"the disk of {Folder.Folder} has "));
-        Assert.That(Directory.GetFileSystemEntries(Folder.Folder), Is.EqualTo([newest]));
+        await RunUntilAsync(freeBytesMin: long.MaxValue / 2, () => Error?.Length > 0);
+        Assert.That(Error, Does.StartWith($"the disk of {Folder.Folder} has "));
+        Assert.That(Directory.GetFileSystemEntries(Folder.Folder), Is.EquivalentTo(before.Select(Folder.PathOf)));
 
-        await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2 && BackupFolder.Find(Root)?.Error.Length == 0);
+        await RunUntilAsync(freeBytesMin: 0, () => Saved[0] > before[0] && Error?.Length == 0);
     }
+
+    [Test]
+    public async Task RebuiltMaster_NeitherCountsNorReplacesNorRemoves_TheLostClustersBackups()
+    {
+        await using (ControlPlaneHost lost = await StartAsync(Options))
+        {
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
+        }
+
+        DateTimeOffset[] precious = Saved;
+        // It even has the lost cluster's keys.
+        Directory.Delete(Path.Combine(Root, "store"), recursive: true);
+        await using ControlPlaneHost rebuilt = await StartAsync(Options);
+        await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 3);
+        DateTimeOffset first = Saved[0];
+        Assert.That(first - precious[0], Is.LessThan(Interval));
+        await RunUntilAsync(freeBytesMin: 0, () => !Saved.Contains(first));
+
+        Assert.That(Saved, Has.Length.EqualTo(4).And.SupersetOf(precious));
+        var byHand = new ClusterBackup(new HostContext(Clock), new Progress<ulong>());
+        await Assert.ThatAsync(
+            () => byHand.RunAsync(Root, Folder.PathOf(precious[0]), default),
+            Throws.TypeOf<IOException>().With.Message.Contains("not known to be a backup of this cluster"));
+    }
+
+    [Test]
+    public async Task Backup_FromAClockThatWasAhead_DelaysNoOther_AndIsPrunedInItsTurn()
+    {
+        await using ControlPlaneHost plane = await StartAsync(Options);
+        await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 1);
+        DateTimeOffset future = Saved[0].AddYears(1);
+        File.Move(Folder.PathOf(Saved[0]), Folder.PathOf(future));
+        await WriteAsync(plane, "late");
+
+        await RunUntilAsync(freeBytesMin: 0, () => !Saved.Contains(future));
+
+        Assert.That(Saved, Has.Length.EqualTo(2));
+        Assert.That(BackupResult.Find(Root)?.Newest, Is.EqualTo(Saved[0]));
+    }
+
+    private static Task<ConfigMap> WriteAsync(ControlPlaneHost plane, string name) =>
+        plane.Admin.CreateAsync(new ConfigMap { Metadata = { Namespace = "default", Name = name } });
 
     /// <summary>Time passes only while the schedule waits, so that each check sees one step.</summary>
     private async Task RunUntilAsync(long freeBytesMin, Func<bool> isDone)

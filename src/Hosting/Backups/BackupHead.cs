@@ -1,0 +1,62 @@
+using System.Formats.Tar;
+using System.Text.Json;
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>What the first two files of an archive say about it. Their checksums are not verified.</summary>
+/// <param name="Revision">0 if the archive does not say.</param>
+internal sealed record BackupHead(ClusterIdentity Cluster, long Revision)
+{
+    /// <summary>The head lies within so many bytes.</summary>
+    public const int BytesMax = 1 << 16;
+
+    /// <summary>Null if the file is not the backup of a cluster, or this user may not read it.</summary>
+    public static BackupHead? Find(string file)
+    {
+        try
+        {
+            using FileStream input = File.OpenRead(file);
+            byte[] start = new byte[BytesMax];
+            return Parse(start[..input.ReadAtLeast(start, BytesMax, throwOnEndOfStream: false)]);
+        }
+        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException
+            or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null if these are not the first bytes of a cluster's backup.</summary>
+    public static BackupHead? Parse(byte[] start)
+    {
+        try
+        {
+            using var tar = new TarReader(new MemoryStream(start, writable: false));
+            if (ReadNext(tar, BackupArchive.ManifestName) is not { } text
+                || JsonSerializer.Deserialize(text, BackupJson.Default.BackupManifest) is not { } manifest)
+            {
+                return null;
+            }
+
+            var cluster = new ClusterIdentity(manifest.Cluster, ReadNext(tar, ClusterInfo.ServingCAFile));
+            return new BackupHead(cluster, manifest.Revision);
+        }
+        catch (Exception exception) when (exception is EndOfStreamException || BackupArchive.IsDamage(exception))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null if the next file has another name.</summary>
+    private static string? ReadNext(TarReader tar, string name)
+    {
+        if (tar.GetNextEntry() is not { DataStream: { } content } entry || entry.Name != name)
+        {
+            return null;
+        }
+
+        using var reader = new StreamReader(content, leaveOpen: true);
+        return reader.ReadToEnd();
+    }
+}

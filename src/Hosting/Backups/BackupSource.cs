@@ -1,0 +1,88 @@
+using Keelson.Etcd;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+using Keelson.Rpc;
+
+namespace Keelson.Hosting.Backups;
+
+/// <summary>The store member from which a master's backup is taken, and what it has.</summary>
+internal sealed class BackupSource : IDisposable
+{
+    private const string SimulatedNodesPrefix = "/registry/minions/simulated-";
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly StoreConnection[] _contacts;
+
+    private BackupSource(StoreConnection[] contacts) => _contacts = contacts;
+
+    public required StoreConnection Member { get; init; }
+
+    /// <summary>Without a majority, the member may lack the last writes.</summary>
+    public required bool HasMajority { get; init; }
+
+    public required ClusterIdentity Cluster { get; init; }
+
+    public required long Revision { get; init; }
+
+    public required long SimulatedNodes { get; init; }
+
+    /// <summary>
+    /// A member with a quorum has every acknowledged write. Without a quorum, what one member has is all that is left,
+    /// and still worth saving.
+    /// </summary>
+    /// <exception cref="IOException">The store does not respond.</exception>
+    public static async Task<BackupSource> OpenAsync(string directory)
+    {
+        StoreConnection[] contacts =
+            StoreConnection.Open(directory, MachineDirectory.ReadFlags(directory), RequestTimeout);
+        try
+        {
+            RpcResult<RangeResponse>[] responses = [];
+            foreach (bool needsMajority in (bool[])[true, false])
+            {
+                responses = await Task.WhenAll(
+                    contacts.Select(connection => connection.ListKeysAsync(SimulatedNodesPrefix, needsMajority)));
+                if (contacts.Zip(responses).Where(static entry => entry.Second.IsOK)
+                    .OrderByDescending(static entry => entry.Second.Value!.Header.Revision).ToList() is [var best, ..])
+                {
+                    return new BackupSource(contacts)
+                    {
+                        Member = best.First,
+                        HasMajority = needsMajority,
+                        Cluster = ClusterIdentity.Of(directory, await FindIdAsync(best.First)),
+                        Revision = best.Second.Value!.Header.Revision,
+                        SimulatedNodes = best.Second.Value!.Count,
+                    };
+                }
+            }
+
+            throw SilenceOf(contacts, responses[0].Status);
+        }
+        catch
+        {
+            Array.ForEach(contacts, static contact => contact.Dispose());
+            throw;
+        }
+    }
+
+    public void Dispose() => Array.ForEach(_contacts, static contact => contact.Dispose());
+
+    private static async Task<Guid?> FindIdAsync(StoreConnection member)
+    {
+        RpcResult<RangeResponse> response =
+            await member.ListKeysAsync(ClusterIdentity.NamespaceKey, needsMajority: false, hasValues: true);
+        if (!response.IsOK)
+        {
+            throw SilenceOf([member], response.Status);
+        }
+
+        return response.Value!.Kvs is [var first, ..] && first.Key.ToStringUtf8() == ClusterIdentity.NamespaceKey
+            ? ClusterIdentity.FindId(first.Value.Span)
+            : null;
+    }
+
+    private static IOException SilenceOf(StoreConnection[] contacts, RpcStatus status) => new(
+        $"the store at {string.Join(", ", contacts.Select(static connection => connection.Address))} does not "
+        + $"respond ({status.Message}). A backup needs it running: `keelson status` shows what to do");
+}

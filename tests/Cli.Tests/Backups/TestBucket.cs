@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Keelson.Cli.Tests.Backups;
+
+/// <summary>
+/// The bucket "backups" of an S3 service on loopback. As one with Object Lock, it takes no data without a checksum.
+/// </summary>
+internal sealed class TestBucket : IDisposable
+{
+    private readonly HttpListener _listener = new();
+    private readonly List<byte> _parts = [];
+
+    public TestBucket()
+    {
+        // No other test has this address.
+        int[] address = [127, 9, RandomNumberGenerator.GetInt32(255), RandomNumberGenerator.GetInt32(1, 255)];
+        Url = new Uri($"http://{string.Join('.', address)}:29000/");
+        _listener.Prefixes.Add($"{Url}");
+        _listener.Start();
+        _ = Task.Run(ServeAsync);
+    }
+
+    public Uri Url { get; }
+
+    public ConcurrentDictionary<string, byte[]> Objects { get; } = [];
+
+    public bool RefusesDeletions { get; set; }
+
+    public int Downloads { get; private set; }
+
+    public void Dispose() => _listener.Close();
+
+    private static (int Status, byte[] Body) Xml(int status, string text) => (status, Encoding.UTF8.GetBytes(text));
+
+    private static (int Status, byte[] Body) Error(int status, string code) =>
+        Xml(status, $"<Error><Code>{code}</Code><Message>{code}</Message></Error>");
+
+    private async Task ServeAsync()
+    {
+        while (_listener.IsListening)
+        {
+            try
+            {
+                HttpListenerContext call = await _listener.GetContextAsync();
+                using var body = new MemoryStream();
+                await call.Request.InputStream.CopyToAsync(body);
+                (call.Response.StatusCode, byte[] answer) = Answer(call.Request, body.ToArray());
+                call.Response.Headers["ETag"] = "\"part-1\"";
+                call.Response.Close(answer, willBlock: true);
+            }
+            catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException
+                or IOException)
+            {
+                // The client has read enough, or the test is over.
+            }
+        }
+    }
+
+    [SuppressMessage("Security", "CA5351", Justification = "The protocol names it.")]
+    private (int Status, byte[] Body) Answer(HttpListenerRequest request, byte[] body)
+    {
+        string key = request.Url!.LocalPath["/backups".Length..].TrimStart('/');
+        switch (request.HttpMethod)
+        {
+            case "GET" when key.Length == 0:
+                IEnumerable<string> found =
+                    from name in Objects.Keys
+                    where name.StartsWith(request.QueryString["prefix"] ?? "", StringComparison.Ordinal)
+                    select $"<Contents><Key>{name}</Key></Contents>";
+                return Xml(200, $"<ListBucketResult>{string.Concat(found)}</ListBucketResult>");
+            case "GET":
+                Downloads++;
+                return Objects.TryGetValue(key, out byte[]? content) ? (200, content) : Error(404, "NoSuchKey");
+            case "POST" when request.QueryString["uploadId"] is null:
+                _parts.Clear();
+                return Xml(
+                    200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
+            case "PUT" when request.Headers["Content-MD5"] == Convert.ToBase64String(MD5.HashData(body)):
+                _parts.AddRange(body);
+                return (200, []);
+            case "POST":
+                Objects[key] = [.. _parts];
+                return Xml(200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");
+            case "DELETE" when !RefusesDeletions:
+                Objects.TryRemove(key, out _);
+                return (204, []);
+            default:
+                return Error(request.HttpMethod == "PUT" ? 400 : 403, "Refused");
+        }
+    }
+}
