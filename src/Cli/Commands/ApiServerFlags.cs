@@ -6,6 +6,7 @@ using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Commands;
@@ -68,9 +69,14 @@ internal static class ApiServerFlags
     public static CertificateFiles? OpenCertificates(ParseResult flags)
     {
         KeyFileOptions given = KeyFileFlags.Read(flags);
-        return given.Serving is null || flags.CommandResult.FindGiven(Directory) is not null
-            ? new CertificateFiles(ReadDirectory(flags), TimeProvider.System)
-            : given.TokenKey is not null ? null
+        if (given.Serving is null || flags.CommandResult.FindGiven(Directory) is not null)
+        {
+            UnsetClock.PrepareCAs(ReadDirectory(flags), TimeProvider.System.GetUtcNow());
+            return new CertificateFiles(ReadDirectory(flags), TimeProvider.System);
+        }
+
+        return given.TokenKey is not null
+            ? null
             : throw new FormatException(
                 $"there is no key for tokens: give {KeyFileFlags.TokenKeyName}, or {Directory.Name} to have one made");
     }

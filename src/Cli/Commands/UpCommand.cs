@@ -5,6 +5,7 @@ using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer;
 
@@ -59,6 +60,7 @@ internal static class UpCommand
             return ExitCode.Usage;
         }
 
+        UnsetClock.PrepareCAs(directory, TimeProvider.System.GetUtcNow());
         using var process = new ProcessHost("StoreServer", options.Store.LogLevel);
         try
         {

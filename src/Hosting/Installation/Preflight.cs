@@ -24,6 +24,7 @@ internal sealed class Preflight(TimeProvider time)
             PreflightRules.OfCgroups(HasUnifiedCgroups, ReadControllers()),
             PreflightRules.OfPrograms(programs, name => new Tool(name, time).Find() is not null),
             .. PreflightRules.OfHostsFile(File.Exists("/etc/hosts")),
+            .. PreflightRules.OfClock(time.GetUtcNow()),
             PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
             PreflightRules.OfRanges(needs.Ranges, needs.IsRunning ? [] : ReadRoutes()),
             await CheckFirewallAsync(needs.Ports),

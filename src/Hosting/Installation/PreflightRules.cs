@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
 
 namespace Keelson.Hosting.Installation;
@@ -36,6 +37,9 @@ internal static partial class PreflightRules
     public static IEnumerable<Finding> OfHostsFile(bool exists) => exists
         ? []
         : [Finding.Error("hosts", "no pod starts without /etc/hosts", "echo '127.0.0.1 localhost' >/etc/hosts")];
+
+    public static IEnumerable<Finding> OfClock(DateTimeOffset now) =>
+        UnsetClock.FindError(now) is { } error ? [Finding.Error("clock", error, UnsetClock.Advice)] : [];
 
     public static Finding OfPorts(IReadOnlyList<int> needed, IEnumerable<int> used) =>
         needed.Intersect(used).ToArray() is [var first, ..] taken

@@ -28,15 +28,27 @@ public sealed class Authority : IDisposable
     /// <summary>Includes the private key.</summary>
     public X509Certificate2 Certificate { get; }
 
+    /// <summary>A clock that shows an earlier time is not set.</summary>
+    public static DateTimeOffset Epoch { get; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     public static Authority Create(string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        return Create(new X500DistinguishedName($"CN={name}"), key, now);
+    }
+
+    /// <summary>
+    /// It is valid from the epoch on, so a clock that is ahead now does no harm once it is corrected.
+    /// </summary>
+    public static Authority Create(X500DistinguishedName subject, ECDsa key, DateTimeOffset now)
+    {
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        return new Authority(request.CreateSelfSigned(now - ClockSkew, now + Lifetime));
+        DateTimeOffset from = now - ClockSkew < Epoch ? now - ClockSkew : Epoch;
+        return new Authority(request.CreateSelfSigned(from, now + Lifetime));
     }
 
     public static Authority Load(string certificate, string key) =>
