@@ -34,7 +34,7 @@ internal sealed class MasterKeys : IAsyncDisposable
     {
         string directory = options.DataDirectory;
         if (options is { EncryptsSecrets: true, HasJoined: false, ExternalStore: null }
-            && !Directory.Exists(Path.Combine(directory, "store")) && !SecretsKeyFile.Encrypts(directory))
+            && !OwnFiles.HasStore(directory) && !SecretsKeyFile.Encrypts(directory))
         {
             SecretsKeyFile.Write(directory, [SecretsKeyFile.CreateProvider(), SecretsKeyFile.Plain]);
         }

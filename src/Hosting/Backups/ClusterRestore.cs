@@ -17,14 +17,9 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
 {
     private static readonly string[] Parts = ["pki", "store"];
 
-    /// <summary>
-    /// Entries that <c>keelson leave --force</c>, an interrupted restore or a new file system leave behind.
-    /// </summary>
+    /// <summary>What a new file system or an interrupted restore has, and what people put there first.</summary>
     private static readonly string[] Harmless =
-    [
-        "node", "store.sock", "lost+found", MachineDirectory.LockFile, HintFile.Flags.Name,
-        SnapshotRestore.PartialSuffix,
-    ];
+        ["lost+found", "node", "backups", "images", "manifests", HintFile.Flags.Name, SnapshotRestore.PartialSuffix];
 
     /// <exception cref="IOException">The file is corrupt, or the directory is in use or foreign.</exception>
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
@@ -89,8 +84,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
                 .Where(static path => !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path).Any())
                 .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal),
         ];
-        bool isOfMachine =
-            names.Any(ReplacedState.IsOfMachine) || Directory.Exists(Path.Combine(directory, "node", "pods"));
+        bool isOfMachine = OwnFiles.IsDataDirectory(directory) || names.Any(ReplacedState.IsFolder);
         if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
         {
             throw new IOException($"{directory} is not empty (it has {found}), and is not a data directory of "

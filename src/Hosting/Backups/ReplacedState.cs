@@ -11,17 +11,17 @@ namespace Keelson.Hosting.Backups;
 /// </summary>
 internal sealed class ReplacedState(string directory, DateTimeOffset now)
 {
-    private const string Prefix = "replaced-";
+    private const string NameFormat = "'replaced-'yyyyMMdd-HHmmss.fff";
 
     private readonly Stack<(string From, string To)> _moves = [];
 
     /// <summary>Exists only if something was set aside.</summary>
     public string Folder { get; } =
-        Path.Combine(directory, Prefix + now.ToString("yyyyMMdd-HHmmss.fff", CultureInfo.InvariantCulture));
+        Path.Combine(directory, now.ToString(NameFormat, CultureInfo.InvariantCulture));
 
-    /// <summary>Whether an entry shows that a master or node has run in its directory.</summary>
-    public static bool IsOfMachine(string name) => name is "pki" or "machine.json" or "admin.kubeconfig"
-        || name.StartsWith(Prefix, StringComparison.Ordinal);
+    /// <summary>Whether a restore has given a folder its name.</summary>
+    public static bool IsFolder(string path) => DateTime.TryParseExact(
+        Path.GetFileName(path), NameFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
     /// <summary>Sets the old state aside and moves the new folders in. A failure undoes both.</summary>
     public void ReplaceWith(IEnumerable<string> folders)
@@ -51,8 +51,9 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         [
             Path.Combine(directory, "store"), Path.Combine(directory, "pki"), MachineFile.PathIn(directory),
             HintFile.Masters.PathIn(directory), Path.Combine(directory, "admin.kubeconfig"),
-            .. Directory.GetFiles(directory, "node.kubeconfig*"),
+            Path.Combine(directory, "node.kubeconfig"), Path.Combine(directory, "node.kubeconfig.pem"),
             HintFile.Command.PathIn(directory), HintFile.Contacts.PathIn(directory),
+            HintFile.KeptFlags.PathIn(directory),
         ];
         foreach (string path in paths.Where(Path.Exists))
         {

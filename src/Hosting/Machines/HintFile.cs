@@ -25,7 +25,7 @@ internal sealed record HintFile(string Name)
     /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
     public static HintFile Applied { get; } = new("applied");
 
-    /// <summary>The folder of scheduled backups, the master's name, and the last error.</summary>
+    /// <summary>See <see cref="BackupResult"/>.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
@@ -34,12 +34,15 @@ internal sealed record HintFile(string Name)
     /// <summary>Empty. It says that <c>keelson setup</c> has installed the machine.</summary>
     public static HintFile SetUp { get; } = new("set-up");
 
+    /// <summary>The flags of a machine that <c>keelson setup</c> has taken over, a word on each line.</summary>
+    public static HintFile KeptFlags { get; } = new("kept-flags");
+
     /// <summary>While a rotation is under way: the private key with which this master gets the new keys.</summary>
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>Of those in the data directory itself.</summary>
     public static IEnumerable<string> Names =>
-        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp])
+        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp, KeptFlags])
             .Select(file => file.Name);
 
     public bool IsIn(string directory) => File.Exists(PathIn(directory));

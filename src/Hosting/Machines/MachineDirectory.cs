@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Machines;
@@ -42,26 +43,40 @@ internal static class MachineDirectory
         ?? throw new IOException($"{directory} is in use by another keelson: stop that, or name another --data-dir");
 
     /// <summary>
-    /// Removes keys, certificates and the member's data. The folder <c>node</c> has volumes, and stays.
+    /// Removes keys, certificates and the member's data. The folder <c>node</c> has volumes, and stays. So does the
+    /// record of the runtime, if pods may still run in it.
     /// </summary>
     public static void Forget(string directory)
     {
-        foreach (string folder in (string[])["store", "pki"])
-        {
-            if (Directory.Exists(Path.Combine(directory, folder)))
-            {
-                Directory.Delete(Path.Combine(directory, folder), recursive: true);
-            }
-        }
-
+        OwnFiles.DeleteMembership(directory);
+        SetKeysAside(directory);
         string[] files =
         [
-            .. Directory.GetFiles(directory, "*.kubeconfig*"), HintFile.Masters.PathIn(directory),
-            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory), HintFile.Runtime.PathIn(directory),
+            HintFile.Masters.PathIn(directory), HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
+            HintFile.KeptFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
+        if (!PodFolder.All(Path.Combine(directory, "node")).Any())
+        {
+            File.Delete(HintFile.Runtime.PathIn(directory));
+        }
+
         // Last, so that an attempt that was cut short can be repeated.
         File.Delete(MachineFile.PathIn(directory));
+    }
+
+    /// <summary>
+    /// Other people's files keep the folder <c>pki</c> from being deleted. It gets another name then, because a unit
+    /// takes it for a master's, and would begin an empty cluster at the next boot.
+    /// </summary>
+    private static void SetKeysAside(string directory)
+    {
+        string folder = Path.Combine(directory, "pki");
+        if (Directory.Exists(folder))
+        {
+            IEnumerable<string> names = Enumerable.Range(1, int.MaxValue).Select(number => $"{folder}.kept-{number}");
+            Directory.Move(folder, names.First(static name => !Path.Exists(name)));
+        }
     }
 }

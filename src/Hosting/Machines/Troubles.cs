@@ -10,8 +10,8 @@ namespace Keelson.Hosting.Machines;
 internal sealed class Troubles(string directory, Action<string> warn)
 {
     public const string FolderName = "troubles";
+    public const string Suffix = ".trouble";
 
-    private const string Suffix = ".trouble";
     private const int TextLengthMax = 1000;
 
     public static Trouble[] ReadAll(string directory)

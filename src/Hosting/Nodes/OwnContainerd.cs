@@ -17,6 +17,13 @@ internal sealed record OwnContainerd(string DataDirectory)
     /// <summary>Pinned, because containerd's default changes with its version, and offline machines need it.</summary>
     public const string PauseImage = "registry.k8s.io/pause:3.10";
 
+    private const string Mark = "# Written by `keelson setup`, which replaces it.";
+
+    /// <summary>False if the folder is missing, or is another containerd's.</summary>
+    public bool IsConfigured => File.Exists(ConfigFile) && File.ReadLines(ConfigFile).FirstOrDefault() == Mark;
+
+    public string RootFolder => Path.Combine(Folder, "root");
+
     public string Folder => Path.Combine(DataDirectory, "containerd");
 
     public string ConfigFile => Path.Combine(Folder, "config.toml");
@@ -27,9 +34,9 @@ internal sealed record OwnContainerd(string DataDirectory)
     /// <param name="usesSystemd">Whether systemd manages the control groups of pods.</param>
     /// <param name="mayProtect">Whether processes may be protected from the out-of-memory killer.</param>
     public string Configure(bool usesSystemd, bool mayProtect) => $"""
-        # Written by `keelson setup`, which replaces it.
+        {Mark}
         version = 2
-        root = {Quote(Path.Combine(Folder, "root"))}
+        root = {Quote(RootFolder)}
         state = "{StateFolder}"
         [grpc]
           address = "{Socket}"

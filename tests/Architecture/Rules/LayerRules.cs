@@ -45,7 +45,7 @@ internal static class LayerRules
         new("Keelson.Dashboard", ["Rows"], ["Following"], ["Serving"], [Layers.Top]),
         new("Keelson.Hosting",
             ["Flags", "HostContext.cs", "Text"], ["Clients", "Cloud", "Machines", "Scheduling", "Stores"], ["Nodes"],
-            ["ControlPlane", "Membership"], ["Manifests"], ["Status"], ["Installation", "Keys"], ["Backups"],
+            ["ControlPlane", "Membership"], ["Manifests"], ["Status"], ["Keys"], ["Backups"], ["Installation"],
             [Layers.Top]),
         new("Keelson.Testing", ["Clocks", "Waits"], ["Manifests", "Running"], [Layers.Top]),
         new("Keelson.Operators",

@@ -56,6 +56,14 @@ internal sealed class BackupFileTests : IDisposable
         Assert.That(keys, Has.None.Match("^/registry/(apiservers|leases/kube-system)/"));
     }
 
+    [Test]
+    public void Sample_FromBeforeIdentities_IsKnownByItsCA()
+    {
+        ClusterIdentity cluster = BackupHead.Parse(ReadSample()[..BackupHead.BytesMax])!.Cluster;
+        Assert.That(cluster.Id, Is.Null);
+        Assert.That(cluster.Authority, Does.StartWith("-----BEGIN CERTIFICATE-----"));
+    }
+
     [TestCase("missing", "does not exist")]
     [TestCase("empty", "found an empty file")]
     [TestCase("text", "is not a backup of a cluster")]
@@ -86,15 +94,16 @@ internal sealed class BackupFileTests : IDisposable
         Assert.That(Directory.GetFileSystemEntries(_root).Except([Backup]), Is.Empty);
     }
 
+    /// <param name="folder">/etc has a folder named pki on many systems.</param>
     [Test]
-    public async Task DirectoryWithData_StaysAsItIs()
+    public async Task DirectoryWithData_StaysAsItIs([Values("store", "pki", "replaced-parts")] string folder)
     {
         await File.WriteAllBytesAsync(Backup, ReadSample());
-        string own = Path.Combine(Directory.CreateDirectory(Path.Combine(Target, "store")).FullName, "identity");
+        string own = Path.Combine(Directory.CreateDirectory(Path.Combine(Target, folder)).FullName, "identity");
         await File.WriteAllTextAsync(own, "mine");
         Assert.That(
             () => Restore.RunAsync(Backup, Target, default),
-            Throws.TypeOf<IOException>().With.Message.Contains("is not empty (it has store)"));
+            Throws.TypeOf<IOException>().With.Message.Contains($"is not empty (it has {folder})"));
         Assert.That(Directory.GetFiles(Target, "*", SearchOption.AllDirectories), Is.EqualTo([own]));
     }
 
