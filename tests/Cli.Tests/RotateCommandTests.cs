@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
@@ -86,6 +87,24 @@ internal sealed class RotateCommandTests
             """);
         using KeelsonProcess withoutKey = await StartAsync($"--encryption-provider-config={_directory}/other.yaml");
         Assert.That(ReadTokenAsync, Throws.InstanceOf<ApiException>());
+    }
+
+    [Test]
+    public async Task CAs_WithAMasterThatDoesNotAnswer_AreLeftAsTheyAre()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes", "0");
+        string[] line = await machines.CreateLineAsync(1, "--master");
+        await machines.JoinAsync(2, line);
+        // It keeps its place in the store's majority, but cannot write the key with which it would take part.
+        Directory.CreateDirectory($"{machines.DirectoryOf(2)}/pki/rotation.key");
+
+        (int code, string text) = await machines.RunAsync(1, "rotate", "cas", "--timeout", "2s");
+
+        Assert.That(code, Is.Not.Zero, text);
+        Assert.That(text, Does.Contain("the master m2").And.Contain("nothing was changed"));
+        await machines.UntilAsync(
+            "the withdrawal", async () => (await machines.RunAsync(1, "token", "create")).Text.Contains(line[5]));
     }
 
     private static async Task<T> WaitForAsync<T>(Func<Task<T>> read, Predicate<T> isDone)

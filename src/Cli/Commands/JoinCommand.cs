@@ -107,7 +107,13 @@ internal static class JoinCommand
         using FileStream held = MachineDirectory.Hold(directory);
         SpareSpace.ReleaseIfNeeded(directory);
         MachineFile? machine = MachineFile.Find(directory);
-        RequireSameCluster(flags, directory, machine);
+        RequireSameRole(flags, directory, machine);
+        await RequireSameClusterAsync(flags, servers, directory, machine);
+        if (FlagLine.Find(given, NameFlag) is { } name && string.IsNullOrWhiteSpace(name))
+        {
+            throw new IOException($"{NameFlag} takes a name, or is left out for the host's");
+        }
+
         if (machine is null)
         {
             bool isMaster = flags.GetValue(AsMaster);
@@ -148,21 +154,34 @@ internal static class JoinCommand
         return line;
     }
 
-    /// <summary>A directory belongs to one cluster, in one role, until it leaves.</summary>
-    private static void RequireSameCluster(ParseResult flags, string directory, MachineFile? machine)
+    /// <summary>A directory belongs to one cluster until it leaves. That cluster may have new CAs by now.</summary>
+    private static async Task RequireSameClusterAsync(
+        ParseResult flags, string[] servers, string directory, MachineFile? machine)
     {
-        if (machine is { HasJoined: false } || (machine is null && Directory.Exists(Path.Combine(directory, "store"))))
+        if (machine is null || flags.GetValue(Hash) is not { } hash
+            || hash.Equals(ClusterInfo.Read(directory).Hash, StringComparison.OrdinalIgnoreCase))
+        {
+            return;
+        }
+
+        if (machine.IsMaster
+            || !await ReadJoining(flags, servers).TryReturnAsync(directory, machine, TimeProvider.System))
+        {
+            throw new IOException(
+                $"{directory} has joined another cluster, or was removed from this one before it got new CAs: name "
+                + "another --data-dir, or clear it with `keelson leave --force`");
+        }
+
+        await Console.Out.WriteLineAsync($"the node {machine.Name} has the cluster's new CAs");
+    }
+
+    /// <summary>A directory keeps its role until it leaves.</summary>
+    private static void RequireSameRole(ParseResult flags, string directory, MachineFile? machine)
+    {
+        if (machine is { HasJoined: false } || (machine is null && OwnFiles.HasStore(directory)))
         {
             throw new IOException(
                 $"{directory} has a cluster of its own, which `keelson up` starts: name another --data-dir");
-        }
-
-        if (machine is not null && flags.GetValue(Hash) is { } hash
-            && !hash.Equals(ClusterInfo.Read(directory).Hash, StringComparison.OrdinalIgnoreCase))
-        {
-            throw new IOException(
-                $"{directory} has joined another cluster: name another --data-dir, or clear it with "
-                + "`keelson leave --force`");
         }
 
         if (machine is { IsMaster: false } && flags.GetValue(AsMaster))

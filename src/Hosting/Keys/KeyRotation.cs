@@ -14,6 +14,9 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
     /// <summary>For what follows by a watch, such as the CAs of aggregated API servers.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>Enough for a master that is just restarting.</summary>
+    private static readonly TimeSpan BeginTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>Called for each step: an administrator's credentials change on the way.</summary>
     public required Func<ApiClient> Connect { get; init; }
 
@@ -42,11 +45,12 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
             await wait.DoAsync(() => store.ReplaceAsync(state, first, wait.Stop));
         }
 
-
         string? id = (state = await ReadAsync()).Plan?.Id;
         for (; state.Plan is { } plan && plan.Id == id; state = await ReadAsync())
         {
-            IReadOnlyList<string> masters = await WaitForMastersAsync(plan);
+            IReadOnlyList<string> masters = plan is { Kind: RotationKind.CAs, Stage: RotationStage.Begun }
+                ? await BeginOrWithdrawAsync(state, plan)
+                : await WaitForMastersAsync(plan, wait);
             RotationPlan? next =
                 await (kind == RotationKind.CAs ? StepCAsAsync(plan, masters) : StepSecretsAsync(plan));
             await wait.DoAsync(() => store.ReplaceAsync(state, next, wait.Stop));
@@ -60,11 +64,33 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
         return state!;
     }
 
+    /// <summary>
+    /// No key has changed before all masters have answered. Without one of them the plan is withdrawn, because no
+    /// machine could join for as long as it stood.
+    /// </summary>
+    private async Task<IReadOnlyList<string>> BeginOrWithdrawAsync(RotationState state, RotationPlan plan)
+    {
+        RotationWait brief = wait with
+        {
+            Timeout = wait.Timeout < BeginTimeout ? wait.Timeout : BeginTimeout,
+            Outcome = "The rotation has not begun, and nothing was changed. It needs all masters",
+        };
+        try
+        {
+            return await WaitForMastersAsync(plan, brief);
+        }
+        catch (IOException)
+        {
+            await wait.DoAsync(() => store.ReplaceAsync(state, null, wait.Stop));
+            throw;
+        }
+    }
+
     /// <returns>Their names.</returns>
-    private async Task<IReadOnlyList<string>> WaitForMastersAsync(RotationPlan plan)
+    private async Task<IReadOnlyList<string>> WaitForMastersAsync(RotationPlan plan, RotationWait patience)
     {
         IReadOnlyList<string> masters = [];
-        await wait.UntilAsync(async () =>
+        await patience.UntilAsync(async () =>
         {
             RotationState now = await store.ReadAsync(wait.Stop);
             masters = await ListMasters() is [_, ..] named ? named

@@ -8,6 +8,9 @@ internal sealed record RotationWait(HostContext Context, TimeSpan Timeout, Cance
 {
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(5);
 
+    /// <summary>What the error of a step that takes too long says about the rotation.</summary>
+    public string Outcome { get; init; } = "The cluster works. Repeat this command to go on";
+
     /// <param name="findAwaited">Null once the step is done.</param>
     /// <exception cref="IOException">It takes too long.</exception>
     public async Task UntilAsync(Func<Task<string?>> findAwaited)
@@ -18,7 +21,7 @@ internal sealed record RotationWait(HostContext Context, TimeSpan Timeout, Cance
             TimeSpan elapsed = Context.Time.GetElapsedTime(started);
             if (elapsed > Timeout)
             {
-                throw new IOException($"still waiting for {awaited}\nThe cluster works. Repeat this command to go on");
+                throw new IOException($"still waiting for {awaited}\n{Outcome}");
             }
 
             if (elapsed >= next)

@@ -4,6 +4,7 @@ using Keelson.Client;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Certificates;
 
@@ -46,10 +47,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
         if (secrets is null)
         {
-            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.ServingCAFile), master.Info.ServingCA);
-            PrivateFiles.Write(Path.Combine(directory, ClusterInfo.NodeClientCAFile), master.Info.NodeClientCA);
-            PrivateFiles.Write(
-                Path.Combine(directory, BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
+            WriteNodeFiles(directory, master);
         }
         else
         {
@@ -64,6 +62,25 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         // Last: with this file the directory counts as joined.
         machine.Write(directory);
         return machine;
+    }
+
+    /// <summary>
+    /// Gives a node that has missed a rotation of the CAs the new ones, and lets it ask for a new certificate.
+    /// </summary>
+    /// <returns>False if the cluster does not know this machine as that node. Nothing is changed then.</returns>
+    /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
+    public async Task<bool> TryReturnAsync(string directory, MachineFile node, TimeProvider time)
+    {
+        JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
+        if (await RetryAsync(time, () => master.Client.FindAsync<Node>("", node.Name)) is not { } known
+            || !IsThisMachine(known, node))
+        {
+            return false;
+        }
+
+        OwnFiles.Delete(directory, ["node.kubeconfig", "node.kubeconfig.pem", HintFile.Masters.Name]);
+        WriteNodeFiles(directory, master);
+        return true;
     }
 
     /// <summary>
@@ -84,6 +101,14 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         return node;
     }
 
+    private static bool IsThisMachine(Node known, MachineFile node)
+    {
+        string id = MachineDescription.Read([]).System.MachineID;
+        return id.Length > 0
+            ? id == known.Status.NodeInfo.MachineID
+            : known.Status.Addresses?.Exists(address => address.Address == node.Address) == true;
+    }
+
     /// <summary>
     /// Two machines with the same name would run each other's pods. One at the same address is its successor.
     /// </summary>
@@ -98,6 +123,15 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
                 $"a node named {machine.Name} runs at {string.Join(", ", addresses)}: choose another name with "
                 + $"--hostname-override, or run `keelson leave {machine.Name}` on a master");
         }
+    }
+
+    /// <summary>The CA of the servers comes last: its hash says that the node has the others.</summary>
+    private void WriteNodeFiles(string directory, JoinConnection master)
+    {
+        PrivateFiles.Write(
+            Path.Combine(directory, BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
+        PrivateFiles.Write(Path.Combine(directory, ClusterInfo.NodeClientCAFile), master.Info.NodeClientCA);
+        PrivateFiles.Write(Path.Combine(directory, ClusterInfo.ServingCAFile), master.Info.ServingCA);
     }
 
     private async Task<byte[]> ReadSecretsAsync(JoinConnection master, TimeProvider time)

@@ -1,4 +1,5 @@
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
 
 namespace Keelson.Hosting.Status;
@@ -18,7 +19,8 @@ internal static class MachineDiagnosis
     public static IReadOnlyList<Finding> Of(MachineFacts facts) =>
     [
         .. OfMachine(facts),
-        .. facts.Store is { } store ? StoreDiagnosis.Of(store, facts) : [],
+        // What a master knows of a store that it is locked out of would only mislead.
+        .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
         .. OfServers(facts),
         .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
@@ -71,6 +73,23 @@ internal static class MachineDiagnosis
                     + "start it without that flag");
         }
 
+        if (UnsetClock.FindError(facts.Now) is { } wrongTime)
+        {
+            yield return Finding.Error(Topic, wrongTime, UnsetClock.Advice);
+        }
+
+        if (facts.IsLockedOut)
+        {
+            yield return Finding.Error(
+                Topic,
+                "it trusts no other master: the cluster's CAs were rotated while it was away, or the masters have "
+                    + "begun another cluster",
+                facts.IsNode
+                    ? "join again: run the line here that `keelson token create` prints on a master. Pods keep running"
+                    : $"stop it, run {facts.Command("leave", "--force")}, and join again with the line that "
+                        + "`keelson token create --master` prints on a master");
+        }
+
         if (facts.RuntimeError is { } error)
         {
             yield return Finding.Error(
@@ -112,12 +131,27 @@ internal static class MachineDiagnosis
         }
     }
 
-    private static string AdviceFor(ServerFacts server, MachineFacts facts) =>
-        facts.IsNode && !facts.Servers.Any(static server => server.Error is null)
-            ? "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved"
-        : !server.IsOwn ? "`keelson status` on that master shows why"
-        : facts.Process is null or { IsPaused: true } ? "that is this machine: see above"
-        : $"it starts when the store has a majority; if it has one, {facts.ReadLog()}";
+    private static string AdviceFor(ServerFacts server, MachineFacts facts)
+    {
+        if (facts.IsLockedOut)
+        {
+            return "see above";
+        }
+
+        if (facts.IsNode && !facts.Servers.Any(static server => server.Error is null))
+        {
+            return "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved";
+        }
+
+        if (!server.IsOwn)
+        {
+            return "`keelson status` on that master shows why";
+        }
+
+        return facts.Process is null or { IsPaused: true }
+            ? "that is this machine: see above"
+            : $"it starts when the store has a majority; if it has one, {facts.ReadLog()}";
+    }
 
     private static Finding OfLease(LeaseFacts lease, DateTimeOffset now) =>
         lease.Holder.Length == 0

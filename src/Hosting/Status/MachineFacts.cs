@@ -64,6 +64,23 @@ internal sealed record MachineFacts
 
     public bool IsNode => Machine is { IsMaster: false };
 
+    /// <summary>Whether some other master responds, and none with a certificate of this machine's CAs.</summary>
+    public bool IsLockedOut
+    {
+        get
+        {
+            string?[] errors =
+            [
+                .. from server in Servers where !server.IsOwn select server.Error,
+                .. from member in Store is { IsExternal: false } ? Store.Members : []
+                   where member.Name != Machine?.Name
+                   select member.Error,
+            ];
+            return Machine is not null && !errors.Contains(null)
+                && errors.Any(static error => error!.Contains("unknown authority", StringComparison.Ordinal));
+        }
+    }
+
     /// <summary>From inside a container the process may not be visible.</summary>
     public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null });
 }

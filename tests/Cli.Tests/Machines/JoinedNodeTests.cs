@@ -4,7 +4,7 @@ using Keelson.Objects.PolicyV1;
 
 namespace Keelson.Cli.Tests.Machines;
 
-/// <summary>Goal: a node joins with one line, starts again without its token, and leaves within its budgets.</summary>
+/// <summary>Goal: a node joins, returns after restarts and rotations, and leaves within its budgets.</summary>
 [NonParallelizable]
 [Category("Long")]
 internal sealed class JoinedNodeTests
@@ -32,6 +32,7 @@ internal sealed class JoinedNodeTests
         await machines.RunAsync(1, "token", "delete", line[3]);
         await machines[2].KillAsync();
         await machines.Start(2, ["join", .. own]).WaitForLineAsync("node annex is registered");
+        client = await MissRotationAsync(machines, own);
         PodDisruptionBudget budget = await client.CreateAsync(new PodDisruptionBudget
         {
             Metadata = { Namespace = "default", Name = "all" },
@@ -46,5 +47,28 @@ internal sealed class JoinedNodeTests
         Assert.That(await machines[2].WaitForExitAsync(), Is.Zero, machines[2].Text);
         Assert.That((await client.ListAsync<Node>()).Items, Is.Empty);
         Assert.That(Directory.GetFiles(machines.DirectoryOf(2)).Select(Path.GetFileName), Is.EqualTo(["machine.lock"]));
+    }
+
+    /// <returns>A client with the new CAs.</returns>
+    private static async Task<ApiClient> MissRotationAsync(LoopbackMachines machines, string[] own)
+    {
+        await machines[2].KillAsync();
+        // The node controller would take most of a minute to notice.
+        Node node = await machines.ClientOf(1).GetAsync<Node>("", "annex");
+        node.Status.Conditions!.Find(static condition => condition.Type == "Ready")!.Status = "Unknown";
+        await machines.ClientOf(1).UpdateStatusAsync(node);
+        (int code, string text) = await machines.RunAsync(1, "rotate", "cas", "--force");
+        Assert.That(code, Is.Zero, text);
+        Assert.That((await machines.RunAsync(2, "status")).Text, Does.Contain("CAs were rotated while it was away"));
+
+        await machines.UpAsync(4, ["--simulated-nodes", "0", .. KeelsonProcess.WithoutNetwork]);
+        (_, text) = await machines.RunAsync(2, [.. await machines.CreateLineAsync(4), .. own]);
+        Assert.That(text, Does.Contain("has joined another cluster"));
+        await machines[4].KillAsync();
+
+        await machines.Start(2, [.. await machines.CreateLineAsync(1), .. own]).WaitForLineAsync("annex is registered");
+        Pod pod = await machines.ClientOf(1).GetAsync<Pod>("default", "cook");
+        Assert.That(pod.Status.ContainerStatuses![0].RestartCount, Is.Zero);
+        return machines.ClientOf(1);
     }
 }

@@ -191,6 +191,15 @@ internal sealed class DiagnosisTests
             "WARN*keelson.2.0.0 on 10.0.0.1:6443, *; v1.34.0+keelson on n1*finish the upgrade*"),
         Case("trouble", Well with { Troubles = [new("history", "it is short", "make room")] },
             "WARN*history*it is short*make room"),
+        Case("node left behind", Node with { Servers = [Stranger(1), Silent(2)], Unknown = "none" },
+            "FAULT*CAs were rotated*run the line here that `keelson token create`*",
+            "FAULT*10.0.0.1*see above", "FAULT*10.0.0.2*see above", "WARN*nodes*"),
+        Case(
+            "master left behind",
+            Well with { Servers = [Silent(1) with { IsOwn = true }, Stranger(2)], Store = Store("+--") },
+            "FAULT*CAs were rotated*keelson leave --force*token create --master*",
+            "FAULT*10.0.0.1*see above", "FAULT*10.0.0.2*see above"),
+        Case("one stranger", Node with { Servers = [Stranger(1), Server(2)] }, "FAULT*10.0.0.1*on that master*"),
         Case("emulation", Well with { Nodes = [new("n1", "v1.36.0+keelson.2.0.0")] }),
         Case("kubelet", Well with { Nodes = [new("n1", "v1.34.9")] }),
     ];
@@ -216,6 +225,9 @@ internal sealed class DiagnosisTests
         new($"10.0.0.{number}:6443") { IsReady = true, Version = Version };
 
     private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = Refused };
+
+    private static ServerFacts Stranger(int number) =>
+        Silent(number) with { Error = "certificate of CN=keelson: signed by unknown authority" };
 
     private static NodeFacts Broken(string name, string error) => new(name, Version) { Error = error };
 
