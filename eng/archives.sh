@@ -5,6 +5,8 @@ source "$(dirname "$0")/environment.sh"
 
 program=$1 version=$2 folder=$3
 [ "$(runtime_identifier)" = linux-x64 ] && architecture=amd64 || architecture=arm64
+# The project has no mailbox, so whoever distributes the package names theirs, as for Debian's own tools.
+maintainer="${DEBFULLNAME:-The Keelson authors} <${DEBEMAIL:-nobody@keelson.invalid}>"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
@@ -23,16 +25,24 @@ list_libraries() {
     ! grep -aq 'libstdc++\.so\.6' "$program" || printf ', libstdc++6'
 }
 
+# Debian Policy, sections 4.4 and 12.7.
+write_changelog() {
+    printf 'keelson (%s) unstable; urgency=medium\n\n' "$version"
+    printf '  * docs/operations/upgrading.md in the sources lists what has changed.\n\n'
+    printf ' -- %s  %s\n' "$maintainer" "$(date -R)"
+}
+
 pack_debian() {
     local root=$work/deb
     install -D -m 755 "$program" "$root/usr/bin/keelson"
     install -D -m 644 LICENSE "$root/usr/share/doc/keelson/copyright"
-    install -D -m 755 -t "$root/DEBIAN" eng/package/debian/{postinst,prerm}
+    install -D -m 755 -t "$root/DEBIAN" eng/package/debian/{postinst,prerm,postrm}
+    write_changelog | gzip -9n >"$root/usr/share/doc/keelson/changelog.gz"
     cat >"$root/DEBIAN/control" <<CONTROL
 Package: keelson
 Version: $version
 Architecture: $architecture
-Maintainer: The Keelson authors
+Maintainer: $maintainer
 Section: admin
 Priority: optional
 Installed-Size: $(du -sk "$root/usr" | cut -f 1)

@@ -1,21 +1,24 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
+using Keelson.Base;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Cli.Units;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
+using Keelson.Hosting.Text;
 
 namespace Keelson.Cli.Commands;
 
 /// <summary><c>keelson setup</c>: from a bare machine to a running master or node. It can always be repeated.</summary>
 internal static class SetupCommand
 {
-    private const string InstalledProgram = "/usr/local/bin/keelson";
+    /// <summary>The first encryption of Secrets takes seconds, unless it waits for another master.</summary>
+    private static readonly TimeSpan RotationTimeout = TimeSpan.FromMinutes(1);
 
     private static readonly Argument<string[]> Args = new("flags")
     {
@@ -52,13 +55,15 @@ internal static class SetupCommand
     private static async Task<int> RunAsync(ParseResult flags, Func<string[], Task<int>> run)
     {
         Command root = flags.RootCommandResult.Command;
-        var line = SetupLine.Of(flags.GetValue(Args) ?? [], root);
+        SetupLine line = await SetupLine.OfAsync(flags.GetValue(Args) ?? [], root);
         UnitInstaller.RequireRole(new UnitPlanner(root).Read(line.Role, line.Words), "setup");
         UninstallCommand.RequireSystemd();
         await CheckAsync(line, root, flags.GetValue(IgnoresFaults));
-        Uninstallation.Cancel();
         var folder = new UnitFolder(UnitFolder.Default);
         folder.RequireWritable(line.Role);
+        await RequireReplaceableAsync(line, folder);
+        Uninstallation.Cancel();
+        await TakeOverAsync(line);
         if (line.RunsContainerd)
         {
             await Console.Out.WriteLineAsync($"starting {OwnContainerd.Unit}");
@@ -69,9 +74,11 @@ internal static class SetupCommand
         if (code == ExitCode.Success)
         {
             HintFile.SetUp.Write(line.Directory, []);
+            DataDirectories.Forget(line.Former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
             await new ServiceStart(line.Directory, ProcessHost.Console)
                 .RunAsync(line.NodeName, flags.ReadDuration(Timeout));
+            await WaitForEncryptionAsync(line);
             return await ToolRunner.RunOnClusterAsync(() => DescribeAsync(line));
         }
 
@@ -80,12 +87,11 @@ internal static class SetupCommand
 
     private static async Task CheckAsync(SetupLine line, Command root, bool ignoresFaults)
     {
-        string state = await new Systemctl(TimeProvider.System).ShowAsync(ServiceStart.Unit, "ActiveState");
         IReadOnlyList<Finding> findings = await new Preflight(TimeProvider.System).RunAsync(
             await line.FindNeedsAsync(root) with
             {
                 RunsContainerd = line.RunsContainerd,
-                IsRunning = state is "active" or "activating",
+                IsRunning = await IsRunningAsync(),
             });
         await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n");
         if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
@@ -94,31 +100,89 @@ internal static class SetupCommand
         }
     }
 
+    /// <exception cref="IOException">
+    /// The new service would run pods twice, or would not be the one that runs.
+    /// </exception>
+    private static async Task RequireReplaceableAsync(SetupLine line, UnitFolder folder)
+    {
+        if (InstalledUnit.FindOverride(folder) is { } file)
+        {
+            throw new IOException(
+                $"{file} replaces the service's command, so a new one would have no effect: move its flags into "
+                + $"{ConfigFile.DefaultPath}, and remove its ExecStart lines");
+        }
+
+        var own = new OwnContainerd(line.Directory);
+        if (line.RunsContainerd && !own.IsConfigured && (Path.Exists(own.ConfigFile) || Path.Exists(own.RootFolder)))
+        {
+            throw new IOException($"{own.Folder} belongs to another containerd: name another --data-dir");
+        }
+
+        await new FormerRuntime(line.Directory, TimeProvider.System) { OfUnit = line.Former.FindRuntime() }
+            .RequireNoOtherAsync(line.Runtime);
+    }
+
+    /// <summary>A repetition finds the new unit, which no longer tells what was kept from what was typed.</summary>
+    private static async Task TakeOverAsync(SetupLine line)
+    {
+        if (Directory.Exists(line.Directory))
+        {
+            line.Former.Record();
+        }
+
+        if (line.Kept.Count > 0)
+        {
+            await Console.Out.WriteLineAsync(
+                $"keeping this machine's former flags, from {HintFile.KeptFlags.PathIn(line.Directory)}: "
+                + ShellLine.Of([.. line.Kept]));
+        }
+    }
+
     private static async Task<int> InstallAsync(SetupLine line, UnitPlanner planner, UnitInstaller installer)
     {
         UnitPlan plan = planner.Read(line.Role, line.Words);
-        if (line.Role == "join" && MachineFile.Find(line.Directory) is not null && planner.Unusable is null)
+        plan = plan with { Program = ProgramFile.Settle(plan.Program, line.Former.Unit?.Program) };
+        var systemd = new Systemctl(TimeProvider.System);
+        bool mustStop = line.Role == "join" && MachineFile.Find(line.Directory) is not null && planner.Unusable is null;
+        bool isInterrupted = mustStop && await IsRunningAsync();
+        if (mustStop)
         {
             // The join reads the line again, and needs the directory for that.
-            await new Systemctl(TimeProvider.System).StopAsync(ServiceStart.Unit);
+            await systemd.StopAsync(ServiceStart.Unit);
         }
 
-        return await installer.InstallAsync(plan with { Program = Settle(plan.Program) }, line.Words, planner.Unusable);
+        int code = await installer.InstallAsync(plan, line.Words, planner.Unusable);
+        if (code != ExitCode.Success && isInterrupted)
+        {
+            // A line that is refused must not leave the machine down.
+            await systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
+        }
+
+        return code;
     }
 
-    /// <summary>A program that was unpacked in a home or temporary directory would not be there for long.</summary>
-    private static IReadOnlyList<string> Settle(IReadOnlyList<string> program)
+    private static async Task<bool> IsRunningAsync()
     {
-        if (RuntimeFeature.IsDynamicCodeSupported || program[0].Split('/') is ["", "usr" or "opt", ..])
+        string state = await new Systemctl(TimeProvider.System).ShowAsync(ServiceStart.Unit, "ActiveState");
+        return state is "active" or "activating";
+    }
+
+    /// <summary>Turning encryption on is a rotation of keys, which the service leads by itself.</summary>
+    private static async Task WaitForEncryptionAsync(SetupLine line)
+    {
+        bool IsPending() => HintFile.RotationKey.IsIn(line.Directory) || !SecretsKeyFile.Encrypts(line.Directory);
+        string[] words = line.Configured;
+        if (!(words.Contains(ChoreFlags.EncryptionFlag) || FlagLine.IsTrue(words, ChoreFlags.EncryptionFlag))
+            || !IsPending())
         {
-            return program;
+            return;
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(InstalledProgram)!);
-        File.Copy(program[0], $"{InstalledProgram}.new", overwrite: true);
-        File.Move($"{InstalledProgram}.new", InstalledProgram, overwrite: true);
-        Console.Out.WriteLine($"copied this program to {InstalledProgram}");
-        return [InstalledProgram];
+        await Console.Out.WriteLineAsync("waiting until all Secrets are encrypted");
+        for (TimeSpan waited = default; waited < RotationTimeout && IsPending(); waited += RetryDelays.UntilReady)
+        {
+            await Task.Delay(RetryDelays.UntilReady);
+        }
     }
 
     private static async Task DescribeAsync(SetupLine line)
@@ -137,7 +201,13 @@ internal static class SetupCommand
                 """);
         }
 
-        if (line.Role == "up" && machine is not null)
+        if (HintFile.RotationKey.IsIn(line.Directory))
+        {
+            await Console.Out.WriteLineAsync(
+                "\nA rotation of the cluster's keys is under way. Machines can join once `keelson status` no longer "
+                + "shows it.");
+        }
+        else if (line.Role == "up" && machine is not null)
         {
             string join = await LocalMaster.Open(line.Directory, TimeProvider.System)
                 .CreateJoinCommandAsync(UpFlags.Shared, isForMaster: false, TokenCommand.NodeTtl);

@@ -17,33 +17,64 @@ namespace Keelson.Cli.Commands;
 internal sealed record SetupLine(string Role, string[] Words, string[] Configured)
 {
     private const string DataFlag = "--data-dir";
-    private const string RuntimeFlag = "--container-runtime-endpoint";
+    private const string RuntimeFlag = FormerMachine.RuntimeFlag;
+
+    public required FormerMachine Former { get; init; }
+
+    /// <summary>Those of the words that are kept from before the takeover.</summary>
+    public required IReadOnlyList<string> Kept { get; init; }
+
+    public string Runtime => FlagLine.Find(Configured, RuntimeFlag)!;
 
     public string Directory => Path.GetFullPath(FlagLine.Find(Configured, DataFlag)!);
 
-    public bool RunsContainerd =>
-        ContainerRuntimes.PathOf(FlagLine.Find(Configured, RuntimeFlag)!) == OwnContainerd.Socket;
+    public bool RunsContainerd => ContainerRuntimes.PathOf(Runtime) == OwnContainerd.Socket;
 
     public string NodeName => FlagLine.Find(Configured, "--hostname-override")
         ?? (Role == "join" ? MachineFile.Find(Directory)?.Name : null) ?? Define.MachineName;
 
     /// <exception cref="FormatException">The configuration file is invalid.</exception>
-    public static SetupLine Of(string[] typed, Command root)
+    /// <exception cref="IOException">The machine has pods, and their runtime is not known.</exception>
+    public static async Task<SetupLine> OfAsync(string[] typed, Command root)
     {
         (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
         string[] Expand() => ConfigFile.Expand([role, .. words], () => root)[1..];
-        string[] Default(string flag, Func<string> value) =>
-            FlagLine.Find(Expand(), flag) is null ? [.. words, $"{flag}={value()}"] : words;
+        bool Lacks(string flag) => !Expand().Select(FlagLine.NameOf).Contains(flag);
 
         // The file's keys are checked against the role of the machine in the directory, so that comes first.
         string? named = FlagLine.Find(words, DataFlag) ?? ConfigFile.Find(words, DataFlag);
-        string directory = named ?? DataDirectories.FindInstalled() ?? DataDirectories.OfServers;
+        string directory = named ?? DataDirectories.FindOfService();
         words = named is null ? [.. words, $"{DataFlag}={directory}"] : words;
-        // A machine that has pods keeps their runtime.
-        words = Default(
-            RuntimeFlag, () => HintFile.Runtime.Read(directory) is [[_, ..] last] ? last : OwnContainerd.Socket);
-        words = role == "up" ? Default("--bind-address", static () => "0.0.0.0") : words;
-        return FlagLine.Find(Expand(), RuntimeFlag) is [_, ..] ? new SetupLine(role, words, Expand())
+        var former = FormerMachine.In(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));
+
+        // A kept --config names the file whose keys replace the other kept flags.
+        List<string> kept = [];
+        foreach (bool isConfig in (bool[])[true, false])
+        {
+            string[] more =
+            [
+                .. from flag in former.FindKeptFlags()
+                   let name = FlagLine.NameOf(flag[0])
+                   where (name == ConfigFile.Flag) == isConfig && Lacks(name)
+                   from word in flag
+                   select word,
+            ];
+            words = [.. words, .. more];
+            kept.AddRange(more);
+        }
+
+        if (Lacks(RuntimeFlag))
+        {
+            words = [.. words, $"{RuntimeFlag}={await ChooseRuntimeAsync(former)}"];
+        }
+
+        if (role == "up" && Lacks("--bind-address"))
+        {
+            words = [.. words, "--bind-address=0.0.0.0"];
+        }
+
+        return FlagLine.Find(Expand(), RuntimeFlag) is [_, ..]
+            ? new SetupLine(role, words, Expand()) { Former = former, Kept = kept }
             : throw new FormatException($"{RuntimeFlag} is empty: `keelson install` makes a service without a node");
     }
 
@@ -68,6 +99,22 @@ internal sealed record SetupLine(string Role, string[] Words, string[] Configure
             await JoinConnection.OpenAsync(ServerList.Parse(servers), hash, "", TimeProvider.System);
         string[] ports = [$"--api-port={new Uri($"https://{master.Server}").Port}", .. Configured];
         return new MachineNeeds(PortsOf(line.GetValue<bool>("--master") ? ports : null), master.Info.Ranges);
+    }
+
+    /// <summary>A machine that has been a node keeps its runtime, which has its pods and images.</summary>
+    private static async Task<string> ChooseRuntimeAsync(FormerMachine former)
+    {
+        var pods = new FormerRuntime(former.Directory, TimeProvider.System);
+        if ((former.FindRuntime() ?? await pods.FindAsync()) is { } known)
+        {
+            return known;
+        }
+
+        return pods.HasPods
+            ? throw new IOException(
+                $"{former.Directory} has pods, and does not say in which container runtime: name it with "
+                + $"{RuntimeFlag}, such as {ContainerRuntimes.DefaultSockets[0]}")
+            : OwnContainerd.Socket;
     }
 
     /// <param name="flags">Null for a node.</param>

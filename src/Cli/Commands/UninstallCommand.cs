@@ -17,7 +17,7 @@ internal static class UninstallCommand
         var directory = Define.Flag<string?>("--data-dir", "Data directory. Defaults to that of the service.");
         var deletes = new Option<bool>("--delete-data")
         {
-            Description = "Also delete the store, keys, volumes, images and backups in the data directory.",
+            Description = "Also delete this cluster's store, keys, volumes, images and backups in the data directory.",
             Arity = ArgumentArity.Zero,
         };
         var command = new Command("uninstall", "Remove the service with its pods, mounts, rules and links")
@@ -46,25 +46,41 @@ internal static class UninstallCommand
         }
     }
 
+    /// <exception cref="IOException">The directory is not the service's, or is none of Keelson.</exception>
     private static string Choose(string? named)
     {
+        string directory = named is null
+            ? DataDirectories.FindOfService()
+            : Path.TrimEndingDirectorySeparator(Path.GetFullPath(named));
         string? installed = DataDirectories.FindInstalled();
-        named = named is null ? null : Path.TrimEndingDirectorySeparator(Path.GetFullPath(named));
-        return named is null || installed is null || named == installed
-            ? named ?? installed ?? DataDirectories.OfServers
-            : throw new IOException($"the installed service has {installed}, not {named}: leave out --data-dir");
+        if (installed is not null && installed != directory)
+        {
+            throw new IOException($"the installed service has {installed}, not {directory}: leave out --data-dir");
+        }
+
+        if (installed is null && named is not null && Directory.Exists(directory)
+            && !OwnFiles.IsDataDirectory(directory))
+        {
+            throw new IOException(
+                $"no master or node has its data in {directory}, so nothing was changed: name the directory that "
+                + "`keelson setup` had as --data-dir");
+        }
+
+        return directory;
     }
 
     private static async Task<int> RunAsync(string directory, bool deletesData)
     {
         RequireSystemd();
         MachineFile? machine = MachineFile.Find(directory);
-        var removal = new Uninstallation(directory, ProcessHost.Console);
-        await removal.RunAsync();
-        if (deletesData)
+        bool hasData = Directory.Exists(directory)
+            && (OwnFiles.IsDataDirectory(directory) || DataDirectories.FindInstalled() == directory);
+        var former = FormerMachine.In(directory);
+        await new Uninstallation(directory, ProcessHost.Console) { HasData = hasData }.RunAsync(former.FindRuntime());
+        string data = $"There is no data in {directory}; --data-dir names another directory.";
+        if (hasData)
         {
-            await Console.Out.WriteLineAsync($"deleting the data in {directory}");
-            removal.DeleteData();
+            data = deletesData ? await DeleteAsync(directory) : Keep(former, machine);
         }
 
         // Last: the unit tells a repetition where the data is.
@@ -72,14 +88,34 @@ internal static class UninstallCommand
         Array.ForEach(
             Array.FindAll([ContainerdUnit.Role, "up"], role => File.Exists(folder.PathOf(role))), folder.Remove);
         await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
-        await Console.Out.WriteLineAsync($"Keelson is uninstalled. {Describe(directory, machine, deletesData)}");
+        await Console.Out.WriteLineAsync($"Keelson is uninstalled. {data}");
+        if (machine is not null)
+        {
+            await Console.Out.WriteLineAsync(
+                $"Other masters, if there are any, expect {machine.Name} back until you run "
+                + $"`keelson leave {machine.Name}` on one.");
+        }
+
         return ExitCode.Success;
     }
 
-    private static string Describe(string directory, MachineFile? machine, bool isDeleted) =>
-        (isDeleted || !Directory.Exists(directory) ? "The program and its configuration file stay."
-            : $"The data stays in {directory}: `keelson setup{(machine?.HasJoined == true ? " join" : "")}` goes on "
-                + "from it, and --delete-data deletes it.")
-        + (machine is null ? "" : $"\nOther masters, if there are any, expect {machine.Name} back until you run "
-            + $"`keelson leave {machine.Name}` on one.");
+    /// <returns>What stays.</returns>
+    private static async Task<string> DeleteAsync(string directory)
+    {
+        await Console.Out.WriteLineAsync($"deleting the data in {directory}");
+        string[] rest = new DataRemoval(directory).Run();
+        DataDirectories.Forget(directory);
+        return "The program and its configuration file stay." + (rest.Length == 0 ? ""
+            : $"\nSo does what is not known to be this cluster's, in {directory}: {Finding.List(rest)}.");
+    }
+
+    /// <summary>Records what only the unit knows.</summary>
+    /// <returns>How to go on.</returns>
+    private static string Keep(FormerMachine former, MachineFile? machine)
+    {
+        former.Record();
+        DataDirectories.Remember(former.Directory);
+        string setup = machine is { HasJoined: true } ? "keelson setup join" : "keelson setup";
+        return $"The data stays in {former.Directory}: `{setup}` goes on from it, and --delete-data deletes it.";
+    }
 }

@@ -18,15 +18,11 @@ internal sealed class Uninstallation(string directory, HostContext context)
     /// <summary>While it exists, the service ends its pods when it stops: only it knows their hooks.</summary>
     private const string Marker = $"{RunFolder}/uninstalling";
 
-    /// <summary>The directory may be one that has other things too, so only these are deleted.</summary>
-    private static readonly string[] DataNames =
-    [
-        "store", "store.sock", "node", "containerd", "backups", "manifests", "images", "replaced-*", "*.kubeconfig*",
-        "ingress.yaml", "spare", MachineDirectory.LockFile, "machine.json", .. HintFile.Names, "pki",
-    ];
-
     private readonly Systemctl _systemd = new(context.Time);
     private readonly MachineNodeOptions _node = new("", "") { DataDirectory = directory };
+
+    /// <summary>False for a directory that is missing or not ours, in which nothing is changed.</summary>
+    public required bool HasData { get; init; }
 
     public static bool IsUnderway => File.Exists(Marker);
 
@@ -34,18 +30,18 @@ internal sealed class Uninstallation(string directory, HostContext context)
     public static void Cancel() => Array.ForEach(IsUnderway ? [Marker] : (string[])[], File.Delete);
 
     /// <summary>Leaves no process, mount, rule or link. The units' files are the caller's.</summary>
+    /// <param name="ofUnit">The socket of the container runtime that the unit names; null for none.</param>
     /// <exception cref="IOException">Something stays; the message says what.</exception>
-    public async Task RunAsync()
+    public async Task RunAsync(string? ofUnit)
     {
         Directory.CreateDirectory(RunFolder);
         await File.WriteAllTextAsync(Marker, "");
         await context.Output.WriteLineAsync("stopping the service and its pods");
         await DisableAsync(ServiceStart.Unit);
-        await using FileStream? held = Directory.Exists(directory) ? MachineDirectory.Hold(directory) : null;
+        await using FileStream? held = HasData ? MachineDirectory.Hold(directory) : null;
         var pods = new NodeRemoval(MachineNode.SettingsOf(_node, nameServer: null), context.Time);
-        CniFolders plugins = HintFile.Runtime.Read(directory) is [[_, ..] socket]
-            ? await ClearRuntimeAsync(socket, pods)
-            : CniFolders.Default;
+        string? runtime = await FindRuntimeAsync(ofUnit);
+        CniFolders plugins = runtime is null ? CniFolders.Default : await ClearRuntimeAsync(runtime, pods);
         await _systemd.StopAsync(OwnContainerd.Unit);
         await context.Output.WriteLineAsync("removing mounts, control groups, rules and links");
         await pods.ReleaseAsync();
@@ -53,23 +49,15 @@ internal sealed class Uninstallation(string directory, HostContext context)
         MountPoints.RemoveTree(RunFolder);
     }
 
-    /// <summary>What is mounted in the directory is unmounted, and keeps its files.</summary>
-    public void DeleteData()
+    /// <summary>Version 0.3 did not record it.</summary>
+    private async Task<string?> FindRuntimeAsync(string? ofUnit)
     {
-        if (!Directory.Exists(directory))
+        if (HintFile.Runtime.Read(directory) is [[_, ..] recorded])
         {
-            return;
+            return recorded;
         }
 
-        foreach (string path in DataNames.SelectMany(name => Directory.GetFileSystemEntries(directory, name)))
-        {
-            MountPoints.RemoveTree(path);
-        }
-
-        if (!Directory.EnumerateFileSystemEntries(directory).Any() && !MountPoints.IsListed(directory))
-        {
-            Directory.Delete(directory);
-        }
+        return Path.Exists(ofUnit) ? ofUnit : await new FormerRuntime(directory, context.Time).FindAsync();
     }
 
     private async Task DisableAsync(string unit)

@@ -7,6 +7,7 @@ internal static class DataDirectories
     public const string OfServers = "/var/lib/keelson";
 
     private const string Unit = "/etc/systemd/system/keelson.service";
+    private const string Record = "/etc/keelson/uninstalled";
     private const string Condition = "ConditionPathExists=";
 
     /// <summary>The given one; else the default if it exists, the installed one, or that of the only process.</summary>
@@ -17,6 +18,34 @@ internal static class DataDirectories
         return !isDefault || Directory.Exists(Path.Combine(named, "pki"))
             ? named
             : FindInstalled() ?? (!isRemoving && ProcessSurvey.ListDirectories() is [var only] ? only : named);
+    }
+
+    /// <summary>The service's directory; else the one that an uninstallation has kept, or the default.</summary>
+    public static string FindOfService()
+    {
+        string[] kept = File.Exists(Record) ? File.ReadAllLines(Record) : [];
+        return FindInstalled() ?? Array.Find(kept, Directory.Exists) ?? OfServers;
+    }
+
+    /// <summary>
+    /// Records where the data of a service stays that is being uninstalled, unless that is the default.
+    /// </summary>
+    public static void Remember(string directory)
+    {
+        if (directory != OfServers)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Record)!);
+            File.WriteAllLines(Record, [directory]);
+        }
+    }
+
+    /// <summary>For a directory that has a service again, or no data any more.</summary>
+    public static void Forget(string directory)
+    {
+        if (File.Exists(Record) && File.ReadAllLines(Record).SequenceEqual([directory]))
+        {
+            File.Delete(Record);
+        }
     }
 
     /// <summary>The directory of the service that <c>keelson install</c> made; null if there is none.</summary>

@@ -13,6 +13,8 @@ internal sealed partial class TutorialTests : PageFixture
     private const string Tutorial = "docs/tutorial.md";
     private const string Running = "docs/operations/running.md";
     private const string Data = "/var/lib/keelson";
+    private const string Upgrading = "docs/operations/upgrading.md";
+    private const string OwnSocket = "/run/keelson/containerd/containerd.sock";
     private const string VirtualIP = "10.0.0.100";
 
     /// <summary>Debian's nginx would make the image a hundred times larger, so busybox serves its folder.</summary>
@@ -29,6 +31,10 @@ internal sealed partial class TutorialTests : PageFixture
     ];
 
     private string _files = null!;
+
+    /// <summary>These machines have no package lists, so dpkg installs it.</summary>
+    private string InstallCommand => "mkdir -p /var/lib/dpkg && touch /var/lib/dpkg/status && "
+        + $"dpkg --force-depends --install {_files}/keelson_*.deb";
 
     [SetUp]
     public void WriteImages()
@@ -125,6 +131,61 @@ internal sealed partial class TutorialTests : PageFixture
         Array.ForEach([node, master], machine => machine.Run(commands[2]));
     }
 
+    /// <summary>The machine is left as 0.3.0 leaves it: a copied program, and no record of its runtime.</summary>
+    [Test]
+    [Follows(Upgrading, "To the package")]
+    public void EarlierMachine_MovesToThePackage_WithItsRuntimePodsAndFlags()
+    {
+        const string Earlier = "/var/lib/earlier cluster";
+        const string Containers = "ctr -n k8s.io tasks ls | grep RUNNING | sort";
+        PageMachine machine = Boot(runsPods: true);
+        string[] commands = [.. ManualPage.Read(Upgrading).Section("To the package").Commands];
+        machine.Profile = [$"export KUBECONFIG='{Earlier}/admin.kubeconfig'"];
+        machine.Write("config.toml", """
+            version = 2
+            [plugins."io.containerd.grpc.v1.cri"]
+            sandbox_image = "registry.k8s.io/pause:3.10"
+            restrict_oom_score_adj = true
+            """);
+        bool isNative = Pack();
+        machine.Run(
+            isNative ? "cp --remove-destination /opt/keelson/keelson /usr/local/bin" : "true",
+            "rm -f /usr/sbin/policy-rc.d; mkdir -p /etc/containerd; mv config.toml /etc/containerd",
+            "systemctl start containerd",
+            $"keelson install up --data-dir '{Earlier}' --bind-address 0.0.0.0 --hostname-override earlier "
+                + $"--images-dir {_files}/images --container-runtime-endpoint /run/containerd/containerd.sock",
+            "systemctl daemon-reload; systemctl enable --now keelson",
+            "until kubectl run db --image nginx:1.28; do sleep 0.2; done",
+            "kubectl wait pod/db --for condition=Ready --timeout 50s",
+            $"rm '{Earlier}/runtime' '{Earlier}/command'; echo mine >'{Earlier}/notes'");
+        string running = machine.Run(Containers);
+
+        machine.Replacements[commands[0]] = isNative ? InstallCommand : "ln -s /opt/keelson/keelson /usr/bin";
+        Assert.That(machine.Run(commands[0]), isNative ? Does.Contain("/usr/bin/keelson setup\n") : Is.Not.Null);
+        Assert.That(
+            machine.Try($"{SetupOf(commands[1])} --container-runtime-endpoint {OwnSocket}").Errors,
+            Does.Contain("default/db").And.Contain("would run a second time"));
+        machine.Run(commands[1]);
+        Assert.That(
+            machine.Run("keelson setup --secrets-encryption"),
+            Does.Contain("The master earlier is ready").And.Contain("keelson setup join"));
+        Assert.That(machine.Run(Containers), Is.EqualTo(running));
+        machine.Run("test ! -e /run/keelson/containerd");
+
+        if (isNative)
+        {
+            Assert.That(machine.Run("readlink /usr/local/bin/keelson"), Is.EqualTo("/usr/bin/keelson\n"));
+            machine.Run("dpkg --remove keelson", "! systemctl is-active keelson || false");
+            machine.Run(InstallCommand, "systemctl is-enabled keelson");
+        }
+
+        machine.Run("keelson uninstall");
+        Assert.That(machine.Try("keelson uninstall --delete-data --data-dir /var/lib").Errors, Does.Contain("nothing"));
+        Assert.That(machine.Run("keelson uninstall --delete-data"), Does.Contain($"in {Earlier}: notes."));
+    }
+
+    private static string SetupOf(string command) => command.Split('#')[0];
+
     private static void Follow(PageMachine machine, ManualPage page, params string[] sections) =>
         Array.ForEach(sections, heading => machine.Follow(page.Section(heading)));
 
@@ -177,20 +238,18 @@ internal sealed partial class TutorialTests : PageFixture
         return machine;
     }
 
-    /// <summary>
-    /// Only a native program can be packed. These machines have no package lists, so dpkg installs it.
-    /// </summary>
+    /// <summary>False for a program that is not native, which cannot be packed.</summary>
+    private bool Pack() => PeerPrograms.Keelson() is [var program]
+        && RunningCommand.Run(
+                $"{PeerPrograms.Root}/eng/archives.sh", [program, "0.0.0", _files], deadline: TimeSpan.FromMinutes(5))
+            .RequireSuccess() is not null;
+
     private void UsePackage(PageMachine[] machines, string command)
     {
-        string script = $"{PeerPrograms.Root}/eng/archives.sh";
-        bool isNative = PeerPrograms.Keelson() is [var program]
-            && RunningCommand.Run(script, [program, "0.0.0", _files], deadline: TimeSpan.FromMinutes(5))
-                .RequireSuccess() is not null;
+        bool isNative = Pack();
         foreach (PageMachine machine in machines)
         {
-            machine.Replacements[command] = !isNative ? "true"
-                : "rm /usr/local/bin/keelson && mkdir -p /var/lib/dpkg && touch /var/lib/dpkg/status && "
-                    + $"dpkg --force-depends --install {_files}/keelson_*.deb";
+            machine.Replacements[command] = isNative ? $"rm /usr/local/bin/keelson && {InstallCommand}" : "true";
             machine.Run(command);
         }
     }
