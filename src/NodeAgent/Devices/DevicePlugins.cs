@@ -121,7 +121,7 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
             }
             catch (IOException exception) when (exception.Message != logged)
             {
-                logger.PluginFailed(path, logged = exception.Message);
+                logger.DevicePluginLost(path, logged = exception.Message);
             }
             catch (IOException)
             {

@@ -40,6 +40,7 @@ internal sealed class ProviderLogins(IReadOnlyList<CredentialProvider> providers
                     provider.Program,
                     async () => all.AddRange(await FindAsync(provider, repository, cancellation)),
                     cancellation);
+                logger.Recovered(nameof(NodeLogMessages.CredentialProviderFailed), provider.Program);
             }
             catch (IOException exception)
             {

@@ -5,6 +5,11 @@ namespace Keelson.NodeAgent.Logging;
 /// <summary>All log messages of the node agent; templates contain no values.</summary>
 internal static partial class NodeLogMessages
 {
+    /// <summary>Says that a failure has ended, if there was one. It writes no line.</summary>
+    /// <inheritdoc cref="IRecoveryLog.Forget"/>
+    public static void Recovered(this ILogger logger, string failure, string? subject = null) =>
+        (logger as IRecoveryLog)?.Forget(failure, subject);
+
     [LoggerMessage(4001, LogLevel.Warning, "failed to sync a pod; retrying")]
     public static partial void PodSyncFailed(this ILogger logger, string pod, string reason);
 
@@ -44,6 +49,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4013, LogLevel.Error, "a credential provider failed; pulling the image without its logins")]
     public static partial void CredentialProviderFailed(this ILogger logger, string path, string image, string reason);
 
+    [LoggerMessage(4014, LogLevel.Warning, "pods cannot be kept out of the reserved resources; retrying")]
+    public static partial void ReservationsNotEnforced(this ILogger logger, string node, string reason);
+
     [LoggerMessage(4023, LogLevel.Warning, "node shutdown is waiting for a pod, at most for its grace period")]
     public static partial void PodAwaited(this ILogger logger, string pod);
 
@@ -55,6 +63,9 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4020, LogLevel.Warning, "failed to register or unregister a plugin; retrying")]
     public static partial void PluginFailed(this ILogger logger, string socket, string reason);
+
+    [LoggerMessage(4028, LogLevel.Warning, "a device plugin does not respond, and its devices are unhealthy; retrying")]
+    public static partial void DevicePluginLost(this ILogger logger, string socket, string reason);
 
     [LoggerMessage(4021, LogLevel.Information, "a CSI driver is registered")]
     public static partial void DriverRegistered(this ILogger logger, string driver, string socket);

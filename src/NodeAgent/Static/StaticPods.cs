@@ -67,8 +67,16 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
     {
         Dictionary<string, Manifest> found = new(StringComparer.Ordinal);
         Dictionary<string, string> errors = new(StringComparer.Ordinal);
-        IEnumerable<string> files = Directory.Exists(agent.Settings.StaticPodDirectory)
-            ? Directory.GetFiles(agent.Settings.StaticPodDirectory).Order(StringComparer.Ordinal) : [];
+        IEnumerable<string> files = [];
+        if (Directory.Exists(agent.Settings.StaticPodDirectory))
+        {
+            files = Directory.GetFiles(agent.Settings.StaticPodDirectory).Order(StringComparer.Ordinal);
+        }
+        else
+        {
+            errors[agent.Settings.StaticPodDirectory] = "there is no such directory";
+        }
+
         foreach (string path in files.Where(static path => Path.GetFileName(path)[0] != '.'))
         {
             try
@@ -89,6 +97,11 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
         foreach ((string path, string reason) in errors.Except(_errors))
         {
             agent.Logger.ManifestUnreadable(path, reason);
+        }
+
+        foreach (string path in _errors.Keys.Except(errors.Keys))
+        {
+            agent.Logger.Recovered(nameof(NodeLogMessages.ManifestUnreadable), path);
         }
 
         _errors = errors;

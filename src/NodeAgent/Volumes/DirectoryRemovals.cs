@@ -22,6 +22,10 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         {
             _wake.Set();
         }
+        else
+        {
+            agent.Logger.Recovered(nameof(NodeLogMessages.DirectoryNotRemoved));
+        }
     }
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -59,6 +63,7 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             {
                 string key = NodeDirectories.RemovalPrefix + name;
                 await agent.Node.AnnotateAsync(key, NodeDirectories.Done, cancellation);
+                agent.Logger.Recovered(nameof(NodeLogMessages.DirectoryNotRemoved), name);
             }
         }
         catch (Exception exception) when (

@@ -40,6 +40,7 @@ internal sealed class CsiUnstaging(AgentContext agent)
             await Task.Delay(RetryDelays.Growing.AfterFailures(failures), agent.Time, stop);
         }
 
+        agent.Logger.Recovered(nameof(NodeLogMessages.UnstageFailed), record.Name);
         await (record.IsAttached ? new NodeAttachments(agent).TryReportAsync(stop) : Task.CompletedTask);
     }
 

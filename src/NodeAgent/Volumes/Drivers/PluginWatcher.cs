@@ -53,11 +53,7 @@ internal sealed class PluginWatcher(AgentContext agent)
             while (true)
             {
                 string? error = await ValidateAsync(() => CompareAsync(cancellation));
-                if (error is not null)
-                {
-                    agent.Logger.PluginFailed(_paths.Registry, error);
-                }
-
+                Report(_paths.Registry, error);
                 await Task.Delay(error is null ? Period : RetryDelays.AfterLastingFailure, agent.Time, cancellation);
             }
         }
@@ -122,12 +118,27 @@ internal sealed class PluginWatcher(AgentContext agent)
                 await Task.Delay(RetryDelays.AfterLastingFailure, agent.Time, stop);
             }
 
+            Report(path, error: null);
             await (follow?.Invoke(stop) ?? Task.CompletedTask);
             await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
         }
         finally
         {
             Forget();
+            Report(path, error: null);
+        }
+    }
+
+    /// <param name="error">Null if the subject works, or has gone.</param>
+    private void Report(string subject, string? error)
+    {
+        if (error is null)
+        {
+            agent.Logger.Recovered(nameof(NodeLogMessages.PluginFailed), subject);
+        }
+        else
+        {
+            agent.Logger.PluginFailed(subject, error);
         }
     }
 
@@ -193,10 +204,7 @@ internal sealed class PluginWatcher(AgentContext agent)
                     await _info.UpdateLimitAsync(name, await agent.Drivers.Get(name).DescribeNodeAsync(stop), stop);
                 }
             });
-            if (error is not null)
-            {
-                agent.Logger.PluginFailed(name, error);
-            }
+            Report(name, error);
         }
 
         static TimeSpan DelayOf(long? seconds) =>
