@@ -87,6 +87,8 @@ state = "$home/state"
     conf_dir = "$home/cni"
 [plugins."io.containerd.internal.v1.opt"]
   path = "$home/opt"
+[plugins."io.containerd.nri.v1.nri"]
+  disable = true
 TOML
     # Earlier versions wrote this file, and the node leaves the network to any other plugin that it finds.
     rm -f "$home/cni/10-pods.conflist"

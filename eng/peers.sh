@@ -1,7 +1,8 @@
 #!/bin/sh
 # Fetches the programs that tests measure us against into .peers/ (git-ignored): etcd, etcdctl, etcdutl, kubectl,
-# containerd and Prometheus of Debian 13, and clients of etcd and Kubernetes in Python and JavaScript for the system's
-# own python3 and node. With micromamba, also Traefik and SeaweedFS of conda-forge. Nothing is installed.
+# containerd and Prometheus of Debian 13, containerd of Debian 14, and clients of etcd and Kubernetes in Python and
+# JavaScript for the system's own python3 and node. With micromamba, also Traefik and SeaweedFS of conda-forge. Nothing
+# is installed.
 #
 #   eng/peers.sh           everything; returns at once when it is there already
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
@@ -15,6 +16,8 @@ peers="$root/.peers"
 suite=trixie
 # Debian 12 has etcdctl 3.4, which speaks to servers in another way than its successors.
 old_suite=bookworm
+# Debian 14 has containerd 2.
+new_suite=forky
 stamp="$peers/complete-$suite-6"
 
 die() {
@@ -128,10 +131,10 @@ fetch_old_etcdctl() {
     "$peers/bin/etcdctl-3.4" version > /dev/null || die "etcdctl of $old_suite does not run on this system"
 }
 
-# Beside the one that the system has: nodes run pods with both releases.
+# $1: a suite, $2: its folder in .peers. Beside the one that the system has: nodes run pods with each release.
 fetch_containerd() {
-    fetch_packages "$suite" "$peers/containerd" containerd
-    "$peers/containerd/usr/bin/containerd" --version > /dev/null || die "containerd of $suite does not run on this system"
+    fetch_packages "$1" "$peers/$2" containerd
+    "$peers/$2/usr/bin/containerd" --version > /dev/null || die "containerd of $1 does not run on this system"
 }
 
 # A newer kubectl that this system has installed is tried too; one version is enough for those who have none.
@@ -184,7 +187,7 @@ if [ "${1:-}" = --paths ]; then
     exit 0
 fi
 fetch_forge_programs
-if [ -f "$stamp" ]; then
+if [ -f "$stamp" ] && [ -d "$peers/containerd-$new_suite" ]; then
     exit 0
 fi
 for tool in apt-get dpkg-deb sed; do
@@ -195,13 +198,16 @@ codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
 mkdir -p "$peers"
 work="$peers/work"
 rm -rf "$work"
-fetch_programs
-fetch_old_etcdctl
-fetch_containerd
-fetch_prometheus
-find_other_kubectl
-fetch_python_clients
-fetch_node_clients
+if [ ! -f "$stamp" ]; then
+    fetch_programs
+    fetch_old_etcdctl
+    fetch_containerd "$suite" containerd
+    fetch_prometheus
+    find_other_kubectl
+    fetch_python_clients
+    fetch_node_clients
+fi
+fetch_containerd "$new_suite" "containerd-$new_suite"
 rm -rf "$work"
 : > "$stamp"
 echo "peers.sh: $("$peers/bin/etcd" --version | head -n 1), kubectl $("$peers/bin/kubectl" version --client | head -n 1), in .peers/"

@@ -12,6 +12,9 @@ public sealed class TestContainerd : IAsyncDisposable
 {
     public const string Image = "localhost/busybox:1";
 
+    /// <summary>The folders in .peers with containerd 1.7 and 2.1.</summary>
+    public const string Trixie = "containerd", Forky = "containerd-forky";
+
     private const string Pause = "localhost/pause:1";
     private const string Forwarding = "/proc/sys/net/ipv4/ip_forward";
 
@@ -48,25 +51,26 @@ public sealed class TestContainerd : IAsyncDisposable
         : Needed.FirstOrDefault(static path => !File.Exists(path)) is { } missing ? $"{missing} is not installed"
         : null;
 
-    /// <summary>
-    /// The folder with the programs of a later release, as eng/peers.sh fetches it; null if it is not there.
-    /// </summary>
-    public static string? LaterRelease
-    {
-        get
-        {
-            string? folder = AppContext.BaseDirectory;
-            while (folder is not null && !File.Exists(Path.Combine(folder, "Store.sln")))
-            {
-                folder = Path.GetDirectoryName(folder);
-            }
-
-            string programs = Path.Combine(folder ?? "", ".peers/containerd/usr/bin");
-            return Directory.Exists(programs) ? programs : null;
-        }
-    }
-
     private string Bridge => $"keelson-test{_subnet}";
+
+    /// <summary>The folder with a containerd's programs. Skips the test if eng/peers.sh has not fetched them.</summary>
+    /// <param name="peer"><see cref="Trixie"/> or <see cref="Forky"/>; empty for the system's.</param>
+    public static string ProgramsOf(string peer)
+    {
+        string? folder = AppContext.BaseDirectory;
+        while (folder is not null && !File.Exists(Path.Combine(folder, "Store.sln")))
+        {
+            folder = Path.GetDirectoryName(folder);
+        }
+
+        string programs = peer.Length == 0 ? "/usr/bin" : Path.Combine(folder ?? "", ".peers", peer, "usr/bin");
+        if (!Directory.Exists(programs))
+        {
+            Assert.Ignore("eng/peers.sh has not fetched a later containerd");
+        }
+
+        return programs;
+    }
 
     /// <param name="programs">The folder with the containerd to start.</param>
     /// <param name="network">The path of a network namespace in which it runs, without any network plugin.</param>
@@ -232,6 +236,8 @@ public sealed class TestContainerd : IAsyncDisposable
                 config_path = "{Folder}/hosts"
             [plugins."io.containerd.internal.v1.opt"]
               path = "{Folder}/opt"
+            [plugins."io.containerd.nri.v1.nri"]
+              socket_path = "{Folder}/nri.sock"
             """);
         Directory.CreateDirectory(Path.Combine(Folder, "cni"));
         if (_network is not null)

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 
 namespace Keelson.Support;
 
@@ -43,6 +44,20 @@ public static class TestImage
         {
             Add(tar, $"blobs/sha256/{DigestOf(blob)["sha256:".Length..]}", blob);
         }
+    }
+
+    /// <summary>The digest by which a pod can pin the image of an archive.</summary>
+    public static string ReadDigest(string path)
+    {
+        using var tar = new TarReader(File.OpenRead(path));
+        TarEntry entry;
+        do
+        {
+            entry = tar.GetNextEntry()!;
+        }
+        while (entry.Name != "index.json");
+
+        return $"{JsonNode.Parse(entry.DataStream!)!["manifests"]![0]!["digest"]}";
     }
 
     private static byte[] Layer()
