@@ -29,6 +29,7 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
 
     internal async Task RotateAsync(CancellationToken cancellation)
     {
+        bool hasFailed = false;
         foreach (RuntimeContainer container in await agent.Runtime.ListContainersAsync("", cancellation))
         {
             if (container.IsRunning && find(container.PodUid) is { } pod)
@@ -40,9 +41,15 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
                 catch (Exception exception)
                     when (exception is RuntimeException or IOException or UnauthorizedAccessException)
                 {
+                    hasFailed = true;
                     agent.Logger.RotationFailed(agent.NodeName, exception.Message);
                 }
             }
+        }
+
+        if (!hasFailed)
+        {
+            agent.Logger.Recovered(nameof(NodeLogMessages.RotationFailed));
         }
     }
 
@@ -68,15 +75,14 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
 
     private async Task RotateAsync(string path, string container, CancellationToken cancellation)
     {
-        string[] old = [.. Directory.GetFiles(Path.GetDirectoryName(path)!, Path.GetFileName(path) + ".*").Order()];
+        var old = new RotatedLogs(path);
+        string rotated = old.NameNext(agent.Time.GetUtcNow());
         // Leave room in the limit for the file being rotated and for the new current file.
-        foreach (string oldest in old.SkipLast(Math.Max(0, agent.Settings.LogFilesMax - 2)))
+        foreach (string oldest in old.List().SkipLast(Math.Max(0, agent.Settings.LogFilesMax - 2)))
         {
             File.Delete(oldest);
         }
 
-        string time = agent.Time.GetUtcNow().ToString("yyyyMMdd-HHmmssfff", CultureInfo.InvariantCulture);
-        string rotated = $"{path}.{time}";
         File.Move(path, rotated);
         try
         {

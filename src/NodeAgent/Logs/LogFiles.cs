@@ -41,7 +41,7 @@ internal sealed class LogFiles(NodeSettings settings)
         string path = PathOf(pod, container);
         if (settings.LogDirectory.Length > 0 && Path.GetDirectoryName(path) is { } folder && Directory.Exists(folder))
         {
-            Array.ForEach(Directory.GetFiles(folder, Path.GetFileName(path) + "*"), File.Delete);
+            Array.ForEach([path, .. new RotatedLogs(path).List()], File.Delete);
         }
     }
 

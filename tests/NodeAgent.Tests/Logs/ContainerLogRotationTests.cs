@@ -42,6 +42,42 @@ public sealed class ContainerLogRotationTests
         Assert.That(PathOf("lost"), Does.Exist);
     }
 
+    [Test]
+    public async Task Rotation_AfterTheClockWasSetBack_DropsTheOldest_AndNoStrangersFile()
+    {
+        string[] strangers = [$"{PathOf("app")}.0-copy", $"{PathOf("app")}.saved"];
+        foreach (string path in strangers.Append($"{PathOf("app")}.29990101-000000000"))
+        {
+            await File.WriteAllTextAsync(path, "");
+        }
+
+        for (int round = 1; round <= 5; round++)
+        {
+            await File.WriteAllTextAsync(PathOf("app"), Full + round);
+            await RotateAsync("app");
+        }
+
+        IEnumerable<char> kept =
+            new RotatedLogs(PathOf("app")).List().Select(static path => File.ReadAllText(path)[^1]);
+        Assert.That(string.Concat(kept), Is.EqualTo("2345"));
+        new LogFiles(new NodeSettings { LogDirectory = _folder }).Remove(new Pod(), Running("app"));
+        Assert.That(Directory.GetFiles(_folder), Is.EquivalentTo(strangers));
+    }
+
+    [Test]
+    public void Logs_OfAnotherPod_Stay_WithTheirLinks()
+    {
+        foreach (string uid in (string[])["own", "not-own"])
+        {
+            Directory.CreateDirectory($"{_folder}/default_app_{uid}");
+            File.CreateSymbolicLink($"{_folder}/{uid}.log", $"{_folder}/default_app_{uid}/0.log");
+        }
+
+        new LogFiles(new NodeSettings { LogDirectory = _folder, LogLinkDirectory = _folder }).Remove("own");
+
+        Assert.That(Directory.GetFileSystemEntries(_folder), Has.Length.EqualTo(2).And.All.Contains("not-own"));
+    }
+
     private string PathOf(string id) => Path.Combine(_folder, id + ".log");
 
     private Task RotateAsync(params string[] ids)
