@@ -36,8 +36,8 @@ public static class NodePreflight
     }
 
     /// <summary>
-    /// A running pod, if the runtime has some and this node started none of them; otherwise null. An agent removes
-    /// every pod that its API server does not know, as a kubelet does, so it would destroy another node's pods.
+    /// A running pod, if the runtime has some and this node started none of them; otherwise null. A kubelet
+    /// removes every pod that its API server does not know, so two nodes on one runtime would destroy pods.
     /// </summary>
     /// <param name="runtime">The runtime that the node is going to use.</param>
     /// <param name="dataDirectory">Its <see cref="NodeSettings.DataDirectory"/>.</param>

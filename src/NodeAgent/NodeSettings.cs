@@ -109,6 +109,12 @@ public sealed record NodeSettings
     /// <summary>The control group around all pods, "/kubepods" for example; empty for the runtime's own.</summary>
     public string CgroupRoot { get; init; } = "";
 
+    /// <summary>
+    /// Sandboxes that the API server does not know stay if they have no folder in <see cref="DataDirectory"/>.
+    /// Otherwise all go, as with a kubelet.
+    /// </summary>
+    internal bool KeepsForeignPods { get; init; }
+
     /// <summary>Containers are real, and get files.</summary>
     internal bool KeepsFiles => DataDirectory.Length > 0;
 }

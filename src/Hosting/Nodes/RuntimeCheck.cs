@@ -52,8 +52,9 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
         {
             throw new IOException(
                 $"the container runtime at {endpoint} runs pods that were not started from {directory}, such as "
-                + $"{pod.Namespace}/{pod.Name}, and a node removes all pods that its cluster does not know: name "
-                + "another runtime with --container-runtime-endpoint, or go ahead with --take-over-runtime");
+                + $"{pod.Namespace}/{pod.Name}, and two nodes cannot share a runtime: name another with "
+                + "--container-runtime-endpoint, or add --take-over-runtime, which removes all pods that this node's "
+                + "cluster does not know");
         }
     }
 }

@@ -21,6 +21,9 @@ internal sealed class PodFolder(string data, string uid)
 
     public string Uid => uid;
 
+    /// <summary>UIDs are UUIDs, or for static pods 32 hexadecimal digits. Other folders are somebody else's.</summary>
+    public bool IsNamedAsPod => Guid.TryParse(uid, out _);
+
     public string Root { get; } = PathSegment.Of(uid).In(Path.Combine(data, "pods"));
 
     public string Hosts => Path.Combine(Root, "hosts");

@@ -30,7 +30,7 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
 
     /// <summary>Critical pods and drivers end last, because the others need them to end in order.</summary>
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
-    public async Task RunAsync(IEnumerable<Pod> pods)
+    public async Task RunAsync(IReadOnlyList<Pod> pods)
     {
         foreach (IGrouping<int, Pod> group in pods.GroupBy(RankOf).OrderBy(static group => group.Key))
         {
@@ -39,7 +39,13 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
         }
 
         IReadOnlyList<RuntimeSandbox> sandboxes = await agent.Runtime.ListPodSandboxAsync("", CancellationToken.None);
-        await Task.WhenAll(sandboxes.Select(async sandbox =>
+        HashSet<string> own = [.. pods.Select(static pod => pod.Metadata.Uid)];
+        if (agent.Settings.KeepsFiles)
+        {
+            own.UnionWith(PodFolder.All(agent.Settings.DataDirectory).Select(static folder => folder.Uid));
+        }
+
+        await Task.WhenAll(sandboxes.Where(sandbox => own.Contains(sandbox.Pod.Uid)).Select(async sandbox =>
         {
             await agent.Runtime.StopPodSandboxAsync(sandbox.Id, CancellationToken.None);
             await agent.Runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);

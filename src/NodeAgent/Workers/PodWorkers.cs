@@ -138,7 +138,9 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         ObjectList<Pod> list = await agent.Client.ListAsync<Pod>("", own, cancellation);
         Pod[] known = [.. list.Items, .. list.Undecodable.Select(static pod => new Pod { Metadata = pod.Metadata })];
         foreach (PodIdentity left in sandboxes.Select(static sandbox => sandbox.Pod)
-            .Concat(folders.Select(static folder => new PodIdentity("", "", folder.Uid)))
+            .Where(pod => !agent.Settings.KeepsForeignPods || folders.Any(folder => folder.Uid == pod.Uid))
+            .Concat(folders.Where(static folder => folder.IsNamedAsPod)
+                .Select(static folder => new PodIdentity("", "", folder.Uid)))
             .DistinctBy(static identity => identity.Uid))
         {
             // A sandbox that was made by hand may have any UID, or none.

@@ -9,7 +9,7 @@ namespace Keelson.Cli.Tests.Nodes;
 [Category("Long")]
 internal sealed class ForeignPodsTests
 {
-    private const string Refusal = "such as default/cook, and a node removes all pods";
+    private const string Refusal = "such as default/cook, and two nodes cannot share a runtime";
 
     [Test]
     public async Task Node_OnARuntimeWithPods_StartsOnlyIfTheyAreItsOwn_OrItMayRemoveThem()

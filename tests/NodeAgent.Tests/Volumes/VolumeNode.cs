@@ -31,6 +31,9 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
     /// <summary>For the next agent.</summary>
     public ApiClient? Client { get; set; }
 
+    /// <summary>For the next agent.</summary>
+    public bool KeepsForeignPods { get; set; }
+
     public string Data => Path.Combine(Folder, DataName);
 
     public SimulatedRuntime Runtime => _runtime;
@@ -62,6 +65,7 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
         {
             DataDirectory = Data,
             VolumeRefreshPeriod = TimeSpan.FromMilliseconds(100),
+            KeepsForeignPods = KeepsForeignPods,
             DriverTimeout = DriverTimeout,
             DriverAbsenceMax = DriverAbsenceMax,
         },

@@ -1,3 +1,4 @@
+using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Simulated;
 using Keelson.NodeAgent.Tests.Volumes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -55,6 +56,32 @@ public sealed class AdoptionTests
 
         await node.Cluster.Client.DeleteAsync(new Pod { Metadata = { Namespace = "default", Name = "app" } });
         await TestClaims.UntilAsync(() => !File.Exists(file));
+    }
+
+    [Test]
+    public async Task Start_AndShutdown_RemoveOnlyWhatTheNodeHasMade()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        await node.RunWithAsync("app", "'emptyDir':{}");
+        Pod own = await node.RunningAsync("app");
+        await node.StopAgentAsync();
+        await node.Cluster.Client.DeleteAsync(own, new() { GracePeriodSeconds = 0 });
+        string sandbox = await node.Runtime.RunPodSandboxAsync(
+            new() { Pod = new PodIdentity("default", "stranger", $"{Guid.NewGuid()}") }, default);
+        string folder = Directory.CreateDirectory($"{node.Data}/pods/lost+found").FullName;
+        string file = $"{node.Data}/device-plugins/checkpoint";
+        await File.WriteAllTextAsync(file, "");
+
+        node.KeepsForeignPods = true;
+        await node.StartAgentAsync();
+        await TestClaims.UntilAsync(() => !Directory.Exists(node.FolderOf(own).Root));
+        await node.RunWithAsync("other", "'emptyDir':{}");
+        await node.RunningAsync("other");
+        await node.EndPodsAsync();
+
+        IReadOnlyList<RuntimeSandbox> left = await node.Runtime.ListPodSandboxAsync("", default);
+        Assert.That(left.Select(static each => (each.Id, each.IsReady)), Is.EqualTo([(sandbox, true)]));
+        Assert.That(Directory.Exists(folder) && File.Exists(file));
     }
 
     [Test]
