@@ -18,15 +18,36 @@ internal static class EvictionPlan
 
     private const long SmallDiskBytes = 1 << 20;
     private const long FewInodes = 256;
-    private const int SparedChecks = 3;
+
+    /// <summary>A pod matters to a disk if it has this fraction of what is still available there.</summary>
+    private const int AvailableDivisor = 10;
 
     /// <summary>The grace period of a pod that is evicted at once (eviction_manager.go).</summary>
     public static TimeSpan ImmediateGrace { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A pod that would free next to no disk space outlives a short spike, which it has not caused.</summary>
-    public static bool IsSpared(string resource, long used, int checksUnderPressure) =>
-        IsOnDisk(resource) && used < (resource == Disk ? SmallDiskBytes : FewInodes)
-        && checksUnderPressure <= SparedChecks;
+    /// <summary>
+    /// The pods whose eviction helps a disk that is low. A kubelet evicts all, even if other files have filled it.
+    /// Here the pods must together have what is lacking, or each enough to threaten what is left.
+    /// </summary>
+    /// <param name="all">The node's signals, by which its two disks are told apart.</param>
+    public static IEnumerable<PodUsage> WorthEvicting(
+        IEnumerable<PodUsage> pods, EvictionThreshold threshold, ResourceSignal low, IEnumerable<ResourceSignal> all)
+    {
+        string resource = ResourceOf(low.Name);
+        bool isShared = all.Where(each => ResourceOf(each.Name) == resource).All(each => each.Capacity == low.Capacity);
+        PodUsage[] candidates =
+        [
+            .. from pod in pods
+               let usage = isShared ? pod : PartOn(low, pod)
+               where !CriticalPods.IsCritical(pod.Pod)
+                   && usage.Of(resource) >= (resource == Disk ? SmallDiskBytes : FewInodes)
+               select usage,
+        ];
+        long lacking = threshold.Of(low.Capacity).Value - low.Available;
+        return candidates.Sum(usage => usage.Of(resource)) >= lacking
+            ? candidates
+            : candidates.Where(usage => usage.Of(resource) >= low.Available / AvailableDivisor);
+    }
 
     public static bool IsOnDisk(string resource) => resource is Disk or Inodes;
 
@@ -77,6 +98,12 @@ internal static class EvictionPlan
         return $"The node was low on resource: {resource}. Threshold quantity: {threshold.Of(signal.Capacity)}, "
             + $"available: {available}. {string.Concat(overuse)}";
     }
+
+    /// <summary>What containers write lies with the images; volumes and logs lie on the node's disk.</summary>
+    private static PodUsage PartOn(ResourceSignal disk, PodUsage usage) =>
+        disk.Name is EvictionThreshold.ImageDisk or EvictionThreshold.ImageInodes
+            ? new PodUsage(usage.Pod, usage.Containers)
+            : usage with { Containers = [] };
 
     /// <summary>Empty for a container that takes no more than it requested.</summary>
     private static string Explain(Pod pod, ContainerUsage usage, string resource)

@@ -24,7 +24,6 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
 
     private readonly ThresholdHistory _history = new();
     private PodWorker? _evicting;
-    private int _checksUnderPressure;
     private DateTimeOffset _reclaimDeadline;
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -38,6 +37,8 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
                 {
                     await CheckAsync(cancellation);
                 }
+
+                agent.Logger.Recovered(nameof(NodeLogMessages.EvictionFailed));
             }
             catch (Exception exception) when (exception is RuntimeException or IOException)
             {
@@ -77,7 +78,6 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
             met.Select(static entry => PressureRules.ConditionOf(entry.Signal.Name)), agent.Clock.Now);
         _history.Observe(met.Select(static entry => entry.Threshold), agent.Clock.Now);
         met = Array.FindAll(met, entry => _history.IsDue(entry.Threshold, agent.Clock.Now));
-        _checksUnderPressure = met.Length == 0 ? 0 : _checksUnderPressure + 1;
         IReadOnlyList<PodWorker> pods = workers.List();
         if (met.Length == 0 || pods.Any(IsAwaited))
         {
@@ -85,13 +85,22 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         }
 
         // Memory first: without it the node itself cannot go on.
-        (EvictionThreshold threshold, ResourceSignal signal) = met[0];
-        string resource = EvictionPlan.ResourceOf(signal.Name);
+        string resource = EvictionPlan.ResourceOf(met[0].Signal.Name);
         agent.Events.OfNode(agent.NodeName, "EvictionThresholdMet", $"Attempting to reclaim {resource}");
-        if (!EvictionPlan.IsOnDisk(resource)
-            || !await FreeDiskAsync(pods, met.Select(static entry => entry.Signal), cancellation))
+        if (EvictionPlan.IsOnDisk(resource)
+            && await FreeDiskAsync(pods, met.Select(static entry => entry.Signal), cancellation))
         {
-            await EvictAsync(pods, threshold, signal, cancellation);
+            return;
+        }
+
+        // No pod may matter to one disk, while one fills the other.
+        int tried = EvictionPlan.IsOnDisk(resource) ? met.Length : 1;
+        foreach ((EvictionThreshold threshold, ResourceSignal signal) in met.Take(tried))
+        {
+            if (await TryEvictAsync(pods, threshold, signal, cancellation))
+            {
+                return;
+            }
         }
     }
 
@@ -133,7 +142,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         ];
     }
 
-    private async Task EvictAsync(
+    private async Task<bool> TryEvictAsync(
         IReadOnlyList<PodWorker> pods,
         EvictionThreshold threshold,
         ResourceSignal signal,
@@ -144,22 +153,26 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         IReadOnlyList<PodUsage> measured = await (resource == EvictionPlan.Processes
             ? _resources.ReadProcessesAsync(running, cancellation)
             : _resources.ReadPodsAsync(running, cancellation));
-        IEnumerable<PodUsage> candidates =
-            measured.Where(usage => !EvictionPlan.IsSpared(resource, usage.Of(resource), _checksUnderPressure));
-        if (EvictionPlan.Choose(resource, candidates) is { } chosen)
+        IEnumerable<PodUsage> candidates = EvictionPlan.IsOnDisk(resource)
+            ? EvictionPlan.WorthEvicting(measured, threshold, signal, await _resources.ReadSignalsAsync(cancellation))
+            : measured;
+        if (EvictionPlan.Choose(resource, candidates) is not { } chosen)
         {
-            string message = EvictionPlan.Explain(chosen, threshold, signal);
-            _evicting = pods.First(worker => worker.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
-            TimeSpan grace = EvictionPlan.GraceOf(chosen.Pod, threshold, agent.Settings.EvictionPodGraceMax);
-            _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout + (grace - EvictionPlan.ImmediateGrace);
-            agent.Events.Warning(chosen.Pod, "", "Evicted", message);
-            agent.Metrics?.Evictions[signal.Name].Add(1);
-            if (EvictionPlan.IsOnDisk(resource))
-            {
-                _evicting.FreeDisk();
-            }
-
-            _evicting.Terminate(new PodTermination("Evicted", message) { Grace = grace, Disruption = message });
+            return false;
         }
+
+        string message = EvictionPlan.Explain(chosen, threshold, signal);
+        _evicting = pods.First(worker => worker.Pod.Metadata.Uid == chosen.Pod.Metadata.Uid);
+        TimeSpan grace = EvictionPlan.GraceOf(chosen.Pod, threshold, agent.Settings.EvictionPodGraceMax);
+        _reclaimDeadline = agent.Clock.Now + agent.Settings.ReclaimTimeout + (grace - EvictionPlan.ImmediateGrace);
+        agent.Events.Warning(chosen.Pod, "", "Evicted", message);
+        agent.Metrics?.Evictions[signal.Name].Add(1);
+        if (EvictionPlan.IsOnDisk(resource))
+        {
+            _evicting.FreeDisk();
+        }
+
+        _evicting.Terminate(new PodTermination("Evicted", message) { Grace = grace, Disruption = message });
+        return true;
     }
 }

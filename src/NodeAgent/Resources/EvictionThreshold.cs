@@ -21,7 +21,8 @@ internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double
 
     /// <param name="text">"memory.available&lt;100Mi,nodefs.available&lt;10%", or empty.</param>
     /// <exception cref="FormatException">There is no such signal or amount.</exception>
-    public static EvictionThreshold[] ParseAll(string text) => [.. Split(text).Select(Parse)];
+    public static EvictionThreshold[] ParseAll(string text) =>
+        [.. Split(text).Select(Parse).OfType<EvictionThreshold>()];
 
     /// <param name="periods">"memory.available=1m30s,nodefs.available=2m".</param>
     /// <exception cref="FormatException">There is no such signal or amount, or a threshold has no period.</exception>
@@ -50,7 +51,8 @@ internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double
             ? (signal, period)
             : throw new FormatException($"an eviction grace period is SIGNAL=DURATION, not {one}");
 
-    private static EvictionThreshold Parse(string one)
+    /// <summary>Null for 0% and 100%, which switch a signal off (helpers.go: parseThresholdStatement).</summary>
+    private static EvictionThreshold? Parse(string one)
     {
         if (one.Split('<') is not [var signal, var text])
         {
@@ -65,6 +67,16 @@ internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double
         Quantity? amount = text.EndsWith('%') ? null : Quantity.Parse(text);
         double share = amount is not null ? 0
             : double.Parse(text.TrimEnd('%'), NumberStyles.Float, CultureInfo.InvariantCulture) / 100;
+        if (amount is null && share is 0 or 1)
+        {
+            return null;
+        }
+
+        if (share > 1)
+        {
+            throw new FormatException($"eviction threshold {signal} must be at most 100%: {text}");
+        }
+
         return amount?.Value > 0 || share > 0 ? new EvictionThreshold(signal, amount, share)
             : throw new FormatException($"eviction threshold {signal} must be positive: {text}");
     }

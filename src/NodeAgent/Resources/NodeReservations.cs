@@ -19,7 +19,10 @@ internal static class NodeReservations
         foreach (EvictionThreshold threshold in EvictionThreshold.ParseAll(settings.EvictionHard)
             .Where(static threshold => threshold.Signal == EvictionThreshold.NodeDisk))
         {
-            reserved.TryAdd(Disk, threshold.Of(node.Capacity.GetValueOrDefault(Disk).Value));
+            // The API server would refuse a node with less than nothing allocatable.
+            Quantity capacity = node.Capacity.GetValueOrDefault(Disk);
+            Quantity amount = threshold.Of(capacity.Value);
+            reserved.TryAdd(Disk, amount > capacity ? capacity : amount);
         }
 
         foreach ((string name, Quantity amount) in settings.Reserved)

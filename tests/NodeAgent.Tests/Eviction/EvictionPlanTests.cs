@@ -58,12 +58,35 @@ public sealed class EvictionPlanTests
         Assert.That(calms.Select(HeldAfter).ToArray(), Is.EqualTo([15, 30, 60, 120, 240, 300, 300, 15]));
     }
 
-    [TestCase(EvictionPlan.Disk, 50_000, 3, true)]
-    [TestCase(EvictionPlan.Disk, 50_000, 4, false)]
-    [TestCase(EvictionPlan.Disk, 5_000_000, 1, false)]
-    [TestCase(EvictionPlan.Memory, 50_000, 1, false)]
-    public void SmallPod_OutlivesAShortDiskSpike(string resource, long used, int checks, bool isSpared) =>
-        Assert.That(EvictionPlan.IsSpared(resource, used, checks), Is.EqualTo(isSpared));
+    /// <summary>The threshold is 10,000 MiB. Each pod has so many MiB in a volume.</summary>
+    [TestCase(9_900, "0 60 50", "60 50", TestName = "Pods that together have what is lacking")]
+    [TestCase(2_000, "0 60 50", "", TestName = "None if other files have filled the disk")]
+    [TestCase(2_000, "60 300", "300", TestName = "But one that threatens what is left")]
+    [TestCase(0, "0 1", "1", TestName = "Never one that frees next to nothing")]
+    public void Eviction_ForDisk_NeedsAGain(long available, string used, string expected)
+    {
+        var low = new ResourceSignal(EvictionThreshold.NodeDisk, available << 20, 100_000L << 20);
+        IEnumerable<PodUsage> pods = used.Split(' ')
+            .Select(static size => Parse($"p{size} 0 0 0") with { Volumes = Bytes((long.Parse(size) << 20) + 9) });
+        IEnumerable<PodUsage> worth =
+            EvictionPlan.WorthEvicting(pods, EvictionThreshold.ParseAll("nodefs.available<10000Mi")[0], low, [low]);
+        Assert.That(string.Join(' ', worth.Select(static usage => usage.Pod.Metadata.Name[1..])), Is.EqualTo(expected));
+    }
+
+    [TestCase(EvictionThreshold.NodeDisk, "volume")]
+    [TestCase(EvictionThreshold.ImageDisk, "layer")]
+    public void Pod_WithItsFilesOnTheOtherDisk_Stays(string signal, string evicted)
+    {
+        ResourceSignal[] disks = [new(EvictionThreshold.NodeDisk, 0, 1L << 40), new(EvictionThreshold.ImageDisk, 0, 1)];
+        PodUsage[] pods =
+        [
+            Parse("volume 0 0 0") with { Volumes = Bytes(1L << 30) },
+            Parse("layer 0 0 0") with { Containers = [new ContainerUsage("", "main", 0, 1L << 30)] },
+        ];
+        IEnumerable<PodUsage> worth = EvictionPlan.WorthEvicting(
+            pods, EvictionThreshold.ParseAll($"{signal}<1Gi")[0], disks.First(disk => disk.Name == signal), disks);
+        Assert.That(worth.Single().Pod.Metadata.Name, Is.EqualTo(evicted));
+    }
 
     [TestCase(100, true)]
     [TestCase(900, false)]

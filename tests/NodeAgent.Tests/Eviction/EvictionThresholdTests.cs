@@ -12,6 +12,10 @@ public sealed class EvictionThresholdTests
     [TestCase("memory.available<10%", 99, true)]
     [TestCase("nodefs.available<10%", 0, false)]
     [TestCase("", 0, false)]
+    [TestCase("memory.available<100%", 99, false)]
+    [TestCase("memory.available<100.0%", 99, false)]
+    [TestCase("memory.available<0%", 0, false)]
+    [TestCase("nodefs.available<0%,memory.available<10%", 99, true)]
     public void Threshold_IsMet_BelowIt(string text, int available, bool isMet)
     {
         var signal = new ResourceSignal("memory.available", (long)available << 20, 1000L << 20);
@@ -21,6 +25,7 @@ public sealed class EvictionThresholdTests
     [TestCase("memory.available")]
     [TestCase("memory.available<")]
     [TestCase("memory.available<-1%")]
+    [TestCase("memory.available<101%")]
     [TestCase("memory.available<0")]
     [TestCase("memory.available<all")]
     [TestCase("memory.available<1<2")]
@@ -35,6 +40,10 @@ public sealed class EvictionThresholdTests
     public void SoftThreshold_WithoutItsPeriod_IsRefused(string periods, string error) => Assert.That(
         () => EvictionThreshold.ParseSoft("memory.available<1Gi", periods),
         Throws.TypeOf<FormatException>().With.Message.Contains(error));
+
+    [Test]
+    public void SoftThreshold_ThatIsOff_NeedsNoPeriod() =>
+        Assert.That(EvictionThreshold.ParseSoft("memory.available<100%,pid.available<0%", ""), Is.Empty);
 
     /// <param name="checks">One each minute; + where the threshold is met.</param>
     [TestCase("++++", "--++")]

@@ -23,11 +23,22 @@ public sealed class StuckPodTests
     public void CreateFolder() => _folder = Directory.CreateTempSubdirectory("keelson-stuck-").FullName;
 
     [TearDown]
-    public Task DeleteFolderAsync() => TestShell.RunAsync(_folder, "rm -r \"$PWD\"");
+    public Task DeleteFolderAsync()
+    {
+        NativeFiles.Unmount(_folder);
+        return TestShell.RunAsync(_folder, "rm -r \"$PWD\"");
+    }
 
     [Test]
     public async Task Eviction_GoesOn_AfterAPodThatCannotBeCleanedUp()
     {
+        if (!Environment.IsPrivilegedProcess)
+        {
+            Assert.Ignore("mounts need root");
+        }
+
+        // Only on a small disk do the pods' files matter.
+        NativeFiles.MountMemory("tmpfs", _folder, "size=8m");
         string[] names = ["keg", "cask"];
         await using TestCluster cluster = await TestCluster.StartAsync();
         var runtime = new SimulatedRuntime(Name, IPNetwork.Parse("10.9.0.0/24"), TimeProvider.System);
@@ -37,11 +48,12 @@ public sealed class StuckPodTests
             {
                 await cluster.RunAsync(Name, name, Spec);
                 Pod pod = await cluster.UntilAsync(name, static pod => pod?.Status.Phase == "Running");
-                await TestShell.RunAsync(new PodFolder(_folder, pod.Metadata.Uid).VolumeOf("deck"), Nest);
+                await TestShell.RunAsync(
+                    new PodFolder(_folder, pod.Metadata.Uid).VolumeOf("deck"), $"head -c 2M /dev/zero >cargo; {Nest}");
             }
         }
 
-        await using NodeAgentHost node = await StartNodeAsync(cluster, runtime, "nodefs.available<100%");
+        await using NodeAgentHost node = await StartNodeAsync(cluster, runtime, "nodefs.available<1Gi");
         foreach (string name in names)
         {
             Pod pod = await cluster.UntilAsync(name, static pod => pod?.Status.Phase == "Failed");
