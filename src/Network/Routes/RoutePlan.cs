@@ -115,11 +115,36 @@ internal sealed class RoutePlan
         {
             if ((PodRanges.CapacityOf(range) == 0 ? "has no room for a pod" : FindOverlap(range)) is { } reason)
             {
-                _problems.Add($"the pod range {range} of this node {reason}: choose another --cluster-cidr");
+                _problems.Add($"the pod range {range} of this node {reason}: {AdviseOn(range)}");
             }
         }
 
         OwnRanges = _problems.Count == 0 ? _own.Ranges : [];
+    }
+
+    /// <summary>
+    /// Links whose networks lie within the node's own range are most likely those of its former pod network, as
+    /// flannel.1 and cni0 are. Nothing proves that, so a person has to delete them.
+    /// </summary>
+    private string AdviseOn(IPNetwork range)
+    {
+        const string Otherwise = "a node's range never changes, so move that network, or start a new cluster with "
+            + "another --cluster-cidr";
+        string[] links =
+        [
+            .. _machine.Where(each => range.Contains(each.Address) && each.PrefixLength >= range.PrefixLength)
+                .Select(static each => each.Link)
+                .Except(_machine.Where(each => _own.Addresses.Contains(each.Address)).Select(static each => each.Link))
+                .Except(["lo"]),
+        ];
+        if (links.Length == 0)
+        {
+            return Otherwise;
+        }
+
+        string commands = string.Join("; ", links.Select(static link => $"ip link delete {link}"));
+        return $"if a former pod network such as flannel has left this behind, run `{commands}`, and restart this "
+            + $"node's pods. Otherwise, {Otherwise}";
     }
 
     private void AddAddresses(RoutedNode? node)

@@ -19,7 +19,15 @@ internal sealed class NetworkRemoval(string directory, TimeProvider time, ILogge
     {
         using var rules = new TableLock();
         rules.Take();
-        RemovePodNetwork(folders);
+        var files = new CniInstallation(folders, Path.GetFullPath(Path.Combine(directory, "cni")));
+        if (files.OtherOwner is { } other)
+        {
+            // Links, routes and tables have the same names for every node, and that node's pods may still run.
+            logger.NetworkNotRemoved($"it belongs to the node in {Path.GetDirectoryName(other)}");
+            return;
+        }
+
+        RemovePodNetwork(files);
         LocalAddresses.RemoveRecorded(directory);
         if (new Tool("nft", time).Find() is null)
         {
@@ -35,7 +43,7 @@ internal sealed class NetworkRemoval(string directory, TimeProvider time, ILogge
         await firewall.SetAsync(await firewall.ListChainsAsync(CancellationToken.None), [], CancellationToken.None);
     }
 
-    private void RemovePodNetwork(CniFolders folders)
+    private static void RemovePodNetwork(CniInstallation files)
     {
         using var kernel = new KernelNetwork();
         foreach (Link link in kernel.Links.List().Where(static link => PodInterfaces.IsName(link.Name)))
@@ -45,7 +53,6 @@ internal sealed class NetworkRemoval(string directory, TimeProvider time, ILogge
 
         List<string> problems = [];
         new RouteWriter(kernel, problems).Write([], [], new RouteSettings(PodNetworkMode.None));
-        var files = new CniInstallation(folders, Path.Combine(directory, "cni"));
         files.RemoveConfiguration();
         files.RemovePrograms(Environment.ProcessPath!);
         if (problems.Count > 0)

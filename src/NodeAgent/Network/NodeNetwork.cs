@@ -106,7 +106,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             await _proxy.RemoveAsync();
             if (NameServer is { } address)
             {
-                LocalAddresses.Remove(address);
+                LocalAddresses.RemoveRecorded(address, _options.DataDirectory);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

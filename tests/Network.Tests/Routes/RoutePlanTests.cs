@@ -60,6 +60,8 @@ public sealed class RoutePlanTests
     }
 
     [TestCase("172.17.1.0/24 192.168.1.1", "overlaps the network 172.17.0.0/16 of eth1")]
+    [TestCase("172.17.0.0/16 192.168.1.1", "run `ip link delete eth1`")]
+    [TestCase("192.168.1.0/24 192.168.1.1", "of eth0: a node's range never changes")]
     [TestCase("10.244.1.0/31 192.168.1.1", "has no room")]
     public void OwnRange_ThatCannotBeUsed_IsNot(string own, string problem)
     {

@@ -26,6 +26,29 @@ public sealed class NetlinkTests
         Assert.That(machine.Ip("addr show lo"), Does.Not.Contain(local));
     }
 
+    [TestCase("10.96.0.10", "10.96.0.11")]
+    [TestCase("fd96::10", "fd96::11")]
+    public void LocalAddress_OfAStranger_IsUsed_AndStays(string theirs, string own)
+    {
+        using var machine = new NetworkNamespace();
+        string folder = Directory.CreateTempSubdirectory("keelson-addresses-").FullName;
+        machine.Ip($"addr add {theirs} dev lo");
+        string before = machine.Ip("addr show lo");
+
+        machine.Run(() =>
+        {
+            // An earlier release has left this one without a record.
+            LocalAddresses.Add(IPAddress.Parse(own));
+            LocalAddresses.Add(IPAddress.Parse(own), folder);
+            LocalAddresses.Add(IPAddress.Parse(theirs), folder);
+            LocalAddresses.RemoveRecorded(IPAddress.Parse(theirs), folder);
+            LocalAddresses.RemoveRecorded(folder);
+        });
+        Directory.Delete(folder, recursive: true);
+
+        Assert.That(machine.Ip("addr show lo").Replace("tentative ", ""), Is.EqualTo(before.Replace("tentative ", "")));
+    }
+
     [Test]
     public void LocalAddress_Refused_HasTheKernelsWords()
     {

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Routes;
 using Microsoft.Extensions.Time.Testing;
 
@@ -235,6 +237,61 @@ public sealed class PodNetworkTests
         Assert.That(one.ConfigurationFile, Does.Exist);
     }
 
+    [Test]
+    public void Links_ThatFlannelHasLeft_Stay_AndTheirRemovalIsAdvised()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        one.Network.Ip(
+            "link add flannel.1 type vxlan id 1 dstport 8472", "addr add 10.244.1.0/32 dev flannel.1",
+            "link add cni0 type bridge", "addr add 10.244.1.1/24 dev cni0");
+
+        PodNetwork network = Start(one);
+
+        Assert.That(one.Lines, Has.One.Contains("`ip link delete flannel.1; ip link delete cni0`"));
+        one.Network.Ip("link delete flannel.1", "link delete cni0");
+        network.Sync(Nodes);
+        Assert.That(one.Solved, Has.One.Contains("flannel.1"));
+        Assert.That(one.ConfigurationFile, Does.Exist);
+    }
+
+    [Test]
+    public void Edits_OfOurFile_Outlast_AnotherPlugin_AndARepair()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        PodNetwork network = Start(one);
+        one.StartPod();
+        JsonNode list = JsonNode.Parse(File.ReadAllText(one.ConfigurationFile))!;
+        list["plugins"]!.AsArray().Add(JsonNode.Parse("""{"type":"bandwidth"}"""));
+        File.WriteAllText(one.ConfigurationFile, $"{list}");
+        string other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
+
+        File.WriteAllText(other, OtherPlugin);
+        network.Sync(Nodes);
+        File.Delete(other);
+        network.Sync(Nodes);
+        Assert.That(File.ReadAllText(one.ConfigurationFile), Does.Contain("bandwidth"));
+
+        File.WriteAllText(one.ConfigurationFile, "a mistake");
+        network.Sync(Nodes);
+        Assert.That(File.ReadAllText($"{one.ConfigurationFile}.damaged"), Is.EqualTo("a mistake"));
+    }
+
+    [Test]
+    public void Removal_ForAnotherDirectory_LeavesTheNetwork()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Start(one);
+        one.StartPod();
+        string before = one.State;
+
+        one.Network.Run(() => new NetworkRemoval($"{one.Folder}/other", TimeProvider.System, one)
+            .RunAsync(one.Folders).GetAwaiter().GetResult());
+
+        Assert.That(one.State, Is.EqualTo(before));
+        Assert.That(one.ConfigurationFile, Does.Exist);
+        Assert.That(one.Lines, Has.One.Contains($"belongs to the node in {one.Folder}"));
+    }
+
     [TestCase("nerdctl-bridge.conflist", OtherPlugin)]
     [TestCase("87-podman-bridge.conflist", """{"plugins":[{"type":"bridge","bridge":"cni-podman0"}]}""")]
     [TestCase("99-loopback.conf", """{"type":"loopback"}""")]
@@ -282,9 +339,11 @@ public sealed class PodNetworkTests
         PodNetwork network = Start(one);
         one.StartPod();
         Assert.That(Path.Combine(one.Folders.Programs, "keelson"), Does.Exist);
+        one.Network.Ip("link add theirs type vxlan id 9 dstport 4789", "route add unreachable 10.9.0.0/24");
 
         network.Remove();
 
+        Assert.That(one.Network.Ip("link", "route"), Does.Contain("theirs").And.Contain("10.9.0.0/24"));
         Assert.That(one.Network.Ip("addr", "route show table all"), Does.Not.Match("keel|10.244|fd00"));
         Assert.That(Directory.GetFiles(one.Folders.Configuration), Is.Empty);
         Assert.That(File.ReadAllText(Directory.GetFiles(one.Folders.Programs).Single()), Is.EqualTo("upstream's"));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Routes;
 using Microsoft.Extensions.Logging;
@@ -9,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>A node in a network namespace, with its pod network and one pod.</summary>
-internal sealed class RoutedMachine : ILogger, IDisposable
+internal sealed class RoutedMachine : IRecoveryLog, IDisposable
 {
     private readonly ConcurrentQueue<string> _log = new();
 
@@ -46,6 +47,9 @@ internal sealed class RoutedMachine : ILogger, IDisposable
     /// <summary>The values of each message, and its text.</summary>
     public IReadOnlyCollection<string> Lines => _log;
 
+    /// <summary>The problems that have ended.</summary>
+    public ConcurrentBag<string?> Solved { get; } = [];
+
     /// <summary>What the pod network has put into the kernel.</summary>
     public string State => Network.Ip("link show type vxlan", "route show proto 107", "neigh show nud permanent")
         + Network.Execute("ip", ["-6", "route", "show", "proto", "107"]);
@@ -81,6 +85,8 @@ internal sealed class RoutedMachine : ILogger, IDisposable
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
+
+    public void Forget(string failure, string? subject) => Solved.Add(subject);
 
     public bool IsEnabled(LogLevel logLevel) => true;
 

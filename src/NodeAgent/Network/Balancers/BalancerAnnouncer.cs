@@ -4,6 +4,7 @@ using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Balancers;
 using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.Objects.DiscoveryV1;
 
@@ -96,6 +97,7 @@ internal sealed class BalancerAnnouncer
             (Dictionary<int, Link> links, LinkNetwork[] machine) = services.Length > 0 ? ReadMachine() : ([], []);
             await SyncAsync(await PlanAsync(services, machine, cancellation), links);
             _failure = null;
+            _options.Logger.Recovered(nameof(BalancerLogMessages.AddressesNotAnnounced));
         }
         catch (Exception exception) when (exception is IOException or SocketException)
         {

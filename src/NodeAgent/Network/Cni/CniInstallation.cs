@@ -27,6 +27,13 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>Whether this node has written the configuration that is there.</summary>
     public bool IsInstalled => $"{ReadOwnPart()?["dataDir"]}" == dataDirectory;
 
+    /// <summary>The directory of another node that still exists, if the configuration is that node's.</summary>
+    public string? OtherOwner => $"{ReadOwnPart()?["dataDir"]}" is var named
+        && Directory.Exists(named) && !NativeFiles.AreSame(named, dataDirectory) ? named : null;
+
+    /// <summary>Keeps the plugins that somebody has chained behind ours, while another network is in charge.</summary>
+    private string SetAside => Path.Combine(dataDirectory, "chained.conflist");
+
     private string Configuration => File.Exists(EarlyPath) ? EarlyPath : LastPath;
 
     private string LastPath => Path.Combine(folders.Configuration, FileName);
@@ -61,15 +68,22 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             return false;
         }
 
+        JsonArray found = ReadPlugins(File.Exists(Configuration) ? Configuration : SetAside);
+        if (found.Count == 0 && File.Exists(Configuration))
+        {
+            // It may be somebody's edit with a mistake. Runtimes ignore this ending.
+            File.Copy(Configuration, $"{Configuration}.damaged", overwrite: true);
+        }
+
         var list = new JsonObject
         {
             ["cniVersion"] = "1.0.0",
             ["name"] = CniSettings.Type,
-            ["plugins"] =
-                new JsonArray([wanted, .. ReadPlugins().Skip(1).Select(static plugin => plugin?.DeepClone())]),
+            ["plugins"] = new JsonArray([wanted, .. found.Skip(1).Select(static plugin => plugin?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
         Replace(ChoosePath(), path => File.WriteAllText(path, $"{list}\n"));
+        Delete(SetAside);
         return true;
     }
 
@@ -84,6 +98,12 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 
     public void RemoveConfiguration()
     {
+        if (ReadPlugins(Configuration).Count > 1)
+        {
+            Directory.CreateDirectory(dataDirectory);
+            File.Copy(Configuration, SetAside, overwrite: true);
+        }
+
         Delete(EarlyPath);
         Delete(LastPath);
     }
@@ -175,15 +195,15 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         : ReadOthers() is [{ Kind: CniFileKind.Unrelated }, ..] ? EarlyPath
         : Configuration;
 
-    private JsonObject? ReadOwnPart() => ReadPlugins().FirstOrDefault() as JsonObject;
+    private JsonObject? ReadOwnPart() => ReadPlugins(Configuration).FirstOrDefault() as JsonObject;
 
-    private JsonArray ReadPlugins()
+    private static JsonArray ReadPlugins(string path)
     {
         try
         {
             var strict = new JsonDocumentOptions { AllowDuplicateProperties = false };
-            return File.Exists(Configuration)
-                && JsonNode.Parse(File.ReadAllText(Configuration), documentOptions: strict) is JsonObject list
+            return File.Exists(path)
+                && JsonNode.Parse(File.ReadAllText(path), documentOptions: strict) is JsonObject list
                 && list["plugins"] is JsonArray plugins ? plugins : [];
         }
         catch (JsonException)

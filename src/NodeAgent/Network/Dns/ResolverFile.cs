@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Network.Dns;
+using Keelson.NodeAgent.Logging;
 
 namespace Keelson.NodeAgent.Network.Dns;
 
@@ -38,6 +39,10 @@ internal sealed class ResolverFile(DnsServerOptions options)
         if (named.Length == 0 && _resolvers is null)
         {
             options.Logger.NoResolvers(options.ResolverFile, reasonIfNone);
+        }
+        else if (named.Length > 0)
+        {
+            options.Logger.Recovered(nameof(DnsLogMessages.NoResolvers));
         }
 
         _resolvers = named.Length > 0 ? named : _resolvers ?? [];

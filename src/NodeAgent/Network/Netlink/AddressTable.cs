@@ -11,9 +11,17 @@ internal sealed class AddressTable(NetlinkSocket socket)
     private const ushort Peer = 1;
     private const ushort Local = 2;
     private const int HeaderBytes = 8;
+    private const byte HostScope = 254;
+    private const byte Deprecated = 0x20;
 
     public List<LinkAddress> List() =>
         socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list addresses", Parse);
+
+    /// <summary>Without those that look as <see cref="AddPassive"/> makes them.</summary>
+    public List<LinkAddress> ListActive() => socket.List(
+        new NetlinkRequest(Get, 0, new byte[HeaderBytes]),
+        "list addresses",
+        static message => message[3] == HostScope || (message[2] & Deprecated) != 0 ? null : Parse(message));
 
     /// <summary>
     /// Adds an address without duplicate address detection, so it is usable at once. It may already exist.
@@ -28,9 +36,8 @@ internal sealed class AddressTable(NetlinkSocket socket)
     /// <param name="seconds">The kernel removes it after this time; by default never.</param>
     public void AddPassive(LinkAddress address, uint seconds = uint.MaxValue)
     {
-        const byte host = 254;
         const ushort lifetimes = 6;
-        NetlinkRequest request = Addition(address, host);
+        NetlinkRequest request = Addition(address, HostScope);
         if (NetlinkRequest.FamilyOf(address.Address) == NetlinkRequest.IPv6 || seconds != uint.MaxValue)
         {
             request.Add(lifetimes, MemoryMarshal.AsBytes<uint>([0, seconds, 0, 0]));

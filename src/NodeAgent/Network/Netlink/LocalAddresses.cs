@@ -17,13 +17,22 @@ internal static class LocalAddresses
         new AddressTable(socket).AddPassive(LinkAddress.ForHost(Loopback, address));
     }
 
-    /// <summary>The same, with an empty file in a node's directory by which it is found without the agent.</summary>
+    /// <summary>
+    /// The same, with an empty file in a node's directory, without which the address is never removed. One that is
+    /// there and is not passive is another program's, and is used as it is.
+    /// </summary>
     public static void Add(IPAddress address, string directory)
     {
+        if (IsForeign(address))
+        {
+            return;
+        }
+
         Add(address);
         try
         {
-            File.WriteAllBytes(Path.Combine(Directory.CreateDirectory(FolderIn(directory)).FullName, $"{address}"), []);
+            Directory.CreateDirectory(FolderIn(directory));
+            File.WriteAllBytes(RecordOf(address, directory), []);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -46,10 +55,23 @@ internal static class LocalAddresses
         {
             if (IPText.TryParse(Path.GetFileName(path), out IPAddress? address))
             {
+                RemoveRecorded(address, directory);
+            }
+        }
+    }
+
+    /// <summary>Does nothing unless the node has added the address.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public static void RemoveRecorded(IPAddress address, string directory)
+    {
+        if (File.Exists(RecordOf(address, directory)))
+        {
+            if (!IsForeign(address))
+            {
                 Remove(address);
             }
 
-            File.Delete(path);
+            File.Delete(RecordOf(address, directory));
         }
     }
 
@@ -60,6 +82,15 @@ internal static class LocalAddresses
         using var socket = NetlinkSocket.ForRouting();
         new AddressTable(socket).Remove(LinkAddress.ForHost(Loopback, address));
     }
+
+    private static bool IsForeign(IPAddress address)
+    {
+        using var socket = NetlinkSocket.ForRouting();
+        return new AddressTable(socket).ListActive().Contains(LinkAddress.ForHost(Loopback, address));
+    }
+
+    private static string RecordOf(IPAddress address, string directory) =>
+        Path.Combine(FolderIn(directory), $"{address}");
 
     private static string FolderIn(string directory) => Path.Combine(directory, "addresses");
 }

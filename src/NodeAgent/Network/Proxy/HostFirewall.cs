@@ -3,6 +3,7 @@ using Keelson.Network.Firewalls;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;
@@ -41,6 +42,11 @@ internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogg
                     logger.FirewallNotOpened(name, exception.Message);
                 }
             }
+        }
+
+        foreach (string name in _failing.Except(failing))
+        {
+            logger.Recovered(nameof(ServiceLogMessages.FirewallNotOpened), name);
         }
 
         _failing = failing;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.NodeAgent.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;
@@ -17,6 +18,7 @@ internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, I
         {
             _listeners.Remove(key, out IAsyncDisposable? listener);
             await (listener?.DisposeAsync() ?? ValueTask.CompletedTask);
+            logger.Recovered(nameof(ServiceLogMessages.PortNotOpened), $"{key}");
         }
 
         foreach (TKey key in wanted.Where(key => _listeners.GetValueOrDefault(key) is null))
@@ -24,6 +26,7 @@ internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, I
             try
             {
                 _listeners[key] = await open(key);
+                logger.Recovered(nameof(ServiceLogMessages.PortNotOpened), $"{key}");
             }
             catch (Exception exception) when (exception is IOException or SocketException)
             {

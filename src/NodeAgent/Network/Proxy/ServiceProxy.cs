@@ -5,6 +5,7 @@ using Keelson.Network;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Netlink;
 
 namespace Keelson.NodeAgent.Network.Proxy;
@@ -110,7 +111,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
 
         foreach (IPAddress address in _relayAddresses)
         {
-            LocalAddresses.Remove(address);
+            LocalAddresses.RemoveRecorded(address, _options.DataDirectory);
         }
     }
 
@@ -144,8 +145,10 @@ internal sealed class ServiceProxy : IAsyncDisposable
             {
                 _isFailing = false;
                 _options.Logger.RulesWritten();
+                _options.Logger.Recovered(nameof(ServiceLogMessages.RulesNotWritten));
             }
 
+            _options.Logger.Recovered(nameof(ServiceLogMessages.ProxyFailed));
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -206,6 +209,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         {
             await check;
             _failingChecks.Remove(name);
+            _options.Logger.Recovered(nameof(ServiceLogMessages.RulesNotChecked), name);
         }
         catch (IOException exception)
         {

@@ -4,6 +4,7 @@ using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
 
@@ -110,6 +111,11 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             foreach (string problem in problems.Except(_logged))
             {
                 _options.Logger.PodNetworkIncomplete(problem);
+            }
+
+            foreach (string solved in _logged.Except(problems))
+            {
+                _options.Logger.Recovered(nameof(PodNetworkLogMessages.PodNetworkIncomplete), solved);
             }
 
             _logged = [.. problems];
