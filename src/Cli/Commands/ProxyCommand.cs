@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Keelson.Cli.Flags;
+using Keelson.Client;
+using Keelson.Client.Caches;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Network;
@@ -29,10 +31,14 @@ internal static class ProxyCommand
         {
             string node = flags.GetRequiredValue(name);
             NetworkFeatures features = network.Read(flags);
+            ApiClient reader = await MachineNetwork.RequireReaderAsync(
+                features, session.Client, () => options.Connect(session.Access with { ActsAs = MachineNetwork.User }));
+            await using SharedInformers informers =
+                Components.CreateInformers(reader, session.Access.Time, session.Logger);
             var machine = new NodeNetworkOptions
             {
                 NodeName = node,
-                Informers = session.Informers,
+                Informers = informers,
                 Services = session.Informers.For<Service>(),
                 OwnPods = features.PodNetwork == NetworkFeatures.NoPodNetwork ? null : session.PodsOf(node),
                 DataDirectory = flags.GetRequiredValue(data),
@@ -41,6 +47,7 @@ internal static class ProxyCommand
             };
             await using NodeNetwork running = await MachineNetwork.StartAsync(machine, features, session.Client);
             session.Informers.Start();
+            informers.Start();
             await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         }));
         return command;

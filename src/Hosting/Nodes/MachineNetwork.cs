@@ -3,6 +3,7 @@ using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.Hosting.Clients;
+using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.Objects.CoreV1;
@@ -66,10 +67,37 @@ internal static class MachineNetwork
             return (features, reader);
         }
 
-        session.Logger.LogWarnings([
-            $"this node provides no pod network, services, policies or DNS: {refusal}. Let it act as {User}, "
-            + "who may list and watch nodes, endpoint slices, network policies, pods and namespaces"]);
-        return (new() { ClusterDns = features.ClusterDns, ClusterDomain = features.ClusterDomain }, reader);
+        var trouble = new Trouble(
+            "network",
+            $"this node provides no pod network, services, policies or DNS: {refusal}",
+            $"let it act as {User}, who may list and watch nodes, endpoint slices, network policies, pods and "
+            + "namespaces, and restart it");
+        session.Logger.LogWarnings([$"{trouble.Text}; {trouble.Advice}"]);
+        var none = new NetworkFeatures
+        {
+            ClusterDns = features.ClusterDns,
+            ClusterDomain = features.ClusterDomain,
+            Refusal = trouble,
+        };
+        return (none, reader);
+    }
+
+    /// <summary>The same for a process that has nothing to do without the network.</summary>
+    /// <exception cref="IOException">Neither client is permitted to read what the features need.</exception>
+    public static async Task<ApiClient> RequireReaderAsync(
+        NetworkFeatures features, ApiClient own, Func<ApiClient> asNetwork)
+    {
+        if (await FindRefusalAsync(own, features) is not { } refusal)
+        {
+            return own;
+        }
+
+        ApiClient reader = asNetwork();
+        return await FindRefusalAsync(reader, features) is not { } second
+            ? reader
+            : throw new IOException(
+                $"the credentials are not enough: {refusal}; {second}. Give --kubeconfig those of a node, such as its "
+                + $"kubelet's, or others that may act as {User}");
     }
 
     /// <summary>With systemd-resolved, /etc/resolv.conf names a server on loopback, which pods cannot reach.</summary>

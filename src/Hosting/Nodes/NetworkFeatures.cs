@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Nodes;
 
@@ -29,6 +30,9 @@ internal sealed record NetworkFeatures
     public IPEndPoint? HealthAddress { get; init; }
 
     public IPEndPoint? MetricsAddress { get; init; }
+
+    /// <summary>Why the parts that were asked for are off; null if they are not.</summary>
+    public Trouble? Refusal { get; init; }
 
     public bool HasAny => PodNetwork != NoPodNetwork || HasServices || HasPolicies || HasDns;
 }

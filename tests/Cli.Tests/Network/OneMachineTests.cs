@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Keelson.Objects.RbacV1;
 
 namespace Keelson.Cli.Tests.Network;
 
@@ -57,6 +58,30 @@ internal sealed class OneMachineTests
         Assert.That(
             await _cluster.Outside.GetAsync("127.0.0.1", 10256, "/healthz", Calls.AnswerTimeout),
             Does.Contain(" 503 "));
+    }
+
+    [Test]
+    public async Task WithAKubeletsCredentials_TheProxyWritesRules_OrSaysWhichItNeeds()
+    {
+        string kubelet = Path.Combine(_cluster.Folder, "kubelet.conf");
+        await File.WriteAllTextAsync(kubelet, $$"""
+            clusters: [{name: a, cluster: {server: "https://127.0.0.1:6443", insecure-skip-tls-verify: true} }]
+            users: [{name: a, user: {token: {{PacketCluster.NodeToken}} } }]
+            contexts: [{name: a, context: {cluster: a, user: a} }]
+            current-context: a
+            """);
+        string[] line = ["proxy", "--kubeconfig", kubelet, "--hostname-override", "real", "--network-policy"];
+        using KeelsonProcess proxy = PacketCluster.Start(_cluster.Outside, line);
+        await _cluster.UntilAsync(
+            () => Task.FromResult(_cluster.Outside.Execute("nft", ["list", "ruleset"])),
+            static () => Does.Contain("10.96.0.1"));
+
+        await _cluster.Client.DeleteAsync(
+            await _cluster.Client.GetAsync<ClusterRoleBinding>("", "system:keelson-network-impersonator"));
+        using KeelsonProcess refused = PacketCluster.Start(_cluster.Outside, line);
+
+        Assert.That(await refused.WaitForLineAsync("stopped"), Does.Contain("may act as system:keelson-network"));
+        Assert.That(await refused.WaitForExitAsync(), Is.EqualTo(1));
     }
 
     [Test]
