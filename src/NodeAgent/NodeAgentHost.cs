@@ -196,7 +196,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private async Task RegisterAsync(RuntimeVersion version, CancellationToken cancellation)
     {
         PrepareFiles();
-        var images = new ImageCleanup(_agent);
+        var images = new ImageCleanup(_agent, () => _workers.List().Select(static worker => worker.Pod));
         var eviction = new PressureEviction(_agent, _workers, images);
         NodeSystemInfo system = _options.Node.System.Clone();
         system.ContainerRuntimeVersion = version.ToString();
@@ -236,7 +236,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(new DirectoryReports(_agent).RunAsync),
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
-            loops.RunAsync(stop => NodeReservations.EnforceAsync(description, _agent.Settings, _agent.Cgroups, stop)),
+            loops.RunAsync(stop => EnforceReservationsAsync(description, stop)),
             loops.RunAsync(pods.RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }
@@ -252,6 +252,25 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(sockets.ServeRegistrationAsync),
             loops.RunAsync(sockets.ServePodResourcesAsync),
             loops.RunAsync(stop => _agent.Devices.Drivers.WipeSlicesAsync(_agent.Client, _agent.NodeName, stop)));
+    }
+
+    private async Task EnforceReservationsAsync(NodeDescription node, CancellationToken cancellation)
+    {
+        for (int failures = 1; ; failures++)
+        {
+            try
+            {
+                await NodeReservations.EnforceAsync(node, _agent.Settings, _agent.Cgroups, cancellation);
+                _agent.Logger.Recovered(nameof(NodeLogMessages.ReservationsNotEnforced));
+                return;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                _agent.Logger.ReservationsNotEnforced(_agent.NodeName, exception.Message);
+            }
+
+            await Task.Delay(RetryDelays.Growing.AfterFailures(failures), _agent.Time, cancellation);
+        }
     }
 
     private async Task RemoveLeakedSlicesAsync(CancellationToken cancellation)

@@ -14,7 +14,4 @@ public sealed record Registry(string Host)
 
     /// <summary>Sent to this host only.</summary>
     public RegistryLogin? Login { get; init; }
-
-    /// <summary>Where the registry is served: Docker Hub's name is not its address.</summary>
-    internal string Server => $"https://{(Host == "docker.io" ? "registry-1.docker.io" : Host)}";
 }

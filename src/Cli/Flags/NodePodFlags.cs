@@ -35,6 +35,9 @@ internal sealed class NodePodFlags
         "--images-dir",
         "Directory of image archives to import at the start. Defaults to images in the data directory.");
 
+    private readonly Option<string?> _hosts = Define.Flag<string?>(
+        "--registry-hosts-dir", "Directory in containerd's registry.config_path, if the node cannot find it.");
+
     private readonly Option<string> _shutdown = Define.Duration(
         "--shutdown-grace-period",
         "1m",
@@ -66,7 +69,7 @@ internal sealed class NodePodFlags
     public void AddTo(Command command)
     {
         _resources.AddTo(command);
-        command.AddFlags(HelpGroup.Node, _manifests, _images, _providers, _providerPrograms, _archives);
+        command.AddFlags(HelpGroup.Node, _manifests, _images, _providers, _providerPrograms, _archives, _hosts);
         _registries.AddTo(command);
         command.AddFlags(HelpGroup.Node, _logs, _resolver, _sysctls, _seccomp, _shutdown, _takesOver);
     }
@@ -76,6 +79,7 @@ internal sealed class NodePodFlags
         LogDirectory = flags.GetRequiredValue(_logs),
         ResolverFile = flags.GetRequiredValue(_resolver),
         ImageDirectory = flags.GetValue(_archives),
+        HostsDirectory = flags.GetValue(_hosts),
         ShutdownGrace = flags.ReadDuration(_shutdown),
         TakesOverRuntime = flags.GetValue(_takesOver),
         Settings = options.Settings with

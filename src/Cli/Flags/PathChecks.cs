@@ -19,6 +19,7 @@ internal static class PathChecks
         ["--assets-dir"] = ValidateDirectory,
         ["--manifests-dir"] = ValidateDirectory,
         ["--images-dir"] = ValidateDirectory,
+        ["--registry-hosts-dir"] = ValidateDirectory,
         ["--backup-dir"] = ValidateDirectory,
         [S3Flags.KeyFile] = ValidateFile,
         [S3Flags.CredentialsFile] = ValidateFile,

@@ -11,6 +11,8 @@ internal sealed class RegistryFlags
 {
     public const string Login = "--registry-login";
 
+    private const string Https = "https://";
+
     private readonly Option<string[]> _mirrors = Create(
         "--registry-mirror",
         "Mirror that is tried before a registry (HOST=URL).",
@@ -44,7 +46,7 @@ internal sealed class RegistryFlags
     {
         ILookup<string, string> ValuesOf(Option<string[]> option) => (flags.GetValue(option) ?? [])
             .Where(static item => item.Length > 0).Select(static item => item.Split('=', 2))
-            .ToLookup(static pair => pair[0], static pair => pair[1]);
+            .ToLookup(static pair => HostOf(pair[0]), static pair => pair[1]);
         var (mirrors, cas, logins) = (ValuesOf(_mirrors), ValuesOf(_cas), ValuesOf(_logins));
         return
         [
@@ -60,8 +62,16 @@ internal sealed class RegistryFlags
         ];
     }
 
+    /// <summary>Docker's config.json has keys such as https://index.docker.io/v1/, which people copy.</summary>
+    private static string HostOf(string key)
+    {
+        string host = (key.StartsWith(Https, StringComparison.Ordinal) ? key[Https.Length..] : key).TrimEnd('/');
+        return host.Split('/') is [var name, "v1" or "v2"] ? name : host;
+    }
+
     private static bool IsHost(string text) => Uri.TryCreate($"tcp://{text}", UriKind.Absolute, out Uri? url)
-        && url.Authority == text && url.HostNameType is not (UriHostNameType.Basic or UriHostNameType.Unknown);
+        && url.Authority.Equals(text, StringComparison.OrdinalIgnoreCase)
+        && url.HostNameType is not (UriHostNameType.Basic or UriHostNameType.Unknown);
 
     private static Option<string[]> Create(string name, string description, string expected, Predicate<string> isValid)
     {
@@ -70,9 +80,20 @@ internal sealed class RegistryFlags
         {
             foreach (string item in result.Tokens.Select(static token => token.Value))
             {
-                if (item.Length > 0 && !(item.Split('=', 2) is [var host, var value] && IsHost(host) && isValid(value)))
+                if (item.Length == 0)
                 {
-                    result.AddError($"{name} takes {expected}" + (name == Login ? "" : $", not \"{item}\""));
+                    continue;
+                }
+
+                // The text of a login may be a password, and is never shown.
+                string found = name == Login ? "" : $", not \"{item}\"";
+                if (item.Split('=', 2) is not [var key, var value] || !isValid(value))
+                {
+                    result.AddError($"{name} takes {expected}{found}");
+                }
+                else if (!IsHost(HostOf(key)))
+                {
+                    result.AddError($"{name} takes {expected}{found}. HOST may have a port, but no path or http://");
                 }
             }
         });

@@ -1,6 +1,7 @@
 using Keelson.Base;
 using Keelson.Client;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Installation;
@@ -55,9 +56,15 @@ internal sealed class ServiceStart(string directory, HostContext context)
             throw await FailureOfAsync("the service does not start");
         }
 
-        return state != "active" ? "the service to start"
-            : await FindNodeErrorAsync(nodeName) is { } error ? $"the node {nodeName}: {error}"
-            : null;
+        string? awaited = "the service to start";
+        if (state == "active")
+        {
+            awaited = await FindNodeErrorAsync(nodeName) is { } error ? $"the node {nodeName}: {error}" : null;
+        }
+
+        return awaited is not null && NodeImages.FindImport(directory) is { } archive
+            ? $"the import of {archive}"
+            : awaited;
     }
 
     private async Task<string?> FindNodeErrorAsync(string name)

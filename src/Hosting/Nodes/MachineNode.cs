@@ -16,7 +16,6 @@ using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Metrics;
 using Keelson.StoreServer.Logging;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.Hosting.Nodes;
 
@@ -24,11 +23,13 @@ namespace Keelson.Hosting.Nodes;
 internal sealed class MachineNode : IAsyncDisposable
 {
     private const int ImageLowPercent = 80;
+    private const string NoNetwork = "no-network";
 
     private readonly ComponentMetrics _metrics = new(new Meter("Keelson.Node"), NodeAgentHost.Version);
     private readonly CriRuntime _runtime;
     private readonly NetworkProber _prober;
-    private readonly ILogger _logger;
+    private readonly Troubles _troubles;
+    private readonly TroubleLog _logger;
     private readonly HostContext _context;
     private readonly TimeSpan _shutdownGrace;
     private NodeNetwork? _network;
@@ -38,14 +39,14 @@ internal sealed class MachineNode : IAsyncDisposable
     private MachineNode(MachineNodeOptions options, HostContext context)
     {
         (_context, _shutdownGrace, EndsPods) = (context, options.ShutdownGrace, options.EndsPods);
-        _logger = context.LoggerOf("Node");
+        _troubles = new Troubles(options.DataDirectory, context.Warnings.WriteLine);
+        _logger = new TroubleLog(context.LoggerOf("Node"), _troubles);
         string socket = ContainerRuntimes.PathOf(options.RuntimeEndpoint);
         IReadOnlyList<Registry> registries = options.Settings.Registries;
         _runtime = new CriRuntime(socket, context.Time)
         {
             Metrics = new RuntimeMetrics(_metrics.Meter),
             SandboxLogins = registries.Count > 0 ? new RegistryHosts(registries).FindLogins : null,
-            SandboxImage = socket == OwnContainerd.Socket ? OwnContainerd.PauseImage : "",
         };
         _prober = new NetworkProber(_runtime, context.Time);
     }
@@ -65,6 +66,11 @@ internal sealed class MachineNode : IAsyncDisposable
         try
         {
             IReadOnlyList<string> imported = await new NodeImages(options, node._runtime, context).PrepareAsync(stop);
+            if (options.Network.Refusal is { } refusal)
+            {
+                node._troubles.Report(NoNetwork, refusal);
+            }
+
             node._network = options.Network.HasAny ? await node.StartNetworkAsync(options, clients) : null;
             var agent = new NodeAgentOptions
             {
@@ -127,6 +133,8 @@ internal sealed class MachineNode : IAsyncDisposable
             await _network.DisposeAsync();
         }
 
+        _logger.ForgetAll();
+        _troubles.Clear(NoNetwork);
         _prober.Dispose();
         _runtime.Dispose();
         _metrics.Dispose();
@@ -159,6 +167,7 @@ internal sealed class MachineNode : IAsyncDisposable
             DataDirectory = directory,
             LogDirectory = logs,
             LogLinkDirectory = isRoot ? "/var/log/containers" : "",
+            KeepsForeignPods = !options.TakesOverRuntime,
             CgroupRoot = isRoot ? "/kubepods" : "",
             ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),
             ClusterDns = nameServer is null ? options.Network.ClusterDns : [$"{nameServer}"],

@@ -33,6 +33,9 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>Has image archives to import; null for the default directory.</summary>
     public string? ImageDirectory { get; init; }
 
+    /// <summary>Where containerd reads mirrors and CAs; null to ask it.</summary>
+    public string? HostsDirectory { get; init; }
+
     /// <summary>Limits the grace period of pods when the machine goes down; zero leaves them to systemd.</summary>
     public TimeSpan ShutdownGrace { get; init; }
 

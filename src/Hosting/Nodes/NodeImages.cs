@@ -11,24 +11,23 @@ namespace Keelson.Hosting.Nodes;
 /// </summary>
 internal sealed class NodeImages(MachineNodeOptions node, CriRuntime runtime, HostContext context)
 {
-    /// <summary>containerd 2 reads this by default, and does not report the folder.</summary>
+    /// <summary>Earlier releases wrote there if containerd did not report its folder.</summary>
     public const string DefaultHostsFolder = "/etc/containerd/certs.d";
+
+    private static readonly HintFile Importing = new(Path.Combine("node", "importing"));
 
     private readonly List<string> _errors = [];
 
     private string Socket => ContainerRuntimes.PathOf(node.RuntimeEndpoint);
 
+    /// <summary>The archive that the node in this data directory is importing; null if there is none.</summary>
+    public static string? FindImport(string directory) => Importing.Read(directory).FirstOrDefault();
+
     /// <returns>The names of the imported images, which no registry may have.</returns>
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancellation)
     {
         await WriteHostsAsync(cancellation);
-        var archives = new ImageArchives(runtime, Socket, Path.Combine(node.NodeDirectory, "imported"), context.Time)
-        {
-            Importing = path => context.Output.WriteLine($"importing {path}"),
-            Failed = (path, reason) => _errors.Add($"{path} was not imported: {reason}"),
-        };
-        IReadOnlyList<string> names = await archives.ImportAsync(
-            node.ImageDirectory ?? Path.Combine(node.DataDirectory, "images"), cancellation);
+        IReadOnlyList<string> names = await ImportAsync(cancellation);
         context.LoggerOf("Node").LogWarnings(_errors);
         if (_errors.Count > 0 || File.Exists(HintFile.ImageErrors.PathIn(node.DataDirectory)))
         {
@@ -41,26 +40,86 @@ internal sealed class NodeImages(MachineNodeOptions node, CriRuntime runtime, Ho
         return names;
     }
 
+    private async Task<IReadOnlyList<string>> ImportAsync(CancellationToken cancellation)
+    {
+        if (node.ImageDirectory is { Length: > 0 } given && !Directory.Exists(given))
+        {
+            _errors.Add($"no images were imported: --images-dir {given} does not exist");
+        }
+
+        var archives = new ImageArchives(runtime, Socket, Path.Combine(node.NodeDirectory, "imported"), context.Time)
+        {
+            Importing = path =>
+            {
+                context.Output.WriteLine($"importing {path}");
+                Directory.CreateDirectory(node.NodeDirectory);
+                Importing.TryWrite(node.DataDirectory, [path], context.Warnings.WriteLine);
+            },
+            Failed = (path, reason) => _errors.Add($"{path} was not imported: {reason}"),
+        };
+        try
+        {
+            return await archives.ImportAsync(
+                node.ImageDirectory ?? Path.Combine(node.DataDirectory, "images"), cancellation);
+        }
+        finally
+        {
+            if (FindImport(node.DataDirectory) is not null)
+            {
+                Importing.TryWrite(node.DataDirectory, [], context.Warnings.WriteLine);
+            }
+        }
+    }
+
     private async Task WriteHostsAsync(CancellationToken cancellation)
     {
         var hosts = new RegistryHosts(node.Settings.Registries);
-        string folder = Socket == OwnContainerd.Socket
-            ? new OwnContainerd(Path.GetFullPath(node.DataDirectory)).HostsFolder
-            : await runtime.ReadHostsFolderAsync(cancellation) ?? DefaultHostsFolder;
+        PullSettings settings = await ReadSettingsAsync(cancellation);
+        runtime.SandboxImage = settings.SandboxImage;
         try
         {
-            if (folder.Length > 0)
+            if (settings.HostsFolder is { } folder)
             {
                 hosts.Write(folder);
-            }
-            else if (hosts.NeedsFiles)
-            {
-                throw new IOException("the runtime must be a containerd whose registry.config_path names a directory");
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            _errors.Add($"registry mirrors and CAs are not in effect: {exception.Message}");
+            _errors.Add($"registry mirrors and CAs are not all in effect: {exception.Message}");
         }
+
+        if (settings.Obstacle is { } obstacle && hosts.NeedsFiles)
+        {
+            _errors.Add($"registry mirrors and CAs are not in effect: {obstacle}");
+        }
+    }
+
+    private async Task<PullSettings> ReadSettingsAsync(CancellationToken cancellation)
+    {
+        if (Socket == OwnContainerd.Socket)
+        {
+            var own = new OwnContainerd(Path.GetFullPath(node.DataDirectory));
+            return new PullSettings { HostsFolder = own.HostsFolder, SandboxImage = OwnContainerd.PauseImage };
+        }
+
+        PullSettings settings = await runtime.ReadPullSettingsAsync(cancellation);
+        if (node.HostsDirectory is not { Length: > 0 } given)
+        {
+            return settings;
+        }
+
+        // The flag stands in for what cannot be found out. It cannot change what containerd is known to do.
+        string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given));
+        if (settings.IsUnknown)
+        {
+            return new PullSettings { HostsFolder = folder };
+        }
+
+        if (settings.HostsFolder is { } used && Path.TrimEndingDirectorySeparator(used) != folder)
+        {
+            _errors.Add($"--registry-hosts-dir {given} is ignored, because containerd reads {used}");
+        }
+
+        return settings;
     }
 }

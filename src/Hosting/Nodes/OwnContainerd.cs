@@ -42,6 +42,8 @@ internal sealed record OwnContainerd(string DataDirectory)
           address = "{Socket}"
         [plugins."io.containerd.internal.v1.opt"]
           path = {Quote(Path.Combine(Folder, "opt"))}
+        [plugins."io.containerd.nri.v1.nri"]
+          socket_path = "{StateFolder}/nri.sock"
         [plugins."io.containerd.grpc.v1.cri"]
           sandbox_image = "{PauseImage}"
           enable_cdi = true

@@ -15,6 +15,17 @@ internal static class CriResponses
     private const string OutOfMemory = "OOMKilled";
     private const int KilledExitCode = 137;
 
+    /// <summary>
+    /// Why the runtime is not ready; empty if it is. Only two conditions decide that. Others are information, such as
+    /// containerd's about deprecations (cri-api, api.proto: RuntimeCondition).
+    /// </summary>
+    public static string ErrorOf(StatusResponse response) => string.Join(
+        ", ",
+        from condition in response.Status.Conditions
+        where condition is { Status: false, Type: "RuntimeReady" or "NetworkReady" }
+        let subject = condition.Type == "NetworkReady" ? "container runtime network" : "container runtime"
+        select $"{subject} not ready: {condition.Type}=false reason:{condition.Reason} message:{condition.Message}");
+
     public static RuntimeSandbox Of(PodSandbox message) =>
         Of(message.Id, message.Metadata, message.State, message.CreatedAt);
 
@@ -97,10 +108,10 @@ internal static class CriResponses
         return config.RootElement.TryGetProperty("sandboxImage", out JsonElement name) ? name.GetString() ?? "" : "";
     }
 
-    /// <summary>Where it looks for mirrors and CAs; empty if nowhere, and null if it does not say.</summary>
-    public static string? HostsFolderIn(IDictionary<string, string> info) =>
+    /// <summary>The setting registry.config_path; null if it is not reported, as by containerd 2.</summary>
+    public static string? HostsPathIn(IDictionary<string, string> info) =>
         (info.TryGetValue("config", out string? text) ? JsonNode.Parse(text) : null)?["registry"]?["configPath"]
-        ?.ToString().Split(':')[0];
+        ?.ToString();
 
     /// <summary>containerd 1.6 to 2.1 report their CNI settings in the same format.</summary>
     public static CniFolders CniFoldersOf(StatusResponse status)

@@ -21,10 +21,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     private readonly RuntimeService.RuntimeServiceClient _runtime;
     private readonly ImageService.ImageServiceClient _images;
     private readonly TimeProvider _time;
+    private readonly ContainerdProcess _process;
 
     public CriRuntime(string socketPath, TimeProvider time)
     {
         _time = time;
+        _process = new ContainerdProcess(socketPath, time);
         _channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
         {
             HttpHandler = new SocketsHttpHandler
@@ -46,7 +48,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     internal Func<string, IReadOnlyList<RegistryLogin>>? SandboxLogins { get; init; }
 
     /// <summary>Its name, for a runtime that does not report it.</summary>
-    internal string SandboxImage { get; init; } = "";
+    internal string SandboxImage { get; set; } = "";
 
     public async Task<RuntimeVersion> VersionAsync(CancellationToken cancellation)
     {
@@ -54,16 +56,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         return new RuntimeVersion(response.RuntimeName, response.RuntimeVersion.TrimStart('v'));
     }
 
-    public async Task<string> StatusAsync(CancellationToken cancellation)
-    {
-        StatusResponse response = await CallAsync(_runtime.StatusAsync, new StatusRequest(), cancellation);
-        return string.Join(", ", response.Status.Conditions.Where(static condition => !condition.Status)
-            .Select(static condition =>
-            (condition.Type == "NetworkReady"
-                ? "container runtime network not ready: "
-                : "container runtime not ready: ")
-            + $"{condition.Type}=false reason:{condition.Reason} message:{condition.Message}"));
-    }
+    public async Task<string> StatusAsync(CancellationToken cancellation) =>
+        CriResponses.ErrorOf(await CallAsync(_runtime.StatusAsync, new StatusRequest(), cancellation));
 
     public async Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation)
     {
@@ -87,10 +81,25 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriResponses.CniFoldersOf(
         await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
 
-    /// <inheritdoc cref="CriResponses.HostsFolderIn"/>
+    /// <summary>Where it looks for mirrors and CAs; null if that is nowhere, or is not known.</summary>
     internal async Task<string?> ReadHostsFolderAsync(CancellationToken cancellation) =>
-        (await VersionAsync(cancellation)).Name != "containerd" ? "" : CriResponses.HostsFolderIn(
-            (await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation)).Info);
+        (await ReadPullSettingsAsync(cancellation)).HostsFolder;
+
+    /// <exception cref="RuntimeException">It cannot be reached.</exception>
+    internal async Task<PullSettings> ReadPullSettingsAsync(CancellationToken cancellation)
+    {
+        RuntimeVersion version = await VersionAsync(cancellation);
+        if (version.Name != "containerd")
+        {
+            return new PullSettings { Obstacle = $"they need containerd, and the runtime is {version.Name}" };
+        }
+
+        StatusResponse status = await CallAsync(
+            _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
+        return CriResponses.HostsPathIn(status.Info) is { } path
+            ? PullSettings.OfVersion1(path)
+            : await _process.ReadPullSettingsAsync(version.Version, cancellation);
+    }
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {

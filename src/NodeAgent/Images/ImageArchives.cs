@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Files;
@@ -26,18 +27,25 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
     {
         string[] before = File.Exists(record) ? await File.ReadAllLinesAsync(record, cancellation) : [];
         (List<string> names, List<string> imported) = ([], []);
+        Dictionary<string, string>? digests = null;
         foreach (FileInfo file in List(folder))
         {
             try
             {
-                string version = $"{file.Length} {file.LastWriteTimeUtc:O} {file.Name}";
-                string[] own = ReadNames(file.FullName);
+                (string[] own, string hash) = ReadIndex(file.FullName);
                 names.AddRange(own);
-                if (!before.Contains(version) || !await HasAllAsync(own, cancellation))
+                // Earlier releases recorded no hash.
+                string former = $"{file.Length} {file.LastWriteTimeUtc:O} {file.Name}";
+                string version = $"{file.Length} {hash} {file.Name}";
+                if (!(before.Contains(version) || before.Contains(former)) || !await HasAllAsync(own, cancellation))
                 {
-                    await ImportAsync(file, cancellation);
+                    Importing(file.FullName);
+                    await RunAsync(["import", file.FullName], cancellation);
+                    digests = null;
                 }
 
+                digests ??= await ListDigestsAsync(cancellation);
+                await NameByDigestAsync(own, digests, cancellation);
                 imported.Add(version);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -54,17 +62,25 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
         return names;
     }
 
-    /// <summary>From the index of the OCI layout, and from the manifest of <c>docker save</c>.</summary>
+    /// <summary>Reads the index of the OCI layout, and the manifest of <c>docker save</c>.</summary>
+    /// <returns>The images' names, and a hash of those lists, which name all other content by its digest.</returns>
     /// <exception cref="IOException">It is no archive of named images.</exception>
-    internal static string[] ReadNames(string path)
+    private static (string[] Names, string Hash) ReadIndex(string path)
     {
         List<string> names = [];
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
         {
             using var tar = new TarReader(File.OpenRead(path));
             while (tar.GetNextEntry() is { } entry)
             {
-                names.AddRange(NamesIn(entry).Select(static name => $"{name}").Where(static name => name.Length > 0));
+                string kind = entry.Name.TrimStart('.', '/');
+                if (kind is "index.json" or "manifest.json" && entry.DataStream is { } content
+                    && JsonNode.Parse(content) is { } list)
+                {
+                    hash.AppendData(System.Text.Encoding.UTF8.GetBytes(list.ToJsonString()));
+                    names.AddRange(NamesIn(kind, list).Select(static name => $"{name}").Except([""]));
+                }
             }
         }
         catch (Exception exception) when (exception is InvalidDataException or EndOfStreamException or JsonException
@@ -73,18 +89,14 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
             throw new IOException($"expected an uncompressed tar archive of images: {exception.Message}", exception);
         }
 
-        return names.Count > 0 ? [.. names.Distinct()]
+        return names.Count > 0 ? ([.. names.Distinct()], Convert.ToHexStringLower(hash.GetHashAndReset()))
             : throw new IOException("expected images with names, as `docker save NAME` writes them, and found none");
     }
 
-    private static IEnumerable<JsonNode?> NamesIn(TarEntry entry) => (entry.Name.TrimStart('.', '/'), entry) switch
-    {
-        ("index.json", { DataStream: { } index }) => (JsonNode.Parse(index)?["manifests"]?.AsArray() ?? [])
-            .Select(static image => image?["annotations"]?["io.containerd.image.name"]),
-        ("manifest.json", { DataStream: { } manifest }) => (JsonNode.Parse(manifest)?.AsArray() ?? [])
-            .SelectMany(static image => image?["RepoTags"]?.AsArray() ?? []),
-        _ => [],
-    };
+    private static IEnumerable<JsonNode?> NamesIn(string kind, JsonNode list) => kind == "index.json"
+        ? (list["manifests"]?.AsArray() ?? [])
+            .Select(static image => image?["annotations"]?["io.containerd.image.name"])
+        : list.AsArray().SelectMany(static image => image?["RepoTags"]?.AsArray() ?? []);
 
     /// <summary>The defaults skip names that begin with a dot, such as a copy in progress.</summary>
     private static IEnumerable<FileInfo> List(string folder) => !Directory.Exists(folder) ? []
@@ -95,12 +107,43 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
     private async Task<bool> HasAllAsync(string[] names, CancellationToken cancellation) =>
         !(await Task.WhenAll(names.Select(name => runtime.ImageStatusAsync(name, cancellation)))).Contains(null);
 
-    private Task<string> ImportAsync(FileInfo file, CancellationToken cancellation)
+    /// <summary>By the name of each image, from the columns REF, TYPE and DIGEST.</summary>
+    private async Task<Dictionary<string, string>> ListDigestsAsync(CancellationToken cancellation)
     {
-        Importing(file.FullName);
-        return new Tool("ctr", time) { Timeout = ImportTimeout }
-            .RunAsync(["--address", socket, "--namespace", "k8s.io", "images", "import", file.FullName], cancellation);
+        Dictionary<string, string> digests = new(StringComparer.Ordinal);
+        foreach (string line in (await RunAsync(["list"], cancellation)).Split('\n').Skip(1))
+        {
+            if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var name, _, var digest, ..])
+            {
+                digests[name] = digest;
+            }
+        }
+
+        return digests;
     }
+
+    /// <summary>
+    /// A pull names an image NAME@DIGEST too, and an import does not. The runtime looks for that name if a pod pins a
+    /// digest, with or without a tag (containerd, internal/cri/server/images/service.go: LocalResolve).
+    /// </summary>
+    private async Task NameByDigestAsync(
+        string[] names, Dictionary<string, string> digests, CancellationToken cancellation)
+    {
+        foreach (string name in names)
+        {
+            // The names of `docker save` are short, and are completed by the import.
+            string repository = RegistryLogins.RepositoryOf(name);
+            string stored = digests.ContainsKey(name) ? name : $"{repository}:{name.Split(':')[^1]}";
+            if (digests.TryGetValue(stored, out string? digest) && digests.TryAdd($"{repository}@{digest}", digest))
+            {
+                await RunAsync(["tag", stored, $"{repository}@{digest}"], cancellation);
+            }
+        }
+    }
+
+    private Task<string> RunAsync(string[] arguments, CancellationToken cancellation) =>
+        new Tool("ctr", time) { Timeout = ImportTimeout }
+            .RunAsync(["--address", socket, "--namespace", "k8s.io", "images", .. arguments], cancellation);
 
     private void Record(List<string> imported)
     {

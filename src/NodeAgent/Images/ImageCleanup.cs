@@ -6,7 +6,8 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.NodeAgent.Images;
 
 /// <summary>Removes unused images before the disk is full.</summary>
-internal sealed class ImageCleanup(AgentContext agent)
+/// <param name="listPods">The node's pods.</param>
+internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> listPods)
 {
     private Dictionary<string, ImageAge> _ages = new(StringComparer.Ordinal);
 
@@ -14,6 +15,8 @@ internal sealed class ImageCleanup(AgentContext agent)
     {
         while (agent.Settings.ImageHighPercent is > 0 and <= 100)
         {
+            // A check logs again what still fails.
+            agent.Logger.Recovered(nameof(NodeLogMessages.ImageCleanupFailed));
             try
             {
                 await CheckAsync(cancellation);
@@ -33,8 +36,12 @@ internal sealed class ImageCleanup(AgentContext agent)
         DateTimeOffset now = agent.Clock.Now;
         IReadOnlyList<RuntimeImage> images = await agent.Runtime.ListImagesAsync(cancellation);
         IReadOnlyList<RuntimeContainer> containers = await agent.Runtime.ListContainersAsync("", cancellation);
+        // The runtime does not list the images that containers have as volumes.
+        IEnumerable<string> mounted = listPods().SelectMany(static pod => pod.Spec.Volumes ?? [])
+            .Select(static volume => volume.Image?.Reference ?? "").Where(ImageNames.IsValid);
         RuntimeImage?[] kept = await Task.WhenAll(
-            agent.Settings.KeptImages.Select(name => agent.Runtime.ImageStatusAsync(name, cancellation)));
+            mounted.Union(agent.Settings.KeptImages)
+                .Select(name => agent.Runtime.ImageStatusAsync(name, cancellation)));
         HashSet<string> used =
             [.. containers.Select(static container => container.ImageRef), .. kept.Select(image => image?.Id ?? "")];
         _ages = ImagePlan.Observe(_ages, images, used, now);

@@ -34,7 +34,14 @@ internal static class ImagePlan
         IReadOnlyDictionary<string, ImageAge> ages,
         TimeSpan ageMin,
         DateTimeOffset now) => images
-            .Where(image => !image.IsPinned && ages[image.Id] is var age
+            .Where(image => !image.IsPinned && !IsOnlyHere(image) && ages[image.Id] is var age
                 && age.LastUsed < now && now - age.FirstSeen >= ageMin)
             .OrderBy(image => ages[image.Id].LastUsed).ThenBy(image => ages[image.Id].FirstSeen);
+
+    /// <summary>
+    /// A pull leaves the name NAME@DIGEST. An image that has only tags was built or imported here by somebody, and no
+    /// registry may have it.
+    /// </summary>
+    private static bool IsOnlyHere(RuntimeImage image) =>
+        image.Names.Count > 0 && !image.Names.Any(static name => name.Contains('@', StringComparison.Ordinal));
 }

@@ -33,16 +33,27 @@ internal static class RegistryLogins
             ? found : [.. all[DefaultRegistry]];
     }
 
-    /// <summary>Without tag and digest, and with the registry that runtimes add.</summary>
+    /// <summary>
+    /// Without tag and digest, and with the registry that runtimes add (distribution/reference, normalize.go:
+    /// splitDockerDomain).
+    /// </summary>
     internal static string RepositoryOf(string image)
     {
         string name = image.Split('@')[0];
         int tag = name.LastIndexOf(':');
         name = tag > name.LastIndexOf('/') ? name[..tag] : name;
-        string first = name.Split('/')[0];
-        bool hasRegistry = first.Length < name.Length
-            && (first == "localhost" || first.AsSpan().ContainsAny('.', ':'));
-        return hasRegistry ? name : first.Length < name.Length ? $"docker.io/{name}" : $"docker.io/library/{name}";
+        if (name.Split('/', 2) is [var first, var rest]
+            && (first == "localhost" || first.AsSpan().ContainsAny('.', ':') || first.Any(char.IsAsciiLetterUpper)))
+        {
+            if (first is not (RegistryAddress.Hub or DefaultRegistry))
+            {
+                return name;
+            }
+
+            name = rest;
+        }
+
+        return name.Contains('/', StringComparison.Ordinal) ? $"docker.io/{name}" : $"docker.io/library/{name}";
     }
 
     /// <summary>

@@ -19,28 +19,30 @@ internal sealed class ImageSourceTests
     private string Data => $"{_containerd.Folder}/data";
 
     [SetUp]
-    public async Task StartAsync()
+    public void RequireContainers()
     {
         if (TestContainerd.Error is { } error)
         {
             Assert.Ignore(error);
         }
 
-        _containerd = await TestContainerd.StartAsync();
+        _containerd = null!;
     }
 
     [TearDown]
     public async Task StopAsync() => await (_containerd?.DisposeAsync() ?? default);
 
-    [Test]
-    public async Task Pod_GetsItsImage_FromAMirrorWithACAAndALogin()
+    [TestCase("")]
+    [TestCase(TestContainerd.Forky)]
+    public async Task Pod_GetsItsImage_FromAMirrorWithACAAndALogin(string peer)
     {
+        _containerd = await TestContainerd.StartAsync(TestContainerd.ProgramsOf(peer));
         using var mirror = new TestRegistry(_containerd.Folder);
         string hosts = $"{_containerd.Folder}/hosts/{Origin}/hosts.toml";
         await File.WriteAllTextAsync($"{_containerd.Folder}/keelson.yaml", $$"""
             registry-mirror: {"{{Origin}}": "https://{{mirror.Host}}"}
             registry-ca: {"{{mirror.Host}}": {{mirror.CAFile}}}
-            registry-login: {"{{mirror.Host}}": "{{TestRegistry.Login}}"}
+            registry-login: {"https://{{mirror.Host}}/v2/": "{{TestRegistry.Login}}"}
             """);
         await RunAsync(["--config", $"{_containerd.Folder}/keelson.yaml"], async _ =>
         {
@@ -69,15 +71,17 @@ internal sealed class ImageSourceTests
     public async Task Archive_IsImportedOnce_AndAgainWhenItsImageIsGone()
     {
         const string Image = "localhost/offline:1";
+        _containerd = await TestContainerd.StartAsync();
         Directory.CreateDirectory($"{Data}/images");
         TestImage.Write($"{Data}/images/offline.tar", Image, "/bin/sleep", "1");
         await File.WriteAllTextAsync($"{Data}/images/broken.tar", "no archive");
         using CriRuntime runtime = _containerd.Connect();
 
-        await RunAsync([], async up =>
+        await RunAsync(["--pod-manifest-path", $"{Data}/lost"], async up =>
         {
             Assert.That(up.Text, Does.Contain("importing"));
             using var status = KeelsonProcess.Start("status", "--data-dir", Data);
+            await status.WaitForLineAsync("lost: there is no such directory");
             await status.WaitForLineAsync("broken.tar was not imported: expected an uncompressed tar archive");
         });
         await RunAsync([], async up =>

@@ -1,10 +1,35 @@
 using System.Text;
+using Keelson.NodeAgent.Images;
+using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Tests.Containers;
 
 /// <summary>Images of a registry that asks who is there.</summary>
 public sealed partial class ContainerNodeTests
 {
+    [Test]
+    public async Task Archive_IsFoundByItsDigest_AndImportedAgain_WhenOnlyItsContentChanges()
+    {
+        string folder = Directory.CreateDirectory($"{_containerd.Folder}/images").FullName;
+        var archives = new ImageArchives(_runtime, _containerd.Socket, $"{folder}.record", TimeProvider.System)
+        {
+            Failed = static (_, reason) => Assert.Fail(reason),
+        };
+        HashSet<string> ids = [];
+        foreach (string command in (string[])["/bin/sh", "/bin/ls"])
+        {
+            TestImage.Write($"{folder}/box.tar", "docker.io/library/box:1", command);
+            File.SetLastWriteTimeUtc($"{folder}/box.tar", DateTime.UnixEpoch);
+            string pinned = $"box:1@{TestImage.ReadDigest($"{folder}/box.tar")}";
+
+            await archives.ImportAsync(folder, default);
+
+            await Assert.ThatAsync(() => _runtime.ImageStatusAsync(pinned, default), Is.Not.Null.After(30_000, 20));
+            RuntimeImage? image = await _runtime.ImageStatusAsync(pinned, default);
+            Assert.That(ids.Add(image!.Id));
+        }
+    }
+
     [Test]
     public async Task PrivateImage_IsPulled_WithThePodsSecret()
     {

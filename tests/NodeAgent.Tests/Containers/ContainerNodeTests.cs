@@ -7,13 +7,13 @@ namespace Keelson.NodeAgent.Tests.Containers;
 
 /// <summary>
 /// Goal: pods run in real containers, and are reported as the kubelet reports them, by the containerd that the system
-/// has and by a later release.
+/// has and by containerd 2. The release between them runs <see cref="ShortageTests"/>.
 /// </summary>
-[TestFixture(false)]
-[TestFixture(true)]
+[TestFixture("")]
+[TestFixture(TestContainerd.Forky)]
 [NonParallelizable]
 [Category("Long")]
-public sealed partial class ContainerNodeTests(bool isLaterRelease)
+public sealed partial class ContainerNodeTests(string peer)
 {
     private const string Node = "quay";
 
@@ -31,14 +31,7 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
             Assert.Ignore(error);
         }
 
-        if (isLaterRelease && TestContainerd.LaterRelease is null)
-        {
-            Assert.Ignore("eng/peers.sh has not fetched a later containerd");
-        }
-
-        _containerd = isLaterRelease
-            ? await TestContainerd.StartAsync(TestContainerd.LaterRelease!)
-            : await TestContainerd.StartAsync();
+        _containerd = await TestContainerd.StartAsync(TestContainerd.ProgramsOf(peer));
         _cluster = await TestCluster.StartAsync();
         // A controller puts it into each namespace, for the volume with the service account's token.
         await CreateMapAsync("kube-root-ca.crt", "ca.crt", "none");
@@ -78,6 +71,15 @@ public sealed partial class ContainerNodeTests(bool isLaterRelease)
     {
         Node node = await _cluster.Client.GetAsync<Node>("", Node);
         Assert.That(node.Status.NodeInfo.ContainerRuntimeVersion, Is.EqualTo("containerd://" + _containerd.Release));
+    }
+
+    [Test]
+    public async Task PullSettings_AreFound_AlsoWhereTheRuntimeDoesNotReportThem()
+    {
+        PullSettings settings = await _runtime.ReadPullSettingsAsync(default);
+        Assert.That(settings.Obstacle, Is.Null);
+        Assert.That(settings.HostsFolder, Is.EqualTo($"{_containerd.Folder}/hosts"));
+        Assert.That(settings.SandboxImage, Is.EqualTo(peer == TestContainerd.Forky ? "localhost/pause:1" : ""));
     }
 
     [Test]

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Cri;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Probes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -10,7 +11,10 @@ internal abstract class SettingsFixture
 {
     protected const string Node = "shoal";
     protected const string Groups = "/keelson-settings";
-    protected const string Unused = "localhost/ballast:1";
+    protected const string BuiltHere = "localhost/handmade:1";
+
+    /// <summary>It has a digest in its name, as pulled images have.</summary>
+    protected static readonly string Unused = $"localhost/ballast@sha256:{new string('0', 64)}";
 
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
 
@@ -23,6 +27,8 @@ internal abstract class SettingsFixture
 
     protected CriRuntime Runtime { get; private set; } = null!;
 
+    private string AgentFolder => Path.Combine(Containerd.Folder, "agent");
+
     [OneTimeSetUp]
     public async Task StartAsync()
     {
@@ -31,7 +37,10 @@ internal abstract class SettingsFixture
             Assert.Ignore(error);
         }
 
-        Containerd = await TestContainerd.StartAsync();
+        Containerd = await TestContainerd.StartAsync(TestContainerd.ProgramsOf(TestContainerd.Trixie));
+        // On a small disk, a few files of a pod matter.
+        Directory.CreateDirectory(AgentFolder);
+        NativeFiles.MountMemory("tmpfs", AgentFolder, "size=16m,nr_inodes=2000");
         Runtime = Containerd.Connect();
         _prober = new NetworkProber(Runtime, TimeProvider.System);
     }
@@ -43,6 +52,8 @@ internal abstract class SettingsFixture
         {
             _prober.Dispose();
             Runtime.Dispose();
+            await Containerd.RemovePodsAsync();
+            MountPoints.RemoveTree(AgentFolder);
             await Containerd.DisposeAsync();
             bool isUnified = MachineDescription.Read([]).Support.HasUnifiedCgroups;
             new CgroupFiles(PodCgroups.DefaultMount, isUnified).Remove(Groups);
@@ -95,7 +106,7 @@ internal abstract class SettingsFixture
             Node = MachineDescription.Read(["127.0.0.1"]),
             Settings = settings with
             {
-                DataDirectory = Path.Combine(Containerd.Folder, "agent"),
+                DataDirectory = AgentFolder,
                 LogDirectory = Path.Combine(Containerd.Folder, "logs"),
                 PressureCheckPeriod = Soon,
                 ImageCheckPeriod = Soon,

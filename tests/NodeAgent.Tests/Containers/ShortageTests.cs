@@ -31,9 +31,8 @@ internal sealed class ShortageTests : SettingsFixture
     {
         await RunAsync("spent", "echo > /deck/cargo");
         Pod spent = await Cluster.UntilAsync("spent", static pod => pod?.Status.Phase == "Succeeded");
-        await RunAsync("keg", "echo > /deck/cargo; sleep 1000");
-        await Cluster.UntilAsync("keg", static pod => pod?.Status.Phase == "Running");
-        await RestartNodeAsync(new NodeSettings { EvictionHard = "nodefs.available<100%" });
+        await RunUntilDoneAsync("keg", "head -c 2000000 /dev/zero > /deck/cargo");
+        await RestartNodeAsync(new NodeSettings { EvictionHard = "nodefs.available<1Pi,imagefs.available<1Pi" });
         Pod evicted = await Cluster.UntilAsync("keg", static pod => pod?.Status.Phase == "Failed");
         Assert.That(evicted.Status.Message, Does.StartWith("The node was low on resource: ephemeral-storage. "));
         Assert.That(await Runtime.ImageStatusAsync(Unused, default), Is.Null);
@@ -53,21 +52,23 @@ internal sealed class ShortageTests : SettingsFixture
     {
         await RunAsync("keg", "sleep 1000");
         await Cluster.UntilAsync("keg", static pod => pod?.Status.Phase == "Running");
+        Containerd.Import(BuiltHere, "/bin/id");
         await RestartNodeAsync(new NodeSettings { ImageHighPercent = 1, ImageLowPercent = 0 });
         Event failure = await Cluster.EventAsync(Node, "FreeDiskSpaceFailed");
         Assert.That(failure.Message, Does.StartWith("Insufficient free disk space on the node's image filesystem ("));
         Assert.That(await Runtime.ImageStatusAsync(Unused, default), Is.Null);
         Assert.That(await Runtime.ImageStatusAsync(TestContainerd.Image, default), Is.Not.Null);
+        Assert.That(await Runtime.ImageStatusAsync(BuiltHere, default), Is.Not.Null);
         await RunAsync("cask", "sleep 1000");
         await Cluster.UntilAsync("cask", static pod => pod?.Status.Phase == "Running");
     }
 
-    [TestCase("nodefs.inodesFree<100%", "for i in $(seq 300); do echo > /deck/$i; done", "inodes")]
-    [TestCase("pid.available<100%", "for i in 1 2 3 4 5 6; do sleep 1000 & done", "pids")]
+    [TestCase("nodefs.inodesFree<1M", "for i in $(seq 400); do echo > /deck/$i; done", "inodes")]
+    [TestCase("pid.available<1G", "for i in 1 2 3 4 5 6; do sleep 1000 & done", "pids")]
     public async Task Pod_ThatTakesMostOfWhatIsShort_GoesFirst(string threshold, string greed, string resource)
     {
         await RestartNodeAsync(new NodeSettings { CgroupRoot = Groups });
-        await RunUntilDoneAsync("modest", "head -c 2000000 /dev/urandom > /deck/cargo");
+        await RunUntilDoneAsync("modest", "for i in $(seq 300); do echo > /deck/$i; done");
         await RunUntilDoneAsync("greedy", greed);
         await RestartNodeAsync(new NodeSettings { CgroupRoot = Groups, EvictionHard = threshold });
         await Cluster.UntilAsync("modest", static pod => pod?.Status.Phase == "Failed");

@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Tests.Configs;
 
 namespace Keelson.NodeAgent.Tests.Images;
 
-/// <summary>Goal: an image that cannot be removed holds up neither the others nor the eviction that follows.</summary>
+/// <summary>Goal: only images that can be pulled again go, and one that cannot be removed holds up nothing.</summary>
 public sealed class ImageCleanupTests
 {
     [Test]
@@ -20,7 +20,38 @@ public sealed class ImageCleanupTests
         });
         await using RecordingNode node = await RecordingNode.StartAsync();
         var settings = new NodeSettings { ImageAgeLeast = TimeSpan.Zero };
-        var cleanup = new ImageCleanup(node.NewAgent() with { Runtime = runtime, Settings = settings });
+        var cleanup = new ImageCleanup(node.NewAgent() with { Runtime = runtime, Settings = settings }, () => []);
         Assert.That(await cleanup.RemoveUnusedAsync(long.MaxValue, default), Is.EqualTo(20));
+    }
+
+    [Test]
+    public async Task RemoveUnused_SparesVolumes_Archives_AndWhatNoRegistryHas()
+    {
+        RuntimeImage[] images =
+        [
+            new("pulled") { Names = ["pulled@sha256:1", "pulled:1"] },
+            new("volume") { Names = ["volume@sha256:2"] },
+            new("archive") { Names = ["archive@sha256:3"] },
+            new("built") { Names = ["built:1"] },
+        ];
+        List<object?> removed = [];
+        IContainerRuntime runtime = ScriptedRuntime.Of((call, arguments) =>
+        {
+            removed.AddRange(call == nameof(runtime.RemoveImageAsync) ? [arguments[0]] : []);
+            return call switch
+            {
+                nameof(runtime.ListImagesAsync) => Task.FromResult<IReadOnlyList<RuntimeImage>>(images),
+                nameof(runtime.ListContainersAsync) => Task.FromResult<IReadOnlyList<RuntimeContainer>>([]),
+                _ => Task.FromResult(Array.Find(images, image => image.Id.Equals(arguments[0]))),
+            };
+        });
+        await using RecordingNode node = await RecordingNode.StartAsync();
+        var settings = new NodeSettings { ImageAgeLeast = TimeSpan.Zero, KeptImages = ["archive"] };
+        Pod pod = TestPods.Of("'containers':[],'volumes':[{'name':'v','image':{'reference':'volume'}},{'name':'w'}]");
+
+        await new ImageCleanup(node.NewAgent() with { Runtime = runtime, Settings = settings }, () => [pod])
+            .RemoveUnusedAsync(long.MaxValue, default);
+
+        Assert.That(removed, Is.EqualTo(["pulled"]));
     }
 }

@@ -28,6 +28,29 @@ public sealed class SilentRuntimeTests
         Assert.That(time.Passed, Is.EqualTo(TimeSpan.FromSeconds(seconds)));
     }
 
+    [TestCase("ContainerdHasNoDeprecationWarnings", "")]
+    [TestCase("RuntimeReady", "container runtime not ready: RuntimeReady=false reason:r message:m")]
+    [TestCase("NetworkReady", "container runtime network not ready: NetworkReady=false reason:r message:m")]
+    public void Condition_ThatIsFalse_Counts_OnlyIfItIsRequired(string type, string error)
+    {
+        var condition = new Cri.Messages.RuntimeCondition { Type = type, Reason = "r", Message = "m" };
+        Assert.That(CriResponses.ErrorOf(new() { Status = new() { Conditions = { condition } } }), Is.EqualTo(error));
+    }
+
+    [Test]
+    public async Task Process_ThatIsNoContainerd_IsNotRun()
+    {
+        string path = Path.Combine(Path.GetTempPath(), $"keelson-{Guid.NewGuid():N}.sock");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        listener.Listen();
+
+        PullSettings settings =
+            await new ContainerdProcess(path, TimeProvider.System).ReadPullSettingsAsync("2", default);
+
+        Assert.That(settings.Obstacle, Does.Contain("no containerd of root").And.Contain("--registry-hosts-dir"));
+    }
+
     [Test]
     public async Task Call_WhileTheRuntimeIsStopped_NamesItsSocket()
     {
