@@ -11,6 +11,8 @@ internal sealed class ServiceStart(string directory, HostContext context)
 {
     public const string Unit = "keelson.service";
 
+    private const string Import = "the import of ";
+
     /// <summary>One failure may be a master that was not ready yet.</summary>
     private const int RestartsMax = 3;
 
@@ -28,6 +30,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
         await _systemd.RunAsync("stop", Unit);
         await _systemd.RunAsync("start", "--no-block", Unit);
         long started = context.Time.GetTimestamp();
+        string shown = "";
         for (TimeSpan next = default; await FindAwaitedAsync(nodeName) is { } awaited;)
         {
             TimeSpan elapsed = context.Time.GetElapsedTime(started);
@@ -36,10 +39,10 @@ internal sealed class ServiceStart(string directory, HostContext context)
                 throw await FailureOfAsync($"still waiting for {awaited}; the service goes on trying");
             }
 
-            if (elapsed >= next)
+            if (elapsed >= next || (awaited != shown && awaited.StartsWith(Import, StringComparison.Ordinal)))
             {
                 await context.Output.WriteLineAsync($"{elapsed.TotalSeconds,4:0} s  waiting for {awaited}");
-                next = elapsed + ProgressPeriod;
+                (next, shown) = (elapsed + ProgressPeriod, awaited);
             }
 
             await Task.Delay(RetryDelays.UntilOthersAct, context.Time);
@@ -63,7 +66,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
         }
 
         return awaited is not null && NodeImages.FindImport(directory) is { } archive
-            ? $"the import of {archive}"
+            ? Import + archive
             : awaited;
     }
 

@@ -8,6 +8,13 @@ namespace Keelson.Compatibility.Manual;
 /// </summary>
 internal sealed class KubernetesMetricsTests : PageFixture
 {
+    /// <summary>An import lasts until <c>keelson setup</c> has said what it is waiting for.</summary>
+    private const string PatientCtr = """
+        #!/bin/sh
+        until grep -q 'waiting for the import of /.*/box.tar' OUTPUT; do sleep 0.1; done
+        exec /usr/bin/ctr "$@"
+        """;
+
     private const string Pod = """
         apiVersion: v1
         kind: PersistentVolume
@@ -80,9 +87,17 @@ internal sealed class KubernetesMetricsTests : PageFixture
         TestImage.Write(machine.PathOf("box.tar"), "localhost/box:1", "/bin/sh");
         machine.Write("pod.yaml", Pod);
         machine.Write("prometheus.yml", Configure());
+        machine.Write("ctr", PatientCtr);
+        // The other tests of `keelson setup` have the system's containerd.
+        string peers = Path.GetDirectoryName(Path.GetDirectoryName(PeerPrograms.Etcdctl))!;
         machine.Run(
+            $"cp {peers}/containerd-forky/usr/bin/* /usr/bin && sed -i \"s,OUTPUT,$PWD/setup.out,\" ctr",
+            "install ctr /usr/local/bin",
             "mkdir images /var/small && mv *.tar images && mount -t tmpfs -o size=10m none /var/small",
-            "keelson setup --component-metrics --images-dir images --metrics-bind-address 127.0.0.1:10249",
+            "keelson setup --component-metrics --images-dir images --metrics-bind-address 127.0.0.1:10249"
+                + " | tee setup.out",
+            "kubectl get nodes -o wide | grep containerd://2",
+            "test -S /run/keelson/containerd/nri.sock -a ! -e /run/nri/nri.sock",
             "kubectl create serviceaccount prometheus && kubectl create token prometheus >token",
             "kubectl create clusterrolebinding prometheus --clusterrole system:monitoring"
                 + " --serviceaccount default:prometheus",
