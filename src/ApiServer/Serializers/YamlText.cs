@@ -16,23 +16,30 @@ internal static class YamlText
     private static readonly SearchValues<char> Unprintable = SearchValues.Create(
     [
         .. Enumerable.Range(0, ' ').Select(static code => (char)code).Where(static code => code != '\n'),
-        .. Enumerable.Range(0x7f, 0x21).Select(static code => (char)code), '\u2028', '\u2029', '\ufeff',
+        .. Enumerable.Range(0x7f, 0x21).Select(static code => (char)code), '\u2028', '\u2029',
+        '\ufffe', '\uffff',
     ]);
 
     /// <param name="indent">Indentation of further lines.</param>
     public static string Format(string text, int indent)
     {
         bool isBlock = text.Contains('\n', StringComparison.Ordinal) && text[0] is not ('\n' or ' ')
-            && !text.AsSpan().ContainsAny(Unprintable);
+            && !NeedsEscapes(text);
         return isBlock ? FormatLines(text, Math.Max(indent, 2)) : FormatInLine(text);
     }
 
     /// <summary>Formats a string on a single line, as names must be.</summary>
     public static string FormatInLine(string text) =>
-        text.Contains('\n', StringComparison.Ordinal) || text.AsSpan().ContainsAny(Unprintable)
+        text.Contains('\n', StringComparison.Ordinal) || NeedsEscapes(text)
             || !YamlScalar.IsTextWithoutQuotes(text) ? Escape(text)
         : IsPlain(text) ? text
         : $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    private static bool NeedsEscapes(string text) => text.AsSpan().ContainsAny(Unprintable)
+        || (!Ascii.IsValid(text) && text.EnumerateRunes().Any(IsHidden));
+
+    /// <summary>YAML allows most of these, but they hide or reorder text for whoever reads it.</summary>
+    private static bool IsHidden(Rune rune) => Rune.GetUnicodeCategory(rune) == UnicodeCategory.Format;
 
     private static bool IsPlain(string text) =>
         !Indicators.Contains(text[0], StringComparison.Ordinal)
@@ -60,16 +67,19 @@ internal static class YamlText
     private static string Escape(string text)
     {
         var escaped = new StringBuilder("\"");
-        foreach (char each in text)
+        foreach (Rune each in text.EnumerateRunes())
         {
-            _ = each switch
+            _ = each.Value switch
             {
-                '"' or '\\' => escaped.Append('\\').Append(each),
+                '"' or '\\' => escaped.Append('\\').Append((char)each.Value),
                 '\n' => escaped.Append("\\n"),
                 '\r' => escaped.Append("\\r"),
                 '\t' => escaped.Append("\\t"),
-                _ when Unprintable.Contains(each) => escaped.Append(null, $"\\u{(int)each:x4}"),
-                _ => escaped.Append(each),
+                > char.MaxValue when IsHidden(each) => escaped.Append(null, $"\\U{each.Value:x8}"),
+                > char.MaxValue => escaped.Append(each.ToString()),
+                var code when Unprintable.Contains((char)code) || IsHidden(each) =>
+                    escaped.Append(null, $"\\u{code:x4}"),
+                var code => escaped.Append((char)code),
             };
         }
 
