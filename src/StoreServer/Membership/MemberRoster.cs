@@ -42,6 +42,11 @@ internal sealed record MemberRoster(
     public bool HasMajorityRoom => LowDisks.Count == 0
         || 2 * Voters.Count(voter => !LowDisks.Contains(new MemberId(voter.ID))) > Voters.Count();
 
+    /// <summary>Whether the cluster could go on if one more member's disk were low.</summary>
+    public bool HasMajorityRoomWithout(MemberId member) =>
+        2 * Voters.Count(voter => voter.ID != member.Value && !LowDisks.Contains(new MemberId(voter.ID)))
+        > Voters.Count();
+
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
 
     /// <summary>

@@ -1,6 +1,8 @@
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Raft;
 using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Serving;
@@ -32,8 +34,21 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
         get
         {
             SpaceUsage usage = store.Usage;
-            return new(usage.UsedBytes, usage.QuotaBytes, usage.HasMajorityRoom ? usage.DiskAvailableBytes : 0);
+            long disk = FindDiskRoom(store.Cluster.Roster, store.Identity.Member, usage.DiskAvailableBytes);
+            return new(usage.UsedBytes, usage.QuotaBytes, disk);
         }
+    }
+
+    /// <summary>The store goes on while a majority has room, so a member's disk counts only if that needs it.</summary>
+    public static long FindDiskRoom(MemberRoster roster, MemberId self, long ownBytes)
+    {
+        if (roster.HasMajorityRoomWithout(self))
+        {
+            return long.MaxValue;
+        }
+
+        // Only the members whose disks are low know how much they lack.
+        return roster.HasMajorityRoom || roster.LowDisks.Contains(self) ? ownBytes : long.MinValue;
     }
 
     public async ValueTask<SpaceLevel> MakeRoomAsync(CancellationToken cancellationToken)
