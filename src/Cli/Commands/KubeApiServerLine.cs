@@ -18,7 +18,7 @@ internal static class KubeApiServerLine
         ("bind-address", "0.0.0.0", null),
         ("cert-dir", "/var/run/kubernetes", "tls-cert-file"),
         ("enable-bootstrap-token-auth", "false", null),
-        ("history-retention", "0", null),
+        ("history-retention", RetentionFlags.Off, null),
         ("kubelet-insecure-tls", "true", "kubelet-certificate-authority"),
         ("kubelet-preferred-address-types", "Hostname,InternalDNS,InternalIP,ExternalDNS,ExternalIP", null),
         ("service-cluster-ip-range", "10.0.0.0/24", null),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.ApiServer;
+using Keelson.Base.Codec;
 using Keelson.Cli.Help;
 using Keelson.Hosting.Flags;
 using Keelson.Objects;
@@ -9,6 +10,9 @@ namespace Keelson.Cli.Flags;
 /// <summary>How long an API server keeps events and history. The first two flags are kube-apiserver's.</summary>
 internal static class RetentionFlags
 {
+    /// <summary>A server that was not asked for a history must not delete that of others in the same store.</summary>
+    public const string Off = "off";
+
     private static readonly Option<string> EventTtl = Define.Duration(
         "--event-ttl", "1h0m0s", "How long to keep events; 0 for no limit.")
         .Shared(FlagSharing.Masters);
@@ -17,10 +21,14 @@ internal static class RetentionFlags
         "--etcd-compaction-interval", "5m0s", "Interval between compactions; 0 leaves them to the store.")
         .Shared(FlagSharing.Masters);
 
-    private static readonly Option<string> HistoryRetention = Define.Duration(
+    private static readonly Option<string> HistoryRetention = Define.Text(
         "--history-retention",
         "24h0m0s",
-        "How long `keelson history` remembers changes; 0 deletes them and records none.")
+        "How long `keelson history` remembers changes; off records none, and 0 also deletes those there are.")
+        .Accepting(
+            static text => text == Off || (GoDuration.TryParse(text, out TimeSpan duration)
+                && (duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1))),
+            "off, 0 or a duration of at least 1s, such as 90s, 5m or 1h30m")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> HistorySize = Define.Flag<string>(
@@ -40,7 +48,7 @@ internal static class RetentionFlags
     {
         EventLife = flags.ReadDuration(EventTtl),
         CompactionInterval = flags.ReadDuration(CompactionInterval),
-        History = new ObjectHistoryOptions
+        History = flags.GetValue(HistoryRetention) == Off ? null : new ObjectHistoryOptions
         {
             Retention = flags.ReadDuration(HistoryRetention),
             BytesMax = flags.GetValue(HistorySize) is { } size ? Quantity.Parse(size).Value : null,

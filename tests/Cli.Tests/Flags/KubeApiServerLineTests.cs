@@ -46,6 +46,7 @@ internal sealed class KubeApiServerLineTests
             --runtime-config=api/alpha=false,apps/v1 --kubelet-certificate-authority=ca
             """);
         Assert.That(options.Listen.Port, Is.EqualTo(2));
+        Assert.That(options.History, Is.Null, "it neither records a history nor deletes that of other servers");
         Assert.That(options.Access.ServiceAccounts.Issuers, Is.EqualTo(["a", "b"]));
         Assert.That(options.Admission.Disabled, Is.EqualTo(["NodeRestriction"]));
         Assert.That(options is { TokenFile: null, TrustsUnknownNodes: false, Admission.AllowsPrivileged: false });
