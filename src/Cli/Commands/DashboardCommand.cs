@@ -55,29 +55,31 @@ internal static class DashboardCommand
 
             The link works once. Ctrl+C stops the dashboard.
             """);
-        if (!flags.GetValue(WithoutBrowser))
-        {
-            TryOpen(link);
-        }
-
+        using LinkFile? opened = flags.GetValue(WithoutBrowser) ? null : await TryOpenAsync(link);
         await signals.Received;
     }
 
     /// <summary>Without a display, xdg-open would start a text browser in this terminal and use the link up.</summary>
-    private static void TryOpen(Uri link)
+    private static async Task<LinkFile?> TryOpenAsync(Uri link)
     {
         string[] displays = ["DISPLAY", "WAYLAND_DISPLAY"];
+        if (OperatingSystem.IsLinux()
+            && displays.All(static name => Environment.GetEnvironmentVariable(name) is null or ""))
+        {
+            return null;
+        }
+
+        LinkFile? file = null;
         try
         {
-            if (!OperatingSystem.IsLinux() || displays.Any(
-                static name => Environment.GetEnvironmentVariable(name) is { Length: > 0 }))
-            {
-                Process.Start(OperatingSystem.IsLinux() ? "xdg-open" : "open", [link.AbsoluteUri]).Dispose();
-            }
+            file = LinkFile.Create(link);
+            Process.Start(OperatingSystem.IsLinux() ? "xdg-open" : "open", [file.Path]).Dispose();
         }
-        catch (Win32Exception)
+        catch (Exception exception) when (exception is Win32Exception or IOException or UnauthorizedAccessException)
         {
-            // The link has been printed.
+            await Console.Error.WriteLineAsync($"No browser was started: {exception.Message}");
         }
+
+        return file;
     }
 }
