@@ -190,7 +190,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     private Task KeepHistoryAsync(CancellationToken stopping) =>
         _storage.History?.RunAsync(stopping)
-        ?? (_context.Options.History is null
+        ?? (_context.Options.History is not { } turnedOff
             ? Task.CompletedTask
-            : History.HistoryTrimmer.ClearAsync(_storage.Store, _context.Time, stopping));
+            : History.HistoryTrimmer.ClearAsync(_storage.Store, turnedOff, _context.Time, stopping));
 }

@@ -10,4 +10,7 @@ public sealed record ObjectHistoryOptions
     /// Null for the default, which is smaller in an external store. An eighth of the store's quota is never exceeded.
     /// </summary>
     public long? BytesMax { get; init; }
+
+    /// <summary>Is told again and again what is wrong with the history, or null if nothing is.</summary>
+    public Action<HistoryTrouble?>? Report { get; init; }
 }

@@ -203,7 +203,22 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             ExtraNames = _options.VirtualAddress is { } address ? [.. api.ExtraNames, $"{address}"] : api.ExtraNames,
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
+            History = api.History is { } history ? history with { Report = ReportHistory } : null,
         };
+    }
+
+    private void ReportHistory(HistoryTrouble? trouble)
+    {
+        const string Topic = "history";
+        var troubles = new Troubles(Directory, _context.Warnings.WriteLine);
+        if (trouble is null)
+        {
+            troubles.Clear(Topic);
+        }
+        else
+        {
+            troubles.Report(Topic, new Trouble(Topic, trouble.Text, trouble.Advice));
+        }
     }
 
     private ApiServerOptions WireApi(CertificateFiles certificates) => new()

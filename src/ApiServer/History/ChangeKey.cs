@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Keelson.Etcd;
 
@@ -13,14 +14,19 @@ internal sealed record ChangeKey(ChangeSource Source, long Time, long Bytes, Cha
 {
     public const string Root = "/keelson/history/";
     public const string Indexes = Root + "index/";
+    public const string Records = Root + "objects/";
 
-    private const string Records = Root + "objects/";
     private const int StampLength = 16;
 
+    private static readonly long TimeMax = TimeOf(DateTimeOffset.MaxValue) - TimeSpan.MicrosecondsPerDay;
+    private static readonly SearchValues<byte> StampDigits = SearchValues.Create("0123456789abcdef"u8);
     private static readonly byte[] RootBytes = Encoding.UTF8.GetBytes(Root);
     private static readonly byte[] IndexesBytes = Encoding.UTF8.GetBytes(Indexes);
 
     public static IReadOnlyList<ChangeSource> Sources { get; } = [ChangeSource.People, ChangeSource.Controllers];
+
+    /// <summary>The key of <see cref="ChangeExpiry"/>.</summary>
+    public static byte[] Ages => Encoding.UTF8.GetBytes($"{Root}ages");
 
     /// <summary>The place in an index. It orders the entries of both indexes together.</summary>
     public string Position => $"{StampOf(Time)}/{Bytes}/{Object}";
@@ -34,6 +40,8 @@ internal sealed record ChangeKey(ChangeSource Source, long Time, long Bytes, Cha
     public static string IndexOf(ChangeSource source) => $"{Indexes}{NameOf(source)}/";
 
     public static string RecordsOf(ChangedObject changed) => $"{Records}{changed}/";
+
+    public static string RecordsOf(string resource, string space) => $"{Records}{resource}/{space}/";
 
     /// <summary>Its value is the time from which no change of the source is missing.</summary>
     public static byte[] HorizonOf(ChangeSource source) => Encoding.UTF8.GetBytes($"{Root}since/{NameOf(source)}");
@@ -53,7 +61,7 @@ internal sealed record ChangeKey(ChangeSource Source, long Time, long Bytes, Cha
         DateTimeOffset.UnixEpoch.AddTicks(time * TimeSpan.TicksPerMicrosecond);
 
     /// <summary>The time in the key of a record; 0 if it has none.</summary>
-    public static long TimeIn(ReadOnlySpan<byte> key) => ReadStamp(key[^StampLength..]);
+    public static long TimeIn(ReadOnlySpan<byte> key) => Math.Max(0, ReadStamp(key[^StampLength..]));
 
     /// <summary>Reads an entry of an index; null for any other key.</summary>
     public static ChangeKey? Read(ReadOnlySpan<byte> key) =>
@@ -62,26 +70,42 @@ internal sealed record ChangeKey(ChangeSource Source, long Time, long Bytes, Cha
             ? new ChangeKey(source, time, bytes, new ChangedObject(kind, space, name))
             : null;
 
-    /// <summary>Reads the beginning of an entry, without allocating.</summary>
+    /// <summary>
+    /// Reads the beginning of an entry, without allocating. False unless the key is exactly what <see cref="InIndex"/>
+    /// makes, which is how the history knows its own keys.
+    /// </summary>
     public static bool TryReadCost(ReadOnlySpan<byte> key, out ChangeSource source, out long time, out long bytes)
     {
-        (source, time, bytes) = (default, 0, 0);
+        (time, bytes) = (0, 0);
         ReadOnlySpan<byte> rest = key.StartsWith(IndexesBytes) ? key[IndexesBytes.Length..] : [];
         source = rest.StartsWith("people/"u8) ? ChangeSource.People : ChangeSource.Controllers;
+        if (source == ChangeSource.Controllers && !rest.StartsWith("controllers/"u8))
+        {
+            return false;
+        }
+
         rest = rest[(rest.IndexOf((byte)'/') + 1)..];
-        if (rest.Length <= StampLength + 1)
+        if (rest.IndexOf((byte)'/') != StampLength || rest.Count((byte)'/') != 4
+            || !System.Text.Unicode.Utf8.IsValid(rest))
         {
             return false;
         }
 
         time = ReadStamp(rest[..StampLength]);
-        return System.Buffers.Text.Utf8Parser.TryParse(rest[(StampLength + 1)..], out bytes, out _);
+        rest = rest[(StampLength + 1)..];
+        bool hasCost = int.TryParse(
+            rest[..rest.IndexOf((byte)'/')], NumberStyles.None, CultureInfo.InvariantCulture, out int cost);
+        bytes = cost;
+        return time >= 0 && hasCost && rest[0] != '0';
     }
 
+    /// <summary>Negative if it is no stamp of a date.</summary>
     private static long ReadStamp(ReadOnlySpan<byte> stamp) =>
-        long.TryParse(stamp, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long value) && value >= 0
+        !stamp.ContainsAnyExcept(StampDigits)
+        && long.TryParse(stamp, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long value)
+        && value >= long.MaxValue - TimeMax
             ? long.MaxValue - value
-            : 0;
+            : -1;
 
     private static string NameOf(ChangeSource source) => source == ChangeSource.People ? "people" : "controllers";
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Keelson.Etcd;
 
 namespace Keelson.ApiServer.History;
@@ -12,12 +13,28 @@ internal sealed class ChangeLedger
     private const long TimeMask = ~0xffffL;
 
     private readonly Lock _lock = new();
-    private readonly SortedDictionary<long, long>[] _bytesByTime = [[], []];
+    private readonly Dictionary<long, Tally>[] _talliesByTime = [[], []];
     private readonly long[] _bytes = [0, 0];
+    private long _deletedBytes;
     private Revision _uncounted;
     private Revision _reached;
 
     public long Bytes => Volatile.Read(ref _bytes[0]) + Volatile.Read(ref _bytes[1]);
+
+    /// <summary>Of all changes that were deleted since this server's start.</summary>
+    public long DeletedBytes => Volatile.Read(ref _deletedBytes);
+
+    /// <summary>A revision, and <see cref="DeletedBytes"/> up to it.</summary>
+    public (Revision Revision, long Bytes) Deleted
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return (_reached, _deletedBytes);
+            }
+        }
+    }
 
     /// <summary>The revision whose entries have yet to be counted; zero if there is none.</summary>
     public Revision Uncounted
@@ -36,7 +53,7 @@ internal sealed class ChangeLedger
     {
         lock (_lock)
         {
-            Array.ForEach(_bytesByTime, static times => times.Clear());
+            Array.ForEach(_talliesByTime, static tallies => tallies.Clear());
             Array.Clear(_bytes);
             _uncounted = _reached = revision;
         }
@@ -60,7 +77,7 @@ internal sealed class ChangeLedger
             {
                 if (events[index] is { IsDelete: true } or { Current.Version: 1 })
                 {
-                    Count(events[index].Current.Key.Span, events[index].IsDelete ? -1 : 1);
+                    Count(events[index].Current, events[index].IsDelete);
                 }
             }
 
@@ -68,11 +85,18 @@ internal sealed class ChangeLedger
         }
     }
 
-    public void Count(ReadOnlySpan<byte> key, int sign)
+    /// <summary>Any key that is no entry of an index is ignored.</summary>
+    public void Count(StoredValue entry, bool isDeleted)
     {
-        if (ChangeKey.TryReadCost(key, out ChangeSource source, out long time, out long bytes))
+        if (!ChangeKey.TryReadCost(entry.Key.Span, out ChangeSource source, out long time, out long bytes))
         {
-            Add((int)source, time & TimeMask, sign * bytes);
+            return;
+        }
+
+        lock (_lock)
+        {
+            Add((int)source, time & TimeMask, isDeleted ? new(-bytes, default) : new(bytes, entry.CreateRevision));
+            _deletedBytes += isDeleted ? bytes : 0;
         }
     }
 
@@ -83,9 +107,9 @@ internal sealed class ChangeLedger
         {
             for (int source = 0; source < _bytes.Length && revision == _uncounted; source++)
             {
-                foreach ((long time, long bytes) in counted._bytesByTime[source])
+                foreach ((long time, Tally tally) in counted._talliesByTime[source])
                 {
-                    Add(source, time, bytes);
+                    Add(source, time, tally);
                 }
             }
 
@@ -94,46 +118,54 @@ internal sealed class ChangeLedger
     }
 
     /// <summary>
-    /// The time before which a source's changes have to go; 0 if all may stay. Each source is sure of half of the room,
-    /// and may use what the other leaves.
+    /// The changes of a source that have to go; null if all may stay. Each source is sure of half of the room, and may
+    /// use what the other leaves. Revisions say which are the oldest, since a time is only what some clock said.
     /// </summary>
-    /// <param name="oldest">Older changes go in any case.</param>
-    public long FindCutoff(ChangeSource source, long oldest, long bytesMax)
+    /// <param name="expired">The changes up to this revision go in any case.</param>
+    public OldChanges? FindOldest(ChangeSource source, Revision expired, long bytesMax)
     {
+        long excess;
+        KeyValuePair<long, Tally>[] candidates;
         lock (_lock)
         {
-            long excess = _bytes[(int)source] - Math.Max(bytesMax / 2, bytesMax - _bytes[1 - (int)source]);
-            long cutoff = 0;
-            foreach ((long time, long bytes) in _bytesByTime[(int)source])
-            {
-                long end = time - TimeMask;
-                if (excess <= 0 && end > oldest)
-                {
-                    break;
-                }
+            excess = _bytes[(int)source] - Math.Max(bytesMax / 2, bytesMax - _bytes[1 - (int)source]);
+            Revision limit = excess > 0 ? new Revision(long.MaxValue) : expired;
+            candidates =
+                [.. _talliesByTime[(int)source].Where(pair => pair.Value.Bytes > 0 && pair.Value.Last <= limit)];
+        }
 
-                (cutoff, excess) = (end, excess - bytes);
+        OldChanges? found = null;
+        foreach ((long time, Tally tally) in candidates.OrderBy(static pair => pair.Value.Last.Value))
+        {
+            if (excess <= 0 && tally.Last > expired)
+            {
+                break;
             }
 
-            return cutoff;
+            found = new OldChanges(
+                tally.Last, Math.Min(found?.Since ?? time, time), Math.Max(found?.End ?? 0, time - TimeMask));
+            excess -= tally.Bytes;
+        }
+
+        return found;
+    }
+
+    private void Add(int source, long time, Tally added)
+    {
+        Dictionary<long, Tally> tallies = _talliesByTime[source];
+        Tally tally = tallies.GetValueOrDefault(time);
+        _bytes[source] += added.Bytes;
+        if (tally.Bytes + added.Bytes == 0)
+        {
+            tallies.Remove(time);
+        }
+        else
+        {
+            tallies[time] = new Tally(tally.Bytes + added.Bytes, tally.Last > added.Last ? tally.Last : added.Last);
         }
     }
 
-    private void Add(int source, long time, long bytes)
-    {
-        lock (_lock)
-        {
-            SortedDictionary<long, long> times = _bytesByTime[source];
-            long sum = times.GetValueOrDefault(time) + bytes;
-            _bytes[source] += bytes;
-            if (sum == 0)
-            {
-                times.Remove(time);
-            }
-            else
-            {
-                times[time] = sum;
-            }
-        }
-    }
+    /// <summary>The changes of one rounded time, and the revision of the last.</summary>
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Tally(long Bytes, Revision Last);
 }

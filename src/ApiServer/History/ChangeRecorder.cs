@@ -116,10 +116,9 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
             return [];
         }
 
-        bool isCustom = kind.Description.Custom is not null;
-        bool isCurrent = isCustom || kind.Codec.IsOwn(stored);
+        bool isCurrent = kind.Description.Custom is not null || kind.Codec.IsOwn(stored);
         return RecordedContent.Of(
-            isCurrent ? stored : StorageCodec.Encode(kind.Codec.Decode(stored, default)).Span, isCustom);
+            isCurrent ? stored : StorageCodec.Encode(kind.Codec.Decode(stored, default)).Span, kind.Description);
     }
 
     private ChangeRecord WithStates(ChangeRecord record, ObjectStates states, ReadOnlySpan<byte> key)
@@ -138,8 +137,8 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
         long keyBytes = OverheadBytes
             + (2 * (changed.Resource.Length + changed.Namespace.Length + changed.Name.Length));
         byte[] value = whole.Encode();
-        if (!trimmer.TryReserve(keyBytes + value.Length, mayUseLast: false)
-            && !trimmer.TryReserve(keyBytes + (value = bare.Encode()).Length, mayUseLast: true))
+        if (!trimmer.TryReserve(bare.Source, keyBytes + value.Length, mayUseLast: false)
+            && !trimmer.TryReserve(bare.Source, keyBytes + (value = bare.Encode()).Length, mayUseLast: true))
         {
             return new PendingChange(new ChangeKey(bare.Source, NextTime(), 0, changed), []);
         }

@@ -19,16 +19,34 @@ internal static class ChangeRules
 
     /// <summary>
     /// Most of a cluster's writes only report a state, and would use up the budget within minutes. Endpoints that
-    /// controllers write are the status of a Service.
+    /// controllers write are the status of a Service, but people's own go with their namespace like any object.
     /// </summary>
-    public static bool IsRecorded(WriteRequest request, KubernetesObject value, bool removes) =>
-        !request.IsDryRun
-        && (removes || request.Subresource != "status")
-        && (IsAlwaysRecorded(value)
-            || (value is Endpoints or EndpointSlice && SourceOf(request) == ChangeSource.People));
+    public static bool IsRecorded(WriteRequest request, KubernetesObject value, bool removes)
+    {
+        if (request.IsDryRun || (!removes && request.Subresource == "status"))
+        {
+            return false;
+        }
 
-    public static bool IsAlwaysRecorded(KubernetesObject value) =>
-        value is not (Lease or Event or Endpoints or EndpointSlice);
+        return value is Endpoints or EndpointSlice
+            ? SourceOf(request) == ChangeSource.People || (removes && IsFollowed(value))
+            : IsFollowed(value);
+    }
+
+    /// <summary>Whether an object without a record is known to be unchanged.</summary>
+    public static bool IsFollowed(KubernetesObject value) => value is Endpoints or EndpointSlice
+        ? value.Metadata.OwnerReferences is not { Count: > 0 }
+            && !IsMadeForService(label => value.Metadata.Labels?.GetValueOrDefault(label))
+        : value is not (Lease or Event);
+
+    public static bool IsNeverRecorded(string resource) =>
+        resource is "events" or "events.events.k8s.io" or "leases.coordination.k8s.io";
+
+    /// <summary>Whether labels are those that Kubernetes' controllers give to endpoints.</summary>
+    public static bool IsMadeForService(Func<string, string?> labelOf) =>
+        labelOf("endpoints.kubernetes.io/managed-by") == "endpoint-controller"
+        || labelOf("endpointslice.kubernetes.io/managed-by")
+            is "endpointslice-controller.k8s.io" or "endpointslicemirroring-controller.k8s.io";
 
     public static ChangeAction ActionOf(in ObjectWritten written, bool removes) =>
         removes ? ChangeAction.Deleted

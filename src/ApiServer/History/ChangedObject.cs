@@ -6,6 +6,7 @@ namespace Keelson.ApiServer.History;
 internal sealed record ChangedObject(string Resource, string Namespace, string Name)
 {
     public const string Namespaces = "namespaces";
+    public const string Secrets = "secrets";
 
     public string Plural => Resource.Split('.', 2)[0];
 

@@ -28,19 +28,20 @@ internal sealed class HistoryBudget(ObjectHistoryOptions options, IStoreSpace? s
 
     public bool IsExternal => space is null;
 
+    public ObjectHistoryOptions Options => options;
+
     public TimeSpan Retention => options.Retention;
 
     /// <summary>While the store has room.</summary>
     public long BytesMax => LimitOf(Room);
 
+    /// <summary>No change is recorded beyond this.</summary>
     public long Bytes
     {
         get
         {
             StoreRoom room = Room;
-            double used = room.QuotaBytes > 0 ? (double)room.UsedBytes / room.QuotaBytes : 0;
-            double share = Math.Min((EndsAt - used) / (EndsAt - ShrinksFrom), room.DiskAvailableBytes / DiskBytesMin);
-            return (long)(LimitOf(room) * Math.Clamp(share, 0, 1));
+            return (long)(LimitOf(room) * Math.Min(QuotaShareOf(room), DiskShareOf(room)));
         }
     }
 
@@ -48,8 +49,31 @@ internal sealed class HistoryBudget(ObjectHistoryOptions options, IStoreSpace? s
         _reported?.UsedBytes ?? 0, _reported is { QuotaBytes: > 0 } ? _reported.QuotaBytes : AssumedQuotaBytes,
         long.MaxValue);
 
+    public static string InMebibytes(long bytes) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(double)bytes / (1 << 20):0.#} MiB");
+
+    /// <summary>
+    /// How much of what is recorded may stay. Where the store would be full even without the history, as when other
+    /// files have filled its disk, deleting it cannot help.
+    /// </summary>
+    public long BytesKept(long recordedBytes)
+    {
+        StoreRoom room = Room;
+        double ofQuota = room.UsedBytes - recordedBytes < room.QuotaBytes ? QuotaShareOf(room) : 1;
+        double ofDisk = room.DiskAvailableBytes > -recordedBytes ? DiskShareOf(room) : 1;
+        return (long)(LimitOf(room) * Math.Min(ofQuota, ofDisk));
+    }
+
     /// <summary>Takes what an external store says of itself.</summary>
     public void Observe(StoreReport report) => _reported = report.Leader is null ? _reported : report;
+
+    private static double QuotaShareOf(StoreRoom room)
+    {
+        double used = room.QuotaBytes > 0 ? (double)room.UsedBytes / room.QuotaBytes : 0;
+        return Math.Clamp((EndsAt - used) / (EndsAt - ShrinksFrom), 0, 1);
+    }
+
+    private static double DiskShareOf(StoreRoom room) => Math.Clamp(room.DiskAvailableBytes / DiskBytesMin, 0, 1);
 
     private long LimitOf(StoreRoom room) => Math.Min(
         options.BytesMax ?? (IsExternal ? ExternalBytesDefault : BytesDefault),

@@ -4,17 +4,21 @@ using Keelson.Rpc;
 
 namespace Keelson.ApiServer.History;
 
-/// <summary>The time from which no change of a source is missing. All servers share it, and it only rises.</summary>
-internal static class HistoryHorizon
+/// <summary>
+/// The time from which no change of a source is missing. All servers share it. It only rises, unless it lies in the
+/// future, where only a wrong clock can have put it.
+/// </summary>
+internal sealed class HistoryHorizon(IKeyValueStore store, ChangeSource source, TimeProvider clock)
 {
+    private const long ClockDifferenceMax = 5 * TimeSpan.MicrosecondsPerMinute;
+
     /// <summary>0 if there is no such key.</summary>
     public static long TimeIn(StoredValue? stored) =>
         stored is not null && long.TryParse(stored.Value.Span, CultureInfo.InvariantCulture, out long time) ? time : 0;
 
     /// <param name="time">0 leaves an existing horizon alone.</param>
     /// <param name="start">The horizon of a history that has none yet.</param>
-    public static async Task<RpcStatus> RaiseAsync(
-        IKeyValueStore store, ChangeSource source, long time, long start, CancellationToken cancellation)
+    public async Task<RpcStatus> RaiseAsync(long time, long start, CancellationToken cancellation)
     {
         byte[] key = ChangeKey.HorizonOf(source);
         while (true)
@@ -22,7 +26,11 @@ internal static class HistoryHorizon
             RpcResult<RangeReply> read = await store.RangeAsync(new RangeCommand(KeyBounds.Single(key)), cancellation);
             using RangeReply? found = read.Value;
             StoredValue? stored = found?.Values.SingleOrDefault();
-            if (!read.IsOK || (stored is not null && TimeIn(stored) >= time))
+            long now = ChangeKey.TimeOf(clock.GetUtcNow());
+            bool isFuture = TimeIn(stored) > now + ClockDifferenceMax;
+            // Changes that a wrong clock has dated ahead have happened by now.
+            time = time > now + ClockDifferenceMax && !isFuture ? now : time;
+            if (!read.IsOK || (stored is not null && (time == 0 || (TimeIn(stored) >= time && !isFuture))))
             {
                 return read.Status;
             }

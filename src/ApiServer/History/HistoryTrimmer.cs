@@ -1,4 +1,3 @@
-using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -23,19 +22,35 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
     /// <summary>The rest of the budget is left to records without states, which still say who did what.</summary>
     private const double StatesMark = 0.95;
 
+    /// <summary>
+    /// In an external store, trimming makes no room until the next compaction. So controllers get only this part of the
+    /// budget, and their bursts leave room for people's changes.
+    /// </summary>
+    private const double ControllersMark = 0.9;
+
+    /// <summary>So many steps may fail in a row, as during an election, before that is a trouble.</summary>
+    private const int FailuresMax = 2;
+
+    private const string MakeRoom = "free space on the masters' disks, delete objects, or raise the store's quota";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly long _startedAt = ChangeKey.TimeOf(storage.Time.GetUtcNow());
+    private readonly ChangeExpiry _expiry = new(store, budget.Retention, storage.Time);
+    private readonly HistoryLosses _losses = new(storage.Time);
 
-    /// <summary>For each source, the time after the last change that this server could not record.</summary>
+    /// <summary>
+    /// For each source, the time after the last change that this server could not record; 0 once the store has it.
+    /// </summary>
     private readonly long[] _missingUntil = [0, 0];
 
-    /// <summary>For each source, the horizon that the store is known to have at least.</summary>
-    private readonly long[] _horizons = [-1, -1];
+    private readonly bool[] _hasHorizon = [false, false];
 
     private volatile TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile UncompactedChanges? _uncompacted;
     private long _reservedBytes;
     private long? _observedAt;
+    private (HistoryTrouble? Trouble, long At)? _reported;
 
     public ChangeLedger Ledger { get; } = new();
 
@@ -44,20 +59,40 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
     /// <summary>Asks an external store how full it is; null if it cannot be asked.</summary>
     public Func<Task<StoreReport>>? DescribeStore { get; init; }
 
+    /// <summary>Deletes the whole history, as when it was turned off.</summary>
+    public static async Task ClearAsync(
+        IKeyValueStore store, ObjectHistoryOptions options, TimeProvider time, CancellationToken cancellation)
+    {
+        while (await ChangeDeletion.DeleteAllAsync(store, cancellation) is { IsOK: false } failed)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            options.Report?.Invoke(TroubleOf(failed));
+            await Task.Delay(RetryDelays.AfterLastingFailure, time, cancellation);
+        }
+
+        options.Report?.Invoke(null);
+    }
+
     /// <summary>
     /// Takes room for a record until <see cref="Release"/>, by when the ledger counts it or soon will.
     /// </summary>
-    public bool TryReserve(long bytes, bool mayUseLast)
+    public bool TryReserve(ChangeSource source, long bytes, bool mayUseLast)
     {
         long limit = budget.Bytes;
-        long used = Ledger.Bytes + Interlocked.Add(ref _reservedBytes, bytes);
+        long used = Ledger.Bytes + (_uncompacted?.Bytes ?? 0) + Interlocked.Add(ref _reservedBytes, bytes);
+        double share = budget.IsExternal && source == ChangeSource.Controllers ? ControllersMark : 1;
+        bool fits = used <= limit * share * (mayUseLast ? 1 : StatesMark);
+        if (!fits)
+        {
+            Release(bytes);
+            _losses.NoteUnrecorded();
+        }
+
         if (used > limit * HighMark)
         {
             _woken.TrySetResult();
         }
 
-        bool fits = used <= (mayUseLast ? limit : limit * StatesMark);
-        Release(fits ? 0 : bytes);
         return fits;
     }
 
@@ -66,6 +101,7 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
     public void NoteMissing(ChangeKey change)
     {
         Volatile.Write(ref _missingUntil[(int)change.Source], change.Time + 1);
+        _losses.NoteUnrecorded();
         _woken.TrySetResult();
     }
 
@@ -73,15 +109,18 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
     public async ValueTask<ApiResult<DateTimeOffset>> ReadHorizonAsync(
         ChangeSource source, CancellationToken cancellation)
     {
+        // This comes first, because it is reset once the store has it.
+        long missingUntil = Volatile.Read(ref _missingUntil[(int)source]);
         ApiResult<KeyResult> read = await storage.ReadAsync(ChangeKey.HorizonOf(source), cancellation);
         long stored = read.Value?.Stored is { } value ? HistoryHorizon.TimeIn(value) : _startedAt;
-        return read.IsOK
-            ? ChangeKey.ToDate(Math.Max(stored, Volatile.Read(ref _missingUntil[(int)source])))
-            : read.Error;
+        return read.IsOK ? ChangeKey.ToDate(Math.Max(stored, missingUntil)) : read.Error;
     }
 
     public async Task RunAsync(CancellationToken cancellation)
     {
+        _uncompacted ??= budget.IsExternal ? new UncompactedChanges(store, Ledger) : null;
+        TimeSpan interval = _expiry.Step < Interval ? _expiry.Step : Interval;
+        int failures = 0;
         while (true)
         {
             _woken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -92,73 +131,53 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
                 logger.HistoryNotTrimmed(status.ToString());
             }
 
+            failures = status.IsOK ? 0 : failures + 1;
+            Report(failures > FailuresMax ? TroubleOf(status) : FindTrouble());
+
             // The pause lets the watch cache report the deletions, and makes a flood of writes share the next step.
             await Task.Delay(
                 status.IsOK ? RetryDelays.UntilReady : RetryDelays.AfterLastingFailure, storage.Time, cancellation);
             await using ITimer timer = storage.Time.CreateTimer(
-                _ => _woken.TrySetResult(), null, status.IsOK ? Interval : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+                _ => _woken.TrySetResult(), null, status.IsOK ? interval : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
             await _woken.Task.WaitAsync(cancellation);
         }
     }
 
-    /// <summary>Deletes the whole history, as when it was turned off.</summary>
-    public static async Task ClearAsync(IKeyValueStore store, TimeProvider time, CancellationToken cancellation)
+    private static HistoryTrouble TroubleOf(RpcStatus failure) => failure == EtcdErrors.NoSpace
+        ? new("the history records no changes, because the store is full", MakeRoom)
+        : new(
+            $"old changes cannot be deleted from the history: {failure}",
+            "check the store: the deletion is repeated until it succeeds");
+
+    /// <summary>A report is repeated now and then, since a full disk may have kept it from being noted.</summary>
+    private void Report(HistoryTrouble? trouble)
     {
-        // The indexes sort first, so each record goes with the entry that has its size.
-        var all = KeyBounds.Prefix(Encoding.UTF8.GetBytes(ChangeKey.Root));
-        while (!(await DeleteAsync(store, all, cancellation)).IsOK)
+        if (_reported is not { } last || last.Trouble != trouble || storage.Time.GetElapsedTime(last.At) >= Interval)
         {
-            await Task.Delay(RetryDelays.AfterLastingFailure, time, cancellation);
+            _reported = (trouble, storage.Time.GetTimestamp());
+            budget.Options.Report?.Invoke(trouble);
         }
     }
 
-    private static IEnumerable<byte[]> KeysOf(StoredValue entry) => ChangeKey.Read(entry.Key.Span) is { } change
-        ? [change.OfRecord, entry.Key.ToArray()]
-        : [entry.Key.ToArray()];
-
-    /// <summary>
-    /// How many entries to delete together, at least one. Each server's watch gets all values that a transaction has
-    /// deleted in one response.
-    /// </summary>
-    private static int CountBatch(IReadOnlyList<StoredValue> entries)
+    private HistoryTrouble? FindTrouble()
     {
-        int count = 0;
-        for (long bytes = 0; count < entries.Count && bytes < ObjectPages.PageBytes; count++)
+        bool isShrunk = budget.Bytes < budget.BytesMax;
+        if (isShrunk && budget.Bytes <= Ledger.Bytes)
         {
-            bytes += ChangeKey.TryReadCost(entries[count].Key.Span, out _, out _, out long cost) ? cost : 0;
+            return new("the history records no changes, because the store or its disk is nearly full", MakeRoom);
         }
 
-        return count;
-    }
-
-    private static async Task<RpcStatus> DeleteAsync(IKeyValueStore store, KeyBounds keys, CancellationToken stop)
-    {
-        while (true)
+        if (_losses.Describe() is not { } lost)
         {
-            RpcResult<RangeReply> read = await store.RangeAsync(
-                new RangeCommand(keys) { KeysOnly = true, Limit = ObjectStorage.KeysPerTxnMax / 2 }, stop);
-            using RangeReply? page = read.Value;
-            if (page is not { Values.Count: > 0 })
-            {
-                return read.Status;
-            }
-
-            int count = CountBatch(page.Values);
-            var deletion = new TxnCommand
-            {
-                Success =
-                [
-                    .. from key in page.Values.Take(count).SelectMany(KeysOf)
-                       select new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(key))),
-                ],
-            };
-            if (await store.TxnAsync(deletion, stop) is { IsOK: false } failed)
-            {
-                return failed.Status;
-            }
-
-            keys = keys with { Key = page.Values[count - 1].Key.ToArray() };
+            return null;
         }
+
+        string size = HistoryBudget.InMebibytes(budget.BytesMax);
+        return new(
+            $"the history lacked room within the last hour: {lost}",
+            isShrunk
+                ? MakeRoom
+                : $"if that recurs, raise --history-size from {size}, to an eighth of the store's quota at most");
     }
 
     private async Task<RpcStatus> StepAsync(CancellationToken cancellation)
@@ -169,33 +188,63 @@ internal sealed class HistoryTrimmer(IKeyValueStore store, ObjectStorage storage
             budget.Observe(await DescribeStore().WaitAsync(cancellation));
         }
 
-        RpcStatus status = await LedgerCount.RunAsync(store, Ledger, cancellation);
-        long oldest =
-            ChangeKey.TimeOf(storage.Time.GetUtcNow()) - (budget.Retention.Ticks / TimeSpan.TicksPerMicrosecond);
-        foreach (ChangeSource source in ChangeKey.Sources)
+        // A full etcd takes no puts, and deleting is what helps it.
+        RpcStatus status = RpcStatus.OK;
+        bool GoesOn(RpcStatus next)
         {
-            long cutoff = Ledger.FindCutoff(source, oldest, (long)(budget.Bytes * LowMark));
-            status = status.IsOK ? await TrimAsync(source, cutoff, cancellation) : status;
+            status = next.IsOK ? status : next;
+            return next.IsOK || next == EtcdErrors.NoSpace;
+        }
+
+        bool isDone = GoesOn(await LedgerCount.RunAsync(store, Ledger, cancellation))
+            && GoesOn(await _expiry.AdvanceAsync(cancellation))
+            && GoesOn(await TrimAsync(ChangeSource.People, cancellation))
+            && GoesOn(await TrimAsync(ChangeSource.Controllers, cancellation));
+        if (isDone && _uncompacted is { } uncompacted)
+        {
+            GoesOn(await uncompacted.UpdateAsync(cancellation));
         }
 
         return status;
     }
 
     /// <summary>The horizon rises first, so that no reader takes a half-deleted stretch for complete.</summary>
-    private async Task<RpcStatus> TrimAsync(ChangeSource source, long cutoff, CancellationToken cancellation)
+    private async Task<RpcStatus> TrimAsync(ChangeSource source, CancellationToken cancellation)
     {
-        long horizon = Math.Max(cutoff, Volatile.Read(ref _missingUntil[(int)source]));
-        RpcStatus status = horizon <= _horizons[(int)source]
-            ? RpcStatus.OK
-            : await HistoryHorizon.RaiseAsync(store, source, horizon, _startedAt, cancellation);
-        _horizons[(int)source] = status.IsOK ? Math.Max(horizon, _horizons[(int)source]) : -1;
-        // A full etcd takes no puts, and deleting is what helps it.
-        if (cutoff == 0 || (!status.IsOK && status != EtcdErrors.NoSpace))
+        OldChanges? old = Ledger.FindOldest(source, _expiry.Expired, (long)(budget.BytesKept(Ledger.Bytes) * LowMark));
+        RpcStatus status = await RaiseHorizonAsync(source, old?.End ?? 0, cancellation);
+        if (old is null || (!status.IsOK && status != EtcdErrors.NoSpace))
         {
             return status;
         }
 
-        KeyBounds older = ChangeKey.Between(ChangeKey.IndexOf(source), ChangeKey.StampOf(cutoff - 1), since: 0);
-        return await DeleteAsync(store, older, cancellation) is { IsOK: false } failed ? failed : status;
+        if (source == ChangeSource.People && old.Last > _expiry.Expired)
+        {
+            _losses.NoteShortened();
+        }
+
+        return await ChangeDeletion.DeleteAsync(store, source, old, cancellation) is { IsOK: false } failed
+            ? failed
+            : status;
+    }
+
+    private async Task<RpcStatus> RaiseHorizonAsync(ChangeSource source, long time, CancellationToken cancellation)
+    {
+        long missingUntil = Volatile.Read(ref _missingUntil[(int)source]);
+        long horizon = Math.Max(time, missingUntil);
+        if (horizon == 0 && _hasHorizon[(int)source])
+        {
+            return RpcStatus.OK;
+        }
+
+        RpcStatus status =
+            await new HistoryHorizon(store, source, storage.Time).RaiseAsync(horizon, _startedAt, cancellation);
+        if (status.IsOK)
+        {
+            _hasHorizon[(int)source] = true;
+            Interlocked.CompareExchange(ref _missingUntil[(int)source], 0, missingUntil);
+        }
+
+        return status;
     }
 }

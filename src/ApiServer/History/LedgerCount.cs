@@ -31,7 +31,7 @@ internal static class LedgerCount
 
             foreach (StoredValue entry in page.Values)
             {
-                counted.Count(entry.Key.Span, sign: 1);
+                counted.Count(entry, isDeleted: false);
             }
 
             hasMore = page.More;

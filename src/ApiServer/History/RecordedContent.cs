@@ -18,18 +18,20 @@ internal static class RecordedContent
     }
 
     /// <exception cref="JsonException">The value is no JSON object.</exception>
-    public static byte[] Of(ReadOnlySpan<byte> stored, bool isCustom)
+    public static byte[] Of(ReadOnlySpan<byte> stored, KindDescription kind)
     {
         var output = new PooledBuffer();
-        Copy(stored, Nesting.Object, isCustom, output);
+        Copy(stored, Nesting.Object, kind, output);
         byte[] content = output.Written.ToArray();
         output.Release();
         return content;
     }
 
-    private static bool IsLeftOut(ReadOnlySpan<byte> name, Nesting level, bool isCustom) => level switch
+    private static bool IsLeftOut(ReadOnlySpan<byte> name, Nesting level, KindDescription kind) => level switch
     {
-        Nesting.Object => name.SequenceEqual("status"u8) || (!isCustom && name.SequenceEqual("shape"u8)),
+        Nesting.Object when kind.Custom is null => name.SequenceEqual("status"u8) || name.SequenceEqual("shape"u8),
+        // Without the subresource, a custom object's status is its author's data like any other field.
+        Nesting.Object => name.SequenceEqual("status"u8) && kind.Subresources.Contains("status"),
         Nesting.Metadata => name.SequenceEqual("managedFields"u8) || name.SequenceEqual("generation"u8)
             || name.SequenceEqual("uid"u8) || name.SequenceEqual("creationTimestamp"u8)
             || name.SequenceEqual("resourceVersion"u8) || name.SequenceEqual("shape"u8),
@@ -47,7 +49,7 @@ internal static class RecordedContent
     };
 
     /// <summary>False if no member is left.</summary>
-    private static bool Copy(ReadOnlySpan<byte> json, Nesting level, bool isCustom, PooledBuffer output)
+    private static bool Copy(ReadOnlySpan<byte> json, Nesting level, KindDescription kind, PooledBuffer output)
     {
         ReadOnlySpan<byte> rest = json;
         var reader = new Utf8JsonReader(rest);
@@ -62,7 +64,7 @@ internal static class RecordedContent
             int value = json.Length - rest.Length + (int)reader.TokenStartIndex;
             JsonExtent.Skip(ref reader, ref rest);
             int end = json.Length - rest.Length + (int)reader.BytesConsumed;
-            if (IsLeftOut(name, level, isCustom))
+            if (IsLeftOut(name, level, kind))
             {
                 continue;
             }
@@ -71,7 +73,7 @@ internal static class RecordedContent
             bool descends = json[value] == '{' && HasNextLevel(name, level);
             output.Write(before > empty ? ","u8 : []);
             output.Write(json[start..(descends ? value : end)]);
-            if (descends && !Copy(json[value..end], level + 1, isCustom, output))
+            if (descends && !Copy(json[value..end], level + 1, kind, output))
             {
                 output.Truncate(before);
             }

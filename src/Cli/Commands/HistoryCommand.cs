@@ -28,7 +28,7 @@ internal static class HistoryCommand
     private static readonly Option<string> Since = Time("--since", "Only changes from this time or age on.");
     private static readonly Option<string> Until = Time("--until", "Only changes up to this time or age.");
     private static readonly Option<string> At = Time(
-        "--at", "Print the object as it was then, ready for kubectl apply.");
+        "--at", "Print the object, or all that people made in the namespace, as it was then, for kubectl apply.");
 
     private static readonly Option<bool> Controllers = Define.Flag<bool>(
         "--controllers", "Also list what the cluster's own components changed. One object's history always does.");
@@ -60,6 +60,9 @@ internal static class HistoryCommand
 
             # Bring a deleted ConfigMap back
             keelson history configmap/settings --at 14:05 | kubectl apply -f -
+
+            # Bring a deleted namespace back, as it was ten minutes ago
+            keelson history -n shop --at 10m | kubectl apply -f -
             """);
     }
 
@@ -81,17 +84,18 @@ internal static class HistoryCommand
         };
         string? error = words.Length > 2 || words.Any(static word => word is "" or ['-', ..])
             ? $"expected TYPE or TYPE/NAME, found \"{string.Join(' ', flags.GetValue(Target)!)}\""
-            : FindContradiction(request);
+            : FindContradiction(request, flags);
         return error is null ? request : throw new FormatException(error);
     }
 
-    private static string? FindContradiction(HistoryRequest request) => request switch
+    private static string? FindContradiction(HistoryRequest request, ParseResult flags) => request switch
     {
         { At: null, Format: "yaml" } => "changes are listed as table, diff or json: yaml needs --at",
         { At: null } => null,
-        { Name: "" } => "--at needs one object, such as configmap/settings",
+        { Name: "" } when flags.GetValue(AllNamespaces) => "--at needs one namespace or one object, and not -A",
+        _ when flags.GetResult(Limit) is { Implicit: false } => "--at prints all objects, and takes no --limit",
         { Since: not null } or { Until: not null } or { Format: "table" or "diff" } =>
-            "--at prints one object as yaml or json, and takes neither --since nor --until",
+            "--at prints objects as yaml or json, and takes neither --since nor --until",
         _ => null,
     };
 

@@ -33,8 +33,10 @@ internal sealed record HistoryRequest(string Resource, string Name)
         (string Name, string? Value)[] query =
         [
             ("resource", Resource), ("name", Name), ("since", Text(Since)), ("until", Text(Until)), ("at", Text(At)),
-            ("controllers", HasControllers ? "true" : null), ("limit", Limit > 0 ? $"{Limit - count}" : null),
-            ("continue", token),
+            ("controllers", HasControllers ? "true" : null), ("continue", token),
+            ("limit", At is null && Limit > 0 ? $"{Limit - count}" : null),
+            // With a header in its place, errors would be YAML too.
+            ("format", At is not null && Format != "json" ? "yaml" : null),
         ];
         IEnumerable<string> given = query.Where(static pair => !string.IsNullOrEmpty(pair.Value))
             .Select(static pair => $"{pair.Name}={Uri.EscapeDataString(pair.Value!)}");

@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
-using Keelson.Cli.Flags;
 using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Client.Connections;
@@ -16,6 +15,7 @@ internal sealed class HistoryRun(
     HttpConnection server, HistoryRequest request, ChangeText text, TextWriter output, TextWriter remarks)
 {
     private const string UnknownPath = "the server could not find the requested resource";
+    private const string Namespaces = "namespaces";
 
     private readonly List<string[]> _rows = [];
     private ChangeEntry? _newest;
@@ -28,7 +28,12 @@ internal sealed class HistoryRun(
     {
         try
         {
-            await (request.At is null ? ListAsync() : PrintObjectAsync());
+            await (request switch
+            {
+                { At: null } => ListAsync(),
+                { Name: "" } => PrintNamespaceAsync(),
+                _ => PrintObjectAsync(),
+            });
         }
         catch (ApiException exception)
         {
@@ -36,7 +41,7 @@ internal sealed class HistoryRun(
         }
         catch (JsonException exception)
         {
-            throw new IOException($"the API server's response is no list of changes: {exception.Message}", exception);
+            throw new IOException($"the API server's response is not of a history: {exception.Message}", exception);
         }
     }
 
@@ -48,15 +53,43 @@ internal sealed class HistoryRun(
     private async Task PrintObjectAsync()
     {
         // The server escapes control characters in both formats.
-        string accept = request.Format == "json" ? "application/json" : "application/yaml";
-        using HttpResponseMessage response =
-            await server.OpenAsync(request.PathOf(null, 0), CancellationToken.None, accept);
+        using HttpResponseMessage response = await server.OpenAsync(request.PathOf(null, 0), CancellationToken.None);
         foreach (WarningHeaderValue warning in response.Headers.Warning)
         {
             await RemarkAsync($"Warning: {warning.Text.Trim('"')}");
         }
 
         await output.WriteAsync(await response.Content.ReadAsStringAsync() + (request.Format == "json" ? "\n" : ""));
+    }
+
+    private async Task PrintNamespaceAsync()
+    {
+        HashSet<string> warned = [];
+        PastPage? page = null;
+        do
+        {
+            using HttpResponseMessage response =
+                await server.OpenAsync(request.PathOf(page?.Continue, 0), CancellationToken.None);
+            page = JsonSerializer.Deserialize(
+                await response.Content.ReadAsByteArrayAsync(), HistoryJson.Default.PastPage);
+            foreach (string document in page?.Documents ?? throw new JsonException("it has no documents"))
+            {
+                string separator = _count++ > 0 ? "---\n" : "";
+                await output.WriteAsync(request.Format == "json" ? $"{document}\n" : separator + document);
+            }
+
+            foreach (string remark in page.Omitted.Select(static what => $"Not printed: {what}")
+                .Concat(page.Warnings.Where(warned.Add).Select(static warning => $"Warning: {warning}")))
+            {
+                await RemarkAsync(remark);
+            }
+        }
+        while (page.Continue is not null);
+
+        if (_count == 0)
+        {
+            await RemarkAsync($"There is nothing to print of the namespace {request.Namespace} at that time.");
+        }
     }
 
     private async Task ListAsync()
@@ -118,11 +151,12 @@ internal sealed class HistoryRun(
             yield return $"{none}The history is complete from {text.TimeOf(last.CompleteSince)} on.";
         }
 
-        if (request.Name.Length > 0 && _newest is { Action: "deleted", Omitted: null, Resource: not "secrets" } gone)
+        if (_newest is { RestoreAt: { } at } gone && (request.Name.Length > 0 || gone.Resource == Namespaces))
         {
             string[] space = gone.Namespace.Length > 0 ? ["-n", gone.Namespace] : [];
-            string at = PastTime.Format(gone.Time.AddMicroseconds(-1));
-            string line = ShellLine.Of(["keelson", "history", $"{gone.Resource}/{gone.Name}", .. space, "--at", at]);
+            string[] what =
+                gone.Resource == Namespaces ? ["-n", gone.Name] : [$"{gone.Resource}/{gone.Name}", .. space];
+            string line = ShellLine.Of(["keelson", "history", .. what, "--at", at]);
             yield return $"To bring it back: {line} | kubectl apply -f -";
         }
 

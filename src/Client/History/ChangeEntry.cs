@@ -30,6 +30,9 @@ internal sealed record ChangeEntry(
     /// </summary>
     public IReadOnlyList<string> Diff { get; init; } = [];
 
+    /// <summary>For a deletion that can be undone, the time for <c>keelson history --at</c>; else null.</summary>
+    public string? RestoreAt { get; init; }
+
     /// <summary>Why there is no diff; null if there is one.</summary>
     public string? Omitted { get; init; }
 }

@@ -65,19 +65,16 @@ internal sealed class ChangeFormatTests
 
     [TestCase(
         """{"shape":"1","metadata":{"uid":"u","name":"a\"}"},"status":{"x":[{}]},"n":1}""",
-        false,
         """{"metadata":{"name":"a\"}"},"n":1}""")]
     [TestCase(
         """{ "shape" : 1, "metadata": { "shape": "1" }, "spec": {"status": 2} }""",
-        true,
-        """{"shape" : 1,"spec": {"status": 2}}""")]
+        """{"spec": {"status": 2}}""")]
     [TestCase(
         """{"metadata":{"annotations":{"deployment.kubernetes.io/revision":"2"},"name":"a"}}""",
-        false,
         """{"metadata":{"name":"a"}}""")]
-    public void Content_OfAStoredValue_LacksTheBookkeeping(string stored, bool isCustom, string content) =>
-        Assert.That(
-            Encoding.UTF8.GetString(RecordedContent.Of(Encoding.UTF8.GetBytes(stored), isCustom)), Is.EqualTo(content));
+    public void Content_OfAStoredValue_LacksTheBookkeeping(string stored, string content) => Assert.That(
+        Encoding.UTF8.GetString(RecordedContent.Of(Encoding.UTF8.GetBytes(stored), Objects.CoreV1.Pod.Definition)),
+        Is.EqualTo(content));
 
     [Test]
     public void Diff_OfRandomLists_HasBothInOrder()

@@ -77,6 +77,67 @@ internal sealed class HistoryAccessTests
     }
 
     [Test]
+    public async Task Namespace_MadeAgain_ShowsItsPredecessor_OnlyWithRightsInAllNamespaces()
+    {
+        const string Space = "/api/v1/namespaces/let";
+        await _server.ExpectAsync(201, HttpMethod.Post, "/api/v1/namespaces", """{"metadata":{"name":"let"}}""");
+        string version = (string)(await _server.GetAsync(ChangesIn("let")))["resourceVersion"]!;
+        await _server.ExpectAsync(201, HttpMethod.Post, MapsIn("let"), MapOf("former", "private"));
+        string then = Now();
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{MapsIn("let")}/former");
+        await _server.FinishNamespaceAsync(Space);
+        await _server.GrantAsync("""
+            role let/tenant
+             read core: configmaps namespaces
+             read history.keelson: changes
+             to user:tenant user:auditor
+            clusterrole auditor
+             read history.keelson: changes
+             to user:auditor
+            """);
+        await _server.ExpectAsync(201, HttpMethod.Post, MapsIn("let"), MapOf("later", "own"));
+
+        using HttpClient tenant = _server.CreateUser("tenant");
+        using HttpClient auditor = _server.CreateUser("auditor");
+        const string Former = "resource=cm&name=former";
+        foreach (string query in (string[])["controllers=true", Former, $"{Former}&at={then}", $"at={then}"])
+        {
+            async Task<string> ReadAsync(HttpClient client) =>
+                $"{(await client.SendAsync(HttpMethod.Get, $"{ChangesIn("let")}?{query}")).Body}";
+            Assert.That(await ReadAsync(tenant), Does.Not.Match("private|deleted|deleting|orbidden"), query);
+            Assert.That(await ReadAsync(auditor), Does.Not.Contain("private"), query);
+            Assert.That(await ReadAsync(_server.Admin), Does.Contain("private"), query);
+        }
+
+        Assert.That($"{(await auditor.SendAsync(HttpMethod.Get, All)).Body}", Does.Contain("an earlier namespace"));
+        using var lines = new StreamReader(await tenant.GetStreamAsync(
+            new Uri($"{ChangesIn("let")}?watch=true&resource=cm&resourceVersion={version}", UriKind.Relative)));
+        Assert.That(await lines.ReadLineAsync(), Does.Contain("key: own"));
+
+        await _server.ExpectAsync(
+            200, HttpMethod.Delete, "/apis/rbac.authorization.k8s.io/v1/namespaces/let/rolebindings/tenant");
+        await _server.ExpectAsync(201, HttpMethod.Post, MapsIn("let"), MapOf("next", "x"));
+        Assert.That(await lines.ReadLineAsync(), Is.Null, "a watch ends with its right");
+    }
+
+    [Test]
+    public async Task Token_OfAPage_NamesNoObjectThatTheUserHasNotGot()
+    {
+        using HttpClient client = _server.CreateUser("historian");
+        JsonNode page = (await client.SendAsync(HttpMethod.Get, $"{ChangesIn("shop")}?limit=1")).Body;
+        Assert.That(Encoding.UTF8.GetString(Convert.FromHexString($"{page["continue"]}")), Does.Match("^[0-9a-f]+$"));
+    }
+
+    [Test]
+    public async Task Namespace_AtATime_HasOnlyTheKindsThatTheUserMayList()
+    {
+        using HttpClient client = _server.CreateUser("both");
+        JsonNode page = (await client.SendAsync(HttpMethod.Get, $"{ChangesIn("shop")}?at={Now()}")).Body;
+        Assert.That(page["documents"]!.AsArray().GetValues<string>().Single(), Does.Contain("findme"));
+        Assert.That($"{page["omitted"]}", Does.Contain("namespaces/shop").And.Contain("all roles.rbac"));
+    }
+
+    [Test]
     public async Task Read_OfTheHistory_IsAudited()
     {
         using HttpClient client = _server.CreateUser("historian");

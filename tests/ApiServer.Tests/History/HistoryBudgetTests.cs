@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Handlers.Changes;
 using Keelson.ApiServer.History;
@@ -6,6 +7,8 @@ using Keelson.ApiServer.Tests.Authorization;
 using Keelson.ApiServer.Tests.Extensions;
 using Keelson.Etcd;
 using Keelson.StoreServer;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using static Keelson.ApiServer.Tests.History.TestHistory;
 
 namespace Keelson.ApiServer.Tests.History;
@@ -20,10 +23,12 @@ internal sealed class HistoryBudgetTests
 
     private string _folder = null!;
     private StoreNode _store = null!;
+    private volatile string _trouble = "";
 
     [SetUp]
     public async Task StartStoreAsync()
     {
+        _trouble = "";
         _folder = Directory.CreateTempSubdirectory("keelson-history-").FullName;
         _store = await TestApiServer.StartStoreAsync(_folder, "--unsafe-no-fsync");
     }
@@ -38,7 +43,7 @@ internal sealed class HistoryBudgetTests
     [Test]
     public async Task Flood_OfControllers_StaysWithinTheBudget_AndLeavesPeoplesChanges()
     {
-        await using TestApiServer server = await StartAsync(new() { BytesMax = Budget });
+        await using TestApiServer server = await StartAsync(new() { BytesMax = Budget }, new FixedRoom());
         using HttpClient controller = server.CreateUser("system:kube-controller-manager", "system:masters");
         await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("kept", "x"));
         string start = Now();
@@ -55,7 +60,165 @@ internal sealed class HistoryBudgetTests
         Assert.That((DateTimeOffset)page["completeSince"]!, Is.GreaterThan(
             DateTimeOffset.Parse(start, CultureInfo.InvariantCulture)));
         Assert.That((await server.ListChangesAsync(OfMaps)).Texts("name"), Does.Contain("kept").And.Contain("m149"));
+    }
+
+    [Test]
+    public async Task Flood_InAnExternalStore_CountsWhatWasTrimmed_UntilItIsCompacted()
+    {
+        await using TestApiServer server = await StartAsync(new() { BytesMax = Budget, Report = Note });
+        async Task<bool> IsRecordedAsync(int index)
+        {
+            await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf($"m{index}", new('x', 100_000)));
+            return (await server.GetAsync($"{OfMaps}&name=m{index}"))["items"]!.AsArray() is [{ } change]
+                && change["omitted"] is null;
+        }
+
+        int count = 0;
+        while (await IsRecordedAsync(count))
+        {
+            Assert.That(++count, Is.LessThan(11));
+        }
+
+        JsonNode page = await server.UntilAsync(
+            $"{OfMaps}&name=m0", static (_, page) => page["items"]!.AsArray().Count == 0);
         Assert.That($"{page["note"]}", Does.Contain("the store is external, so the history is limited to 1 MiB"));
+        await Assert.ThatAsync(
+            () => Task.FromResult(_trouble), Does.Contain("deleted before they expired, and others").After(30_000, 20));
+        Assert.That(await IsRecordedAsync(++count), Is.False);
+
+        do
+        {
+            Assert.That(++count, Is.LessThan(300));
+            JsonNode list = await server.GetAsync(OfMaps);
+            await server.Store.CompactAsync(
+                long.Parse($"{list["resourceVersion"]}", CultureInfo.InvariantCulture), CancellationToken.None);
+            await Task.Delay(100);
+        }
+        while (!await IsRecordedAsync(count));
+    }
+
+    [Test]
+    public async Task Disk_ThatOthersFill_StopsTheRecording_AndCostsNothingThatIsThere()
+    {
+        var space = new FixedRoom();
+        await using TestApiServer server = await StartAsync(new() { Report = Note }, space);
+        await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("a", "x"));
+        string then = Now();
+        await server.ExpectAsync(200, HttpMethod.Delete, $"{Maps}/a");
+        space.Room = space.Room with { DiskAvailableBytes = -100 << 20 };
+        await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("b", "x"));
+
+        await Assert.ThatAsync(() => Task.FromResult(_trouble), Does.Contain("records no changes").After(30_000, 20));
+        JsonNode page = await server.GetAsync($"{ChangesIn("default")}?at={then}");
+        Assert.That($"{page["documents"]}", Does.Contain("ConfigMap"));
+        Assert.That($"{page["warnings"]}", Does.Contain("may be missing"));
+    }
+
+    [Test]
+    public async Task Trimming_ThatKeepsFailing_IsReported()
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(_folder, "stopped")).FullName;
+        IKeyValueStore store;
+        await using (StoreNode stopped = await TestApiServer.StartStoreAsync(folder))
+        {
+            store = stopped.KeyValues!;
+        }
+
+        var time = new FakeTimeProvider();
+        var trimmer = new HistoryTrimmer(
+            store, new ObjectStorage(store, time), new(new() { Report = Note }, new FixedRoom()), NullLogger.Instance);
+        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        Task running = trimmer.RunAsync(stop.Token);
+        while (_trouble.Length == 0 && !running.IsCompleted)
+        {
+            time.Advance(TimeSpan.FromSeconds(5));
+            await Task.Delay(10);
+        }
+
+        await stop.CancelAsync();
+        await Assert.ThatAsync(() => running, Throws.InstanceOf<OperationCanceledException>());
+        Assert.That(_trouble, Does.StartWith("old changes cannot be deleted"));
+    }
+
+    [TestCase(400)]
+    [TestCase(-400)]
+    public async Task Master_WithAWrongDate_ExpiresNothing_AndItsChangesAreNotTheOldestOrTheNewest(int days)
+    {
+        // A certificate would not be valid at that date.
+        string tokens = Path.Combine(_folder, "tokens");
+        await File.WriteAllTextAsync(tokens, "word,ann,1,system:masters");
+        async Task WriteAsync(string prefix, TimeProvider time, long? bytesMax)
+        {
+            var stepped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var room = new FixedRoom();
+            var history = new ObjectHistoryOptions { BytesMax = bytesMax, Report = _ => stepped.TrySetResult() };
+            await using TestApiServer server = await TestApiServer.StartAsync(
+                options => options with { History = history, StoreSpace = room, Time = time, TokenFile = tokens },
+                _store.KeyValues);
+            await stepped.Task.WaitAsync(TimeSpan.FromSeconds(30));
+            for (int index = 0; index < 4 && bytesMax is null; index++)
+            {
+                await server.Anonymous.SendAsync(
+                    HttpMethod.Post, Maps, MapOf($"{prefix}{index}", new('x', 250_000)), "Authorization: Bearer word");
+            }
+        }
+
+        await WriteAsync("first", TimeProvider.System, null);
+        await WriteAsync("second", new WrongDate(days), null);
+        await WriteAsync("third", TimeProvider.System, null);
+        Assert.That(await ReadStoredAsync(_store.KeyValues!), Does.Contain("/first0/").And.Contain("/second0/"));
+
+        await WriteAsync("", TimeProvider.System, 5 * Budget / 2);
+        string left = await ReadStoredAsync(_store.KeyValues!);
+        Assert.That(left, Does.Not.Contain("/first3/").And.Contain("/third0/"));
+    }
+
+    [Test]
+    public async Task Expiry_AcrossRestartsAndServers_CountsTheTimeThatPassed_Once()
+    {
+        var time = new TestTime();
+        ChangeExpiry Start() => new(_store.KeyValues!, TimeSpan.FromDays(1), time);
+        ChangeExpiry[] servers = [];
+        for (int hour = 0; hour <= 30; hour++, time.Advance(TimeSpan.FromHours(1)))
+        {
+            // Each restart loses the hour before it.
+            servers = hour % 10 == 0 ? [Start(), Start()] : servers;
+            foreach (ChangeExpiry server in servers)
+            {
+                Assert.That((await server.AdvanceAsync(CancellationToken.None)).IsOK);
+                Assert.That(server.Expired.Value > 0, Is.EqualTo(hour >= 26), $"after {hour} hours");
+            }
+        }
+    }
+
+    // A retention of zero turns the history off, which clears it.
+    [Test]
+    public async Task Keys_OfAStranger_AreNeitherCountedNorDeleted([Values(0, 1)] int retentionMilliseconds)
+    {
+        string[] foreign =
+        [
+            "notes", "objects/configmaps/default/a/mine", "index/people/7fffffffffffff00/mine",
+            "index/people/7fffffffffffff00/0300/configmaps/default/a", "index/others/7fffffffffffff00/300/a/b/c",
+            "index/people/7ffff00000000000/999999999/a/b/c/d",
+        ];
+        await using (TestApiServer first = await StartAsync(new()))
+        {
+            await first.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("a", "recorded"));
+            foreach (string key in foreign)
+            {
+                var put = new PutCommand(Encoding.UTF8.GetBytes(ChangeKey.Root + key), "!"u8.ToArray());
+                await first.Store.PutAsync(put, CancellationToken.None);
+            }
+
+            await first.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("b", "recorded"));
+            Assert.That((await first.ListChangesAsync(OfMaps)).Texts("name", "omitted"), Is.EqualTo(["b ", "a "]));
+        }
+
+        await using TestApiServer second =
+            await StartAsync(new() { Retention = TimeSpan.FromMilliseconds(retentionMilliseconds) });
+        await Assert.ThatAsync(() => ReadStoredAsync(second.Store), Does.Not.Contain("recorded").After(30_000, 20));
+        string left = await ReadStoredAsync(second.Store);
+        Assert.That(foreign.Where(key => !left.Contains($"{key}!", StringComparison.Ordinal)), Is.Empty);
     }
 
     [Test]
@@ -160,6 +323,15 @@ internal sealed class HistoryBudgetTests
         new HistoryBudget(new(), new FixedRoom { Room = new(used << 20, quota << 20, disk << 20) }).Bytes >> 20,
         Is.EqualTo(mebibytes));
 
+    [TestCase(1900, 10_000, 0)]
+    [TestCase(2200, 10_000, 256)]
+    [TestCase(0, -50, 0)]
+    [TestCase(0, -150, 256)]
+    public void History_Of100MiB_GivesWay_OnlyIfThatMakesRoom(long used, long disk, long mebibytes) => Assert.That(
+        new HistoryBudget(new(), new FixedRoom { Room = new(used << 20, 2048L << 20, disk << 20) })
+            .BytesKept(100 << 20),
+        Is.EqualTo(mebibytes << 20));
+
     [TestCase(0, 0, 16)]
     [TestCase(0, 16, 2)]
     [TestCase(1900, 0, 0)]
@@ -200,6 +372,13 @@ internal sealed class HistoryBudgetTests
 
     private Task<TestApiServer> StartAsync(ObjectHistoryOptions history, IStoreSpace? space = null) =>
         TestApiServer.StartAsync(options => options with { History = history, StoreSpace = space }, _store.KeyValues);
+
+    private void Note(HistoryTrouble? trouble) => _trouble = trouble?.Text ?? "";
+
+    private sealed class WrongDate(int days) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(days);
+    }
 
     private sealed class FixedRoom : IStoreSpace
     {

@@ -154,8 +154,30 @@ internal sealed class HistoryTests
                 + """{"name":"w","namespace":"default"},"spec":{"shape":"flat"}}"""));
     }
 
+    [TestCase("own", false)]
+    [TestCase("reported", true)]
+    public async Task Status_OfACustomObject_IsKept_UnlessItIsASubresource(string group, bool isSubresource)
+    {
+        JsonNode definition = TestDefinitions.Define(group, "{}");
+        definition.Version(1)["schema"] =
+            JsonNode.Parse("""{"openAPIV3Schema":{"type":"object","x-kubernetes-preserve-unknown-fields":true}}""");
+        definition.Version(1)["subresources"] = isSubresource ? JsonNode.Parse("""{"status":{}}""") : null;
+        await _server.InstallAsync(definition);
+        string widgets = TestDefinitions.Widgets(group);
+        await _server.ExpectAsync(
+            201, HttpMethod.Post, widgets, TestDefinitions.Widget(group, "w", """{},"shape":1"""));
+        await _server.ExpectAsync(
+            200, HttpMethod.Patch, $"{widgets}/w{(isSubresource ? "/status" : "")}", """{"status":"draft"}""");
+        await _server.ExpectAsync(200, HttpMethod.Patch, $"{widgets}/w", """{"shape":2}""");
+
+        JsonNode past =
+            await _server.GetAsync($"{ChangesIn("default")}?resource=widgets.{group}.test&name=w&at={Now()}");
+        Assert.That($"{past["shape"]} {past["status"]}", Is.EqualTo(isSubresource ? "2 " : "2 draft"));
+    }
+
     [TestCase("/api/v1", "services", """ "spec":{"ports":[{"port":80}]} """)]
     [TestCase("/api/v1", "configmaps", """ "binaryData":{"a":"AAEC"},"data":{"b":"\u001b[2J\nyes\n"} """)]
+    [TestCase("/api/v1", "configmaps", """ "data":{"a":"\u202e\u200b","b":"\ufffe\n\udb40\udc41😀\n"} """)]
     [TestCase("/apis/batch/v1", "jobs", """
         "spec":{"template":{"spec":{"restartPolicy":"Never","containers":[{"name":"c","image":"i"}]}}}
         """)]
@@ -182,6 +204,7 @@ internal sealed class HistoryTests
         JsonNode second = await TestApiServer.ReadAsync(created);
         Assert.That((int)created.StatusCode, Is.EqualTo(201), $"{second}");
         Assert.That(yaml, Does.Not.Match("uid|status|resourceVersion|managedFields|clusterIP|\e"));
+        Assert.That(yaml, Does.Not.Match(@"\p{Cf}|\ufffe|\udb40"));
         Assert.That($"{second["data"]}{second["binaryData"]}", Is.EqualTo($"{first["data"]}{first["binaryData"]}"));
     }
 
@@ -303,7 +326,10 @@ internal sealed class HistoryTests
     [TestCase("resource=nothing", "no resource \"nothing\"")]
     [TestCase("name=a", "needs a resource")]
     [TestCase("resource=cm&name=a/b", "cannot contain")]
-    [TestCase("at=2026-01-01T00:00:00Z", "one object")]
+    [TestCase("resource=nodes&at=2026-01-01T00:00:00Z", "a namespace, or one object")]
+    [TestCase("resource=leases&at=2026-01-01T00:00:00Z", "does not follow")]
+    [TestCase("at=2100-01-01T00:00:00Z&continue=7f", "token")]
+    [TestCase("format=xml", "json or yaml")]
     [TestCase("since=yesterday", "expected a time")]
     [TestCase("limit=many", "whole number")]
     [TestCase("continue=zz", "token")]

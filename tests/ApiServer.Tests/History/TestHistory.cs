@@ -34,6 +34,15 @@ internal static class TestHistory
         return changes;
     }
 
+    /// <summary>Deletes an empty namespace. This server has no controller that would finish that.</summary>
+    public static async Task FinishNamespaceAsync(this TestApiServer server, string path)
+    {
+        JsonNode ending = await server.ExpectAsync(200, HttpMethod.Delete, path);
+        ending["spec"]!["finalizers"] = new JsonArray();
+        await server.ExpectAsync(200, HttpMethod.Put, $"{path}/finalize", ending.ToJsonString());
+        await server.ExpectAsync(404, HttpMethod.Get, path);
+    }
+
     public static IEnumerable<string> Texts(this IEnumerable<JsonNode?> changes, params string[] fields) =>
         changes.Select(change => string.Join(' ', fields.Select(field => $"{change![field]}")));
 

@@ -21,7 +21,7 @@ internal static class LayerRules
             ["AccessOptions.cs", "AuditOptions.cs", "EncryptionOptions.cs", "OidcOptions.cs", "PortRange.cs",
                 "RequestHeaderOptions.cs", "ReviewWebhookOptions.cs", "ServiceAccountOptions.cs", "Requests",
                 "AdmissionOptions.cs", "KeyFileOptions.cs", "MachineRoots.cs", "TokenKeys.cs", "WebhookUser.cs",
-                "ObjectHistoryOptions.cs", "StoreMemberReport.cs"],
+                "HistoryTrouble.cs", "ObjectHistoryOptions.cs", "StoreMemberReport.cs"],
             ["Storage", "StoreReport.cs", "Transport"],
             ["CertificateFiles.cs", "NodeCertificates.cs", "ServerKeys.cs", "ServingTls.cs", "Registry/Resources"],
             ["Admission", "Authentication/Tokens", "History", "Registry/ManagedFields", "Serializers",

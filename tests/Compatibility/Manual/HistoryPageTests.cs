@@ -34,6 +34,17 @@ internal sealed class HistoryPageTests : PageFixture
         laptop.Run(page.Section("Bring an object back").Commands);
         Assert.That(laptop.Run("kubectl -n shop get configmap settings -o yaml"), Does.Contain("timeout: 30s"));
 
+        laptop.Run("kubectl -n shop create secret generic db --from-literal a=b");
+        laptop.Replacements["10m"] = laptop.Run("date +%T; sleep 1").Trim();
+        laptop.Run("kubectl delete namespace shop");
+        Assert.That(laptop.Try("keelson history namespace/shop").Errors, Does.Contain("keelson history -n shop --at"));
+        Assert.That(laptop.Try("keelson history cm/misspelt -n shop --at 0s").Errors, Does.Contain("did not exist at"));
+        Assert.That(
+            laptop.Try($"keelson history -n shop --at {laptop.Replacements["10m"]}").Errors,
+            Does.StartWith("Not printed: secrets/db"));
+        laptop.Run(page.Section("Bring a namespace back").Commands);
+        laptop.Run("kubectl -n shop get configmap/settings deployment/web");
+
         const string AsSupport = "kubectl --as someone --as-group support get --raw";
         const string Changes = "/apis/history.keelson/v1/namespaces/shop/changes";
         Assert.That(laptop.Try($"{AsSupport} {Changes}").Errors, Does.Contain("forbidden"));

@@ -10,25 +10,12 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// Turns records into what one user may see of them. The right to the history shows who changed which object; the diff
 /// also takes the right to read that object.
 /// </summary>
-internal sealed class ChangePresenter(ChangeReader reader, ApiCall call)
+internal sealed class ChangePresenter(ChangeReader reader, HistoryRights rights, ApiCall call)
 {
-    public static readonly JsonDocumentOptions Parsing = new() { MaxDepth = JsonObjectReader.OuterOptions.MaxDepth };
+    /// <summary>The beginning of a deletion is looked for among so many of an object's changes.</summary>
+    private const int DeletionChangesMax = 20;
 
-    /// <summary>Null if the user may read the object.</summary>
-    public ValueTask<StatusError?> AuthorizeAsync(ChangedObject changed) => call.Authorize(
-        call.User,
-        call.Info with
-        {
-            Verb = "get",
-            Group = changed.Group,
-            Version = "*",
-            Resource = changed.Plural,
-            Namespace = changed.Scope,
-            Name = changed.Name,
-            IsCollection = false,
-            FieldSelector = "",
-        },
-        call.Cancellation);
+    public static readonly JsonDocumentOptions Parsing = new() { MaxDepth = JsonObjectReader.OuterOptions.MaxDepth };
 
     public static string ExplainMissingStates(ChangeRecord record) => record.EncryptedAs.Length > 0
         ? "the content was encrypted with a key that the server no longer has"
@@ -47,9 +34,19 @@ internal sealed class ChangePresenter(ChangeReader reader, ApiCall call)
             Subresource = record.Subresource,
             IsController = record.Source == ChangeSource.Controllers,
         };
-        if (await AuthorizeAsync(changed) is not null)
+        ApiResult<Revision> first = await rights.FindFirstReadableAsync(changed);
+        if (!first.IsOK || revision < first.Value)
         {
-            return entry with { Omitted = $"the diff takes the right to get {changed.Resource}" };
+            string right = $"the diff takes the right to get {changed.Resource}";
+            return entry with
+            {
+                Omitted = first.Error switch
+                {
+                    null => $"{right} in all namespaces, since it is from an earlier namespace of this name",
+                    { Code: 403 } => right,
+                    var error => error.Message,
+                },
+            };
         }
 
         if (await reader.ReadStatesAsync(record, call.Cancellation) is not { } states)
@@ -57,8 +54,37 @@ internal sealed class ChangePresenter(ChangeReader reader, ApiCall call)
             return entry with { Omitted = ExplainMissingStates(record) };
         }
 
+        entry = entry with { RestoreAt = await FindRestoreTimeAsync(change) };
         using FlowTurn turn = await call.Turns.TakeAsync();
         return WithDiff(entry, states);
+    }
+
+    /// <summary>Its owner makes a new one in its place.</summary>
+    private static bool HasController(JsonElement? value) =>
+        value is { } found && found.TryGetProperty("metadata"u8, out JsonElement metadata)
+        && metadata.TryGetProperty("ownerReferences"u8, out JsonElement owners)
+        && owners.EnumerateArray().Any(static owner =>
+            owner.TryGetProperty("controller"u8, out JsonElement flag) && flag.ValueKind == JsonValueKind.True);
+
+    /// <summary>A namespace is empty when it is finally deleted, so the moment before the request counts.</summary>
+    private async ValueTask<string?> FindRestoreTimeAsync(StoredChange change)
+    {
+        if (change.Record.Action is not (ChangeAction.Deleting or ChangeAction.Deleted)
+            || change.Object.Resource == ChangedObject.Secrets)
+        {
+            return null;
+        }
+
+        if (change.Object.Resource == ChangedObject.Namespaces)
+        {
+            ApiResult<ChangePage> read = await reader.ReadObjectAsync(
+                change.Object, ChangeKey.StampOf(change.Time - 1), since: 0, DeletionChangesMax, call.Cancellation);
+            change = read.Value?.Changes.TakeWhile(static each => each.Record.Action != ChangeAction.Deleted)
+                .LastOrDefault(static each => each.Record.Action == ChangeAction.Deleting) ?? change;
+        }
+
+        return ChangeKey.ToDate(change.Time - 1)
+            .ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
     }
 
     private static ChangeEntry WithDiff(ChangeEntry entry, ObjectStates states)
@@ -71,6 +97,7 @@ internal sealed class ChangePresenter(ChangeReader reader, ApiCall call)
             {
                 Fields = before is null || after is null ? [] : FieldSummary.Of(before.RootElement, after.RootElement),
                 Diff = YamlDiff.Of(before?.RootElement, after?.RootElement),
+                RestoreAt = HasController(before?.RootElement) ? null : entry.RestoreAt,
             };
         }
         catch (Exception exception) when (exception is JsonException or ObjectFormatException

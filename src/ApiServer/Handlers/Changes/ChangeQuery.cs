@@ -1,6 +1,8 @@
 using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Serializers;
+using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
@@ -10,6 +12,8 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// <param name="Name">Empty for all objects.</param>
 internal sealed record ChangeQuery(string Namespace, string Resource, string Name)
 {
+    public const string NoToken = "continue: expected the token of the previous page";
+
     private const int LimitDefault = 100;
     private const int LimitMax = 500;
 
@@ -25,10 +29,19 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     /// <summary>The place in the keys at which to begin.</summary>
     public string Position { get; private init; } = "";
 
-    /// <summary>Set if the object is wanted as it was at a time, instead of its changes.</summary>
+    /// <summary>Set if objects are wanted as they were at a time, instead of their changes.</summary>
     public DateTimeOffset? At { get; private init; }
 
+    /// <summary>The format of those objects.</summary>
+    public bool IsYaml { get; private init; }
+
     public int Limit { get; private init; }
+
+    /// <summary>The user may not know of changes before this revision.</summary>
+    public Revision First { get; init; }
+
+    /// <summary>The namespace in which the user needs the right to the history; empty for all.</summary>
+    public string Scope => Object?.Scope ?? Namespace;
 
     public ChangedObject? Object => Name.Length == 0 ? null : new(Resource, Namespace, Name);
 
@@ -49,18 +62,27 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     public static string TokenOf(string position) =>
         Convert.ToHexStringLower(System.Text.Encoding.UTF8.GetBytes(position));
 
-    public bool Matches(ChangeKey change) =>
-        (HasControllers || change.Source == ChangeSource.People)
+    /// <summary>The first revision that both the right to the history and another right reach.</summary>
+    public Revision FirstOf(Revision readable) => readable > First ? readable : First;
+
+    /// <summary>The change of an entry of an index; null if it is not asked for.</summary>
+    public ChangeKey? Match(StoredValue entry) =>
+        entry.CreateRevision >= First
+        && ChangeKey.Read(entry.Key.Span) is { } change
+        && (HasControllers || change.Source == ChangeSource.People)
         && (Namespace.Length == 0 || change.Object.Scope == Namespace)
         && (Resource.Length == 0 || change.Object.Resource == Resource)
-        && (Name.Length == 0 || change.Object.Name == Name);
+        && (Name.Length == 0 || change.Object.Name == Name)
+            ? change
+            : null;
 
     private static ChangeQuery Parse(ApiCall call, ServedKinds kinds)
     {
         (string resource, string name) = (call.Query("resource"), call.Query("name"));
         ServedKind? kind = resource.Length == 0 ? null : ResourceNames.Find(kinds, resource);
         string space = kind is { Description.IsNamespaced: false } ? "" : call.Info.Namespace;
-        DateTimeOffset? at = ReadTime(call, "at");
+        string full = kind is null ? resource : ChangedObject.ResourceOf(kind.Description);
+        (DateTimeOffset? at, string format) = (ReadTime(call, "at"), call.Query("format"));
         string? limitError = call.ReadNumber("limit", out long limit)?.Message;
         string? error =
             $"{resource}{name}{space}".Contains('/', StringComparison.Ordinal) ? "a name cannot contain \"/\""
@@ -69,17 +91,20 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
             : name.Length > 0 && resource.Length == 0 ? "name: needs a resource"
             : name.Length > 0 && space.Length == 0 && kind is { Description.IsNamespaced: true }
                 ? $"a {kind.Description.Name} cannot be found by its name without its namespace"
-            : at is not null && name.Length == 0 ? "at: needs the resource and the name of one object"
+            : at is not null && name.Length == 0 && space.Length == 0 ? "at: needs a namespace, or one object"
+            : at is not null && ChangeRules.IsNeverRecorded(full) ? $"the history does not follow {full}"
+            : format is not ("" or "json" or "yaml") ? $"format: expected json or yaml, found \"{format}\""
             : limitError;
         return error is not null
             ? throw new FormatException(error)
-            : new ChangeQuery(space, kind is null ? resource : ChangedObject.ResourceOf(kind.Description), name)
+            : new ChangeQuery(space, full, name)
             {
                 Kind = kind,
                 HasControllers = name.Length > 0 || call.IsTrue("controllers"),
                 Since = ReadTime(call, "since") is { } since ? ChangeKey.TimeOf(since) : 0,
                 Position = ReadPosition(call),
                 At = at,
+                IsYaml = format == "yaml" || (format.Length == 0 && call.Serializer is ObjectYamlSerializer),
                 Limit = limit <= 0 ? LimitDefault : (int)Math.Min(limit, LimitMax),
             };
     }
@@ -90,7 +115,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
         return token.Length == 0 ? ReadTime(call, "until") is { } end ? ChangeKey.StampOf(ChangeKey.TimeOf(end)) : ""
             : token.Length % 2 == 0 && token.All(char.IsAsciiHexDigit)
                 ? System.Text.Encoding.UTF8.GetString(Convert.FromHexString(token))
-            : throw new FormatException("continue: expected the token of the previous page");
+            : throw new FormatException(NoToken);
     }
 
     private static DateTimeOffset? ReadTime(ApiCall call, string name) =>

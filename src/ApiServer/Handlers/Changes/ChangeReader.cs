@@ -33,8 +33,19 @@ internal sealed class ChangeReader(ObjectStorage storage)
             page.More ? After(ChangeKey.StampOf(ChangeKey.TimeIn(page.Values[^1].Key.Span))) : null);
     }
 
-    /// <summary>The time of an object's first change after a time; 0 if there is none.</summary>
-    public async ValueTask<ApiResult<long>> FindNextAsync(ChangedObject changed, long time, CancellationToken stop)
+    /// <summary>Whether any change of people is from this time or before.</summary>
+    public async ValueTask<ApiResult<bool>> HasChangeUntilAsync(long time, CancellationToken stop)
+    {
+        KeyBounds keys = ChangeKey.Between(ChangeKey.IndexOf(ChangeSource.People), ChangeKey.StampOf(time), since: 0);
+        ApiResult<RangeReply> read =
+            await storage.ReadAsync(new RangeCommand(keys) { KeysOnly = true, Limit = 1 }, stop);
+        using RangeReply? page = read.Value;
+        return page is null ? read.Error! : page.Values.Count > 0;
+    }
+
+    /// <summary>The time of an object's first change after a time and from a revision on; 0 if there is none.</summary>
+    public async ValueTask<ApiResult<long>> FindNextAsync(
+        ChangedObject changed, long time, Revision first, CancellationToken stop)
     {
         long found = 0;
         for (string? position = ""; position is not null;)
@@ -48,8 +59,9 @@ internal sealed class ChangeReader(ObjectStorage storage)
                 return read.Error!;
             }
 
-            found = page.Values.Count > 0 ? ChangeKey.TimeIn(page.Values[^1].Key.Span) : found;
-            position = page.More ? After(ChangeKey.StampOf(found)) : null;
+            StoredValue? oldest = page.Values.LastOrDefault(stored => stored.CreateRevision >= first);
+            found = oldest is null ? found : ChangeKey.TimeIn(oldest.Key.Span);
+            position = page.More ? After(ChangeKey.StampOf(ChangeKey.TimeIn(page.Values[^1].Key.Span))) : null;
         }
 
         return found;
@@ -70,7 +82,7 @@ internal sealed class ChangeReader(ObjectStorage storage)
             }
 
             (position, revision) = (read.Value.Next, count == 0 ? read.Value.Revision : revision);
-            foreach (ChangeKey key in read.Value.Keys.Where(query.Matches))
+            foreach (ChangeKey key in read.Value.Keys)
             {
                 if (IsFull())
                 {
@@ -84,7 +96,8 @@ internal sealed class ChangeReader(ObjectStorage storage)
         }
 
         ApiResult<List<StoredChange>> records = await ReadRecordsAsync(found, cancellation);
-        return records.IsOK ? new ChangePage(records.Value, revision, position) : records.Error;
+        string? next = position is null ? null : WithoutName(position, found.Count > 0 ? found[^1] : null, query);
+        return records.IsOK ? new ChangePage(records.Value, revision, next) : records.Error;
     }
 
     /// <summary>Those that were trimmed meanwhile are left out.</summary>
@@ -126,7 +139,18 @@ internal sealed class ChangeReader(ObjectStorage storage)
 
     private static string After(string position) => position + '\0';
 
-    /// <summary>Merges the indexes as far as all of them have been read.</summary>
+    /// <summary>
+    /// A position may name an object that the user must not know of. Its time will do, unless the user has got a change
+    /// of that very time.
+    /// </summary>
+    private static string WithoutName(string position, ChangeKey? last, ChangeQuery query)
+    {
+        string stamp = position.Split('/')[0];
+        string known = last is null ? query.Position : After(last.Position);
+        return string.CompareOrdinal(stamp, known) > 0 ? stamp : known;
+    }
+
+    /// <summary>Merges the matching entries of the indexes, as far as all of them have been read.</summary>
     private async ValueTask<ApiResult<IndexPage>> ReadIndexPageAsync(
         ChangeQuery query, string position, int limit, CancellationToken cancellation)
     {
@@ -147,7 +171,7 @@ internal sealed class ChangeReader(ObjectStorage storage)
                 return read.Error!;
             }
 
-            keys.AddRange(page.Values.Select(static entry => ChangeKey.Read(entry.Key.Span)).OfType<ChangeKey>());
+            keys.AddRange(page.Values.Select(query.Match).OfType<ChangeKey>());
             string? end = page.More ? Encoding.UTF8.GetString(page.Values[^1].Key.Span)[index.Length..] : null;
             last = last is null || (end is not null && string.CompareOrdinal(end, last) < 0) ? end : last;
             revision = revision.Value == 0 ? page.Header.Revision : revision;

@@ -40,18 +40,29 @@ internal sealed class ChangeWatch(ObjectStorage storage, ApiCall call, ChangeQue
 
     private async Task FollowAsync(HttpResponse response, CancellationToken end)
     {
-        var presenter = new ChangePresenter(_reader, call);
         byte[] prefix = Encoding.UTF8.GetBytes(
             query.HasControllers ? ChangeKey.Indexes : ChangeKey.IndexOf(ChangeSource.People));
         await foreach (WatchReply batch in storage.WatchAsync(prefix, after, null, end))
         {
-            ChangeKey[] added =
+            StoredValue[] added =
             [
-                .. batch.Events.Where(static change => !change.IsDelete)
-                    .Select(static change => ChangeKey.Read(change.Current.Key.Span)).OfType<ChangeKey>()
-                    .Where(query.Matches),
+                .. batch.Events.Where(static change => !change.IsDelete).Select(static change => change.Current)
+                    .Where(entry => query.Match(entry) is not null),
             ];
-            foreach (ChangeKey key in added)
+            if (added.Length == 0)
+            {
+                continue;
+            }
+
+            // The namespace may have passed to others since the watch began.
+            var rights = new HistoryRights(storage, call);
+            if (await rights.FindFirstKnownAsync(query.Scope) is not { IsOK: true, Value: var first })
+            {
+                return;
+            }
+
+            var presenter = new ChangePresenter(_reader, rights, call);
+            foreach (ChangeKey key in added.Select((query with { First = first }).Match).OfType<ChangeKey>())
             {
                 if (await _reader.ReadRecordsAsync([key], end) is not { IsOK: true, Value: var changes })
                 {

@@ -34,34 +34,52 @@ internal sealed class HistoryApi(ObjectStorage storage, KindCatalog kinds, Histo
         _ => history is null ? new(TurnedOff) : ReadAsync(call, history),
     };
 
-    private static string? NoteOn(HistoryBudget budget) =>
-        budget.Bytes < budget.BytesMax
-            ? $"the store or its disk is nearly full, so the history is limited to {Mebibytes(budget.Bytes)} MiB"
-        : budget.IsExternal
-            ? $"the store is external, so the history is limited to {Mebibytes(budget.BytesMax)} MiB (--history-size), "
-                + "and lacks what other API servers than Keelson's write there"
-        : null;
+    private static string? NoteOn(HistoryBudget budget)
+    {
+        string limit = $"the history is limited to {HistoryBudget.InMebibytes(budget.Bytes)}";
+        if (budget.Bytes < budget.BytesMax)
+        {
+            return $"the store or its disk is nearly full, so {limit}";
+        }
 
-    private static string Mebibytes(long bytes) =>
-        ((double)bytes / (1 << 20)).ToString("0.#", CultureInfo.InvariantCulture);
+        return budget.IsExternal
+            ? $"the store is external, so {limit} (--history-size), "
+                + "and lacks what other API servers than Keelson's write there"
+            : null;
+    }
 
     private async ValueTask<Response?> ReadAsync(ApiCall call, HistoryTrimmer kept)
     {
-        ApiResult<ChangeQuery> read = ChangeQuery.Read(call, kinds.Current);
-        if (!read.IsOK)
+        ServedKinds served = kinds.Current;
+        var rights = new HistoryRights(storage, call);
+        ApiResult<ChangeQuery> read = ChangeQuery.Read(call, served);
+        // A right in one namespace does not reach cluster-scoped objects.
+        ApiResult<Revision> first = read.IsOK ? await rights.FindFirstKnownAsync(read.Value.Scope) : read.Error;
+        if (!first.IsOK)
         {
-            return read.Error;
+            return first.Error;
         }
 
-        ChangeQuery query = read.Value;
-        // A right in one namespace does not reach cluster-scoped objects.
-        string scope = query.Object?.Scope ?? query.Namespace;
-        return scope != call.Info.Namespace
-            && await call.Authorize(call.User, call.Info with { Namespace = scope }, call.Cancellation) is { } refusal
-                ? refusal
-            : call.Info.Verb == "watch" ? await WatchAsync(call, query)
-            : query.At is not null ? await new PastObject(storage, kept, call, query).FindAsync()
-            : await ListAsync(call, query, kept);
+        ChangeQuery query = read.Value! with { First = first.Value };
+        if (call.Info.Verb == "watch")
+        {
+            return await WatchAsync(call, query);
+        }
+
+        if (query.At is not { } at)
+        {
+            return await ListAsync(call, query, rights, kept);
+        }
+
+        var states = new PastStates(storage, at, call.Cancellation);
+        if (await states.StartAsync(kept) is { } error)
+        {
+            return error;
+        }
+
+        return query.Object is null
+            ? await new PastNamespace(storage, call, query, rights, served).ReadAsync(states)
+            : await new PastObject(call, query, rights, served).ReadAsync(states);
     }
 
     private async ValueTask<Response> WatchAsync(ApiCall call, ChangeQuery query)
@@ -72,7 +90,8 @@ internal sealed class HistoryApi(ObjectStorage storage, KindCatalog kinds, Histo
             : new ChangeWatch(storage, call, query, after.Value > 0 ? after : now.Value!.Revision);
     }
 
-    private async ValueTask<Response> ListAsync(ApiCall call, ChangeQuery query, HistoryTrimmer kept)
+    private async ValueTask<Response> ListAsync(
+        ApiCall call, ChangeQuery query, HistoryRights rights, HistoryTrimmer kept)
     {
         ApiResult<ChangePage> read = query.Object is { } changed
             ? await _reader.ReadObjectAsync(changed, query.Position, query.Since, query.Limit, call.Cancellation)
@@ -95,10 +114,11 @@ internal sealed class HistoryApi(ObjectStorage storage, KindCatalog kinds, Histo
             since = horizon.Value > since ? horizon.Value : since;
         }
 
-        var presenter = new ChangePresenter(_reader, call);
+        var presenter = new ChangePresenter(_reader, rights, call);
         List<ChangeEntry> items = [];
         // The clocks of two masters may disagree; revisions do not.
-        foreach (StoredChange change in read.Value.Changes.OrderByDescending(static change => change.Revision.Value))
+        foreach (StoredChange change in read.Value.Changes.Where(change => change.Revision >= query.First)
+            .OrderByDescending(static change => change.Revision.Value))
         {
             items.Add(await presenter.DescribeAsync(change));
         }

@@ -1,3 +1,4 @@
+using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 
 namespace Keelson.ApiServer.Handlers.Changes;
@@ -18,6 +19,10 @@ internal static class ResourceNames
             .ThenBy(static kind => kind.Description.Version != kind.Description.Custom?.StorageVersion)
             .FirstOrDefault();
     }
+
+    /// <param name="resource">As in <see cref="ChangedObject"/>.</param>
+    public static ServedKind? FindExactly(ServedKinds kinds, string resource) =>
+        Find(kinds, resource) is { } kind && ChangedObject.ResourceOf(kind.Description) == resource ? kind : null;
 
     private static bool IsNamed(KindDescription kind, string name) =>
         kind.Plural == name || kind.Singular == name || kind.ShortNames.Contains(name)

@@ -1,0 +1,159 @@
+using System.Text.Json;
+using Keelson.ApiServer.History;
+using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Storage;
+using Keelson.Objects.Json;
+
+namespace Keelson.ApiServer.Handlers.Changes;
+
+/// <summary>
+/// Finds objects as they were at a time: after their last change until then, or else before their next one, or else as
+/// they are now. The error for one that did not exist has the code 404, and for one that is lost 410.
+/// </summary>
+internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, CancellationToken cancellation)
+{
+    private readonly ChangeReader _reader = new(storage);
+
+    /// <summary>Changes before this time may be missing.</summary>
+    private DateTimeOffset _horizon;
+
+    /// <summary>The time of the oldest change that a result so far was taken from.</summary>
+    private DateTimeOffset _reliedOn = DateTimeOffset.MaxValue;
+
+    /// <summary>Set if the history does not reach back to the time.</summary>
+    public StatusError? Expired { get; private set; }
+
+    /// <summary>Null if no change is missing that could alter the results so far.</summary>
+    public string? Warning => at < _horizon || _reliedOn < _horizon
+        ? $"changes before {Format(_horizon)} may be missing from the history"
+        : null;
+
+    /// <summary>Reads how far the history reaches. Null on success.</summary>
+    public async ValueTask<StatusError?> StartAsync(HistoryTrimmer history)
+    {
+        ApiResult<DateTimeOffset> people = await history.ReadHorizonAsync(ChangeSource.People, cancellation);
+        ApiResult<DateTimeOffset> others = await history.ReadHorizonAsync(ChangeSource.Controllers, cancellation);
+        if ((people.Error ?? others.Error) is { } error)
+        {
+            return error;
+        }
+
+        _horizon = people.Value > others.Value ? people.Value : others.Value;
+        if (at >= people.Value)
+        {
+            return null;
+        }
+
+        // With older changes in it, the history only has a later gap, as after a full disk.
+        ApiResult<bool> hasOlder = await _reader.HasChangeUntilAsync(ChangeKey.TimeOf(at), cancellation);
+        Expired = hasOlder.Value
+            ? null
+            : StatusErrors.Expired($"the history begins at {Format(people.Value)}, after {Format(at)}");
+        return hasOlder.Error;
+    }
+
+    /// <param name="kind">Null if it is not served.</param>
+    /// <param name="first">Changes before this revision are not looked at.</param>
+    public async ValueTask<ApiResult<PastState>> FindAsync(ChangedObject changed, ServedKind? kind, Revision first)
+    {
+        ApiResult<ChangePage> earlier = await ReadAsync(changed, ChangeKey.TimeOf(at));
+        if (!earlier.IsOK)
+        {
+            return earlier.Error;
+        }
+
+        StoredChange? last = earlier.Value.Changes.SingleOrDefault(change => change.Revision >= first);
+        if (last is null && Expired is { } expired)
+        {
+            return expired;
+        }
+
+        if (last?.Record.Action == ChangeAction.Deleted)
+        {
+            return NotFound(changed, $"{last.Record.User} deleted it at {Format(last.Date)}; choose an earlier time");
+        }
+
+        _reliedOn = last?.Date < _reliedOn ? last.Date : _reliedOn;
+        if (last is not null && await _reader.ReadStatesAsync(last.Record, cancellation) is { } states)
+        {
+            return new PastState(states.After) { Last = last };
+        }
+
+        ApiResult<long> next = await _reader.FindNextAsync(changed, ChangeKey.TimeOf(at), first, cancellation);
+        if (!next.IsOK)
+        {
+            return next.Error;
+        }
+
+        ApiResult<PastState> found =
+            next.Value > 0 ? await ReadBeforeAsync(changed, next.Value) : await ReadPresentAsync(changed, kind);
+        return found.IsOK ? found.Value with { Last = last } : found;
+    }
+
+    private static string Format(DateTimeOffset time) => Rfc3339.InSeconds(time);
+
+    private ValueTask<ApiResult<ChangePage>> ReadAsync(ChangedObject changed, long until) =>
+        _reader.ReadObjectAsync(changed, ChangeKey.StampOf(until), since: 0, limit: 1, cancellation);
+
+    private async ValueTask<ApiResult<PastState>> ReadBeforeAsync(ChangedObject changed, long time)
+    {
+        ApiResult<ChangePage> read = await ReadAsync(changed, time);
+        if (read.Value?.Changes is not [var next])
+        {
+            return read.Error ?? StatusErrors.Expired("the history no longer has it");
+        }
+
+        if (next.Record.Action == ChangeAction.Created)
+        {
+            return NotFound(changed, $"it was created at {Format(next.Date)}");
+        }
+
+        return await _reader.ReadStatesAsync(next.Record, cancellation) is { } states
+            ? new PastState(states.Before)
+            : StatusErrors.Expired(ChangePresenter.ExplainMissingStates(next.Record));
+    }
+
+    private async ValueTask<ApiResult<PastState>> ReadPresentAsync(ChangedObject changed, ServedKind? kind)
+    {
+        if (kind is null)
+        {
+            return NotFound(changed, "the server has no such resource, and the history no such object");
+        }
+
+        ApiResult<KeyResult> read =
+            await storage.ReadAsync(ObjectKeys.Of(kind.Description, changed.Namespace, changed.Name), cancellation);
+        if (read.Value?.Stored is not { } stored)
+        {
+            return read.Error ?? NotFound(changed, "it does not exist now, and the history has no change of it");
+        }
+
+        try
+        {
+            ApiResult<KubernetesObject> now = await kind.Codec.DecodeAsync(stored.Value, default, cancellation);
+            return now.IsOK ? StateOf(changed, now.Value) : now.Error;
+        }
+        catch (Exception exception) when (exception is JsonException or ObjectFormatException)
+        {
+            return StatusErrors.Expired($"its stored value cannot be read: {exception.Message}");
+        }
+    }
+
+    private ApiResult<PastState> StateOf(ChangedObject changed, KubernetesObject present)
+    {
+        if (!ChangeRules.IsFollowed(present))
+        {
+            return new StatusError(404, "NotFound", $"the history does not follow {changed.Resource} like this one");
+        }
+
+        if (present.Metadata.CreationTimestamp is { } created && created > at)
+        {
+            return NotFound(changed, $"it was created at {Format(created)}");
+        }
+
+        return new PastState(RecordedContent.Of(StorageCodec.Encode(present).Span, present.Kind)) { Present = present };
+    }
+
+    private StatusError NotFound(ChangedObject changed, string why) =>
+        new(404, "NotFound", $"{changed.Resource} \"{changed.Name}\" did not exist at {Format(at)}: {why}");
+}
