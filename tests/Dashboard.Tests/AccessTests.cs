@@ -43,6 +43,22 @@ internal sealed class AccessTests
         Assert.That((await SendAsync("POST /session", token)).Code, Is.EqualTo(401));
     }
 
+    [Test]
+    public async Task LinkFile_HasTheToken_OnlyForItsUser_UntilItIsDisposedOf()
+    {
+        string path;
+        using (var file = LinkFile.Create(_server.Link))
+        {
+            path = file.Path;
+            Assert.That(await File.ReadAllTextAsync(path), Does.Contain($"url={_server.Link}"));
+            Assert.That(
+                new FileInfo(path).Directory!.UnixFileMode,
+                Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
+        }
+
+        Assert.That(path, Does.Not.Contain(Token).And.Not.Exist);
+    }
+
     [TestCase("GET /api/store", "", 200)]
     [TestCase("GET /api/store", "Host: localhost:8080", 200)]
     [TestCase("GET /api/store", "Host: rebound.test", 403)]
@@ -54,6 +70,7 @@ internal sealed class AccessTests
     [TestCase("GET /api/v1/secrets", "", 404)]
     [TestCase("GET /api/log?namespace=a&pod=..%2F..%2Fsecrets%2Fb%3F", "", 404)]
     [TestCase("GET /api/log?namespace=..&pod=b", "", 404)]
+    [TestCase("GET /api/tail?namespace=a&pod=..", "", 404)]
     [TestCase("GET /api/changes?namespace=..", "", 404)]
     public async Task Request_WithTheSession_IsJudged(string request, string header, int code) =>
         Assert.That((await SendAsync(request, _session, header)).Code, Is.EqualTo(code));

@@ -2,6 +2,7 @@ using Keelson.Cli.Tests;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.RbacV1;
+using Keelson.Objects.StorageV1;
 
 namespace Keelson.Dashboard.Tests;
 
@@ -27,6 +28,7 @@ internal sealed class BrowserTests
         _dashboard = await _cluster.StartDashboardAsync();
         await _tab.Page.GoToAsync(LiveCluster.LinkOf(_dashboard).AbsoluteUri);
         await _tab.SeeAsync(".clear", "Everything is healthy");
+        await CreateServicesAndClaimsAsync();
         await CreateSilentNodeAsync();
         await _cluster.CreateAsync<Deployment>("""
             {"metadata":{"name":"web","namespace":"shop"},"spec":{"replicas":3,"selector":{"matchLabels":{"a":"web"}},
@@ -171,6 +173,45 @@ internal sealed class BrowserTests
 
     [Test]
     [DependsOnTest(nameof(Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods))]
+    public async Task ServicesAndClaims_AreProblems_UnlessTheyAreNewOrWaitOnPurpose()
+    {
+        await CreateServiceAsync("young", """ "selector":{"a":"none"} """);
+        await _tab.GoAsync("#/object?id=Service/side/young");
+        await _tab.SeeAsync(".badge.busy", "No endpoints");
+        await _tab.GoAsync("#/?ns=side");
+        await _tab.SeeAsync("a.problem", "misspelt.*No endpoints.*a=slepeing");
+        await _tab.SeeAsync("a.problem", "orphan.*Unbound");
+        await _tab.SeeAsync("a.problem", "wanted.*Unbound");
+        await _tab.MissAsync("a.problem", "^(young|outside|manual|sleeping|unused)");
+        await _cluster.Client.DeleteAsync<Deployment>("side", "sleeping");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(ServicesAndClaims_AreProblems_UnlessTheyAreNewOrWaitOnPurpose))]
+    public async Task Crash_AfterARestart_ShowsTheLastLines_AndTheChangeBeforeTheRestart()
+    {
+        await _cluster.CreateAsync<Deployment>("""
+            {"metadata":{"name":"api","namespace":"side"},"spec":{"replicas":0,"selector":{"matchLabels":{"a":"api"}},
+             "template":{"metadata":{"labels":{"a":"api"}},"spec":{"nodeName":"talking",
+              "containers":[{"name":"c","image":"i","envFrom":[{"configMapRef":{"name":"port"}}]}]}}}}
+            """);
+        await _cluster.CreateAsync<ConfigMap>(
+            """{"metadata":{"name":"port","namespace":"side"},"data":{"PORT":"80a80"}}""");
+        await _cluster.PatchAsync<Deployment>("side", "api", """
+            {"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"now"}}}}}
+            """);
+        await CreateCrashedPodAsync();
+
+        await _tab.ClickAsync("a.problem", "^api.*exited with code 1.*PORT is no number");
+        await _tab.SeeAsync(".log", "^starting.*PORT is no number$");
+        await _tab.SeeAsync(".suspect .added", "80a80");
+        await _tab.SeeAsync("section", "then restarted.*restartedAt");
+        Assert.That(await _tab.AuditAsync(), Is.Empty);
+        await _cluster.Client.DeleteAsync<Deployment>("side", "api");
+    }
+
+    [Test]
+    [DependsOnTest(nameof(Crash_AfterARestart_ShowsTheLastLines_AndTheChangeBeforeTheRestart))]
     public async Task Master_KilledAndRestarted_IsReported_AndThePageCatchesUp()
     {
         await _tab.GoAsync("#/workloads");
@@ -185,6 +226,8 @@ internal sealed class BrowserTests
         await _tab.SeeAsync(".empty", "There are no workloads");
         await _tab.GoAsync("#/object?id=Deployment/shop/web");
         await _tab.SeeAsync("main", "Deleted.*deleted Deployment web.*missing:3");
+        await _tab.SeeAsync(
+            ".undo pre", @"^keelson history deployments.apps/web -n shop --at \S+Z \| kubectl apply -f -$");
     }
 
     [Test]
@@ -217,15 +260,69 @@ internal sealed class BrowserTests
     private Task<Deployment> SetImageAsync(string image) => _cluster.PatchAsync<Deployment>(
         "shop", "web", $$"""{"spec":{"template":{"spec":{"containers":[{"name":"web","image":"{{image}}"}]} } } }""");
 
-    /// <summary>A ready node with a running pod. It serves the pod's log, but never sends a heartbeat.</summary>
+    private Task<Service> CreateServiceAsync(string name, string spec) => _cluster.CreateAsync<Service>(
+        $$"""{"metadata":{"name":"{{name}}","namespace":"side"},"spec":{"ports":[{"port":80}],{{spec}} } }""");
+
+    /// <summary>They come first, so as to be old enough when they are looked at.</summary>
+    private async Task CreateServicesAndClaimsAsync()
+    {
+        await _cluster.CreateAsync<Namespace>("""{"metadata":{"name":"side"}}""");
+        await _cluster.CreateAsync<Deployment>("""
+            {"metadata":{"name":"sleeping","namespace":"side"},
+             "spec":{"replicas":0,"selector":{"matchLabels":{"a":"z"}},
+             "template":{"metadata":{"labels":{"a":"z"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
+            """);
+        await CreateServiceAsync("sleeping", """ "selector":{"a":"z"} """);
+        await CreateServiceAsync("outside", """ "type":"ExternalName","externalName":"a.test","selector":{"a":"b"} """);
+        await CreateServiceAsync("manual", """ "selector":{} """);
+        await CreateServiceAsync("misspelt", """ "selector":{"a":"slepeing"} """);
+        await _cluster.CreateAsync<StorageClass>("""
+            {"metadata":{"name":"late"},"provisioner":"kubernetes.io/no-provisioner",
+             "volumeBindingMode":"WaitForFirstConsumer"}
+            """);
+        foreach ((string name, string kind) in new[] { ("unused", "late"), ("wanted", "late"), ("orphan", "gone") })
+        {
+            await _cluster.CreateAsync<PersistentVolumeClaim>($$"""
+                {"metadata":{"name":"{{name}}","namespace":"side"},"spec":{"storageClassName":"{{kind}}",
+                 "accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"} } } }
+                """);
+        }
+
+        await _cluster.CreateAsync<ServiceAccount>("""{"metadata":{"name":"own","namespace":"side"}}""");
+        await _cluster.CreateAsync<Pod>("""
+            {"metadata":{"name":"user","namespace":"side"},"spec":{"serviceAccountName":"own",
+             "containers":[{"name":"c","image":"i"}],
+             "volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"wanted"}}]}}
+            """);
+    }
+
+    /// <summary>Gives the Deployment "api" a crashed pod, on a node that serves its log.</summary>
+    private async Task CreateCrashedPodAsync()
+    {
+        await CreateNodeAsync("talking");
+        await _cluster.PatchAsync<Deployment>("side", "api", """{"spec":{"replicas":1}}""");
+        await _tab.GoAsync("#/pods?ns=side");
+        await _tab.SeeAsync("td a", "^api-");
+        await _tab.GoAsync("#/?ns=side");
+        Pod pod = (await _cluster.Client.ListAsync<Pod>("side", new() { LabelSelector = "a=api" })).Items.Single();
+        pod.Status = LiveCluster.Parse<Pod>("""
+            {"status":{"phase":"Running","containerStatuses":[{"name":"c","image":"i","restartCount":1,
+              "state":{"waiting":{"reason":"CrashLoopBackOff"}},"lastState":{"terminated":{"exitCode":1}}}]}}
+            """).Status;
+        await _cluster.Client.UpdateStatusAsync(pod);
+    }
+
+    /// <summary>A ready node that serves logs, but never sends a heartbeat.</summary>
+    private Task<Node> CreateNodeAsync(string name) => _cluster.CreateAsync<Node>($$"""
+        {"metadata":{"name":"{{name}}"},"spec":{"taints":[{"key":"only-one","effect":"NoSchedule"}]},
+         "status":{"conditions":[{"type":"Ready","status":"True"}],
+          "addresses":[{"type":"InternalIP","address":"127.0.0.1"}],
+          "daemonEndpoints":{"kubeletEndpoint":{"Port":{{_logs.Port}} } } } }
+        """);
+
     private async Task CreateSilentNodeAsync()
     {
-        await _cluster.CreateAsync<Node>($$"""
-            {"metadata":{"name":"silent"},"spec":{"taints":[{"key":"only-one","effect":"NoSchedule"}]},
-             "status":{"conditions":[{"type":"Ready","status":"True"}],
-              "addresses":[{"type":"InternalIP","address":"127.0.0.1"}],
-              "daemonEndpoints":{"kubeletEndpoint":{"Port":{{_logs.Port}} } } } }
-            """);
+        await CreateNodeAsync("silent");
         await _cluster.CreateAsync<ServiceAccount>("""{"metadata":{"name":"lonely","namespace":"shop"}}""");
         Pod pod = await _cluster.CreateAsync<Pod>("""
             {"metadata":{"name":"lonely","namespace":"shop"},

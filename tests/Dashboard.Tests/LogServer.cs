@@ -12,6 +12,9 @@ namespace Keelson.Dashboard.Tests;
 /// <summary>The part of a kubelet that serves a container's log.</summary>
 internal sealed class LogServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
+    /// <summary>Of every container that is not followed.</summary>
+    private const string LastLines = "starting\nreading the settings\nPORT is no number\n";
+
     private readonly Channel<string> _lines = Channel.CreateUnbounded<string>();
     private readonly X509Certificate2 _certificate;
     private readonly HttpServer _server;
@@ -49,6 +52,12 @@ internal sealed class LogServer : IHttpApplication<HttpContext>, IAsyncDisposabl
         if (!context.Request.Path.StartsWithSegments("/containerLogs", StringComparison.Ordinal))
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
+            return;
+        }
+
+        if (context.Request.Query["follow"] != "true")
+        {
+            await context.Response.WriteAsync(LastLines, context.RequestAborted);
             return;
         }
 

@@ -8,6 +8,8 @@ using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.DiscoveryV1;
+using Keelson.Objects.StorageV1;
 
 namespace Keelson.Dashboard.Following;
 
@@ -35,6 +37,10 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
                 FollowAsync<DaemonSet>(WorkloadRows.Of),
                 FollowAsync<Job>(WorkloadRows.Of),
                 FollowAsync<CronJob>(WorkloadRows.Of),
+                FollowAsync<Service>(ServiceRows.Of),
+                FollowAsync<EndpointSlice>(ServiceRows.Of),
+                FollowAsync<PersistentVolumeClaim>(ClaimRows.Of),
+                FollowAsync<StorageClass>(ClaimRows.Of),
                 FollowAsync<Event>(EventRows.Of, "type=Warning"),
                 FollowHistoryAsync(stop),
                 KeepCheckingAsync(stop));

@@ -27,6 +27,10 @@ function indexOf(rows) {
   return {
     byKind,
     byOwner: Map.groupBy(all, (row) => row.owner),
+    byNamespace: Map.groupBy(
+      all.filter((row) => row.containers),
+      (row) => row.namespace,
+    ),
     byNode: Map.groupBy(byKind.get('Pod') ?? [], (row) => row.pod?.node),
     namespaces: [...new Set(all.map((row) => row.namespace))].filter(Boolean).sort(),
   };
@@ -47,10 +51,23 @@ export const ownedBy = (id, kind) => (current().byOwner.get(id) ?? []).filter((r
 /** @param {string} node */
 export const podsOn = (node) => current().byNode.get(node) ?? [];
 
+/** Its pods and workloads. @param {string} namespace */
+export const inNamespace = (namespace) => current().byNamespace.get(namespace) ?? [];
+
+/** Whether all objects of these kinds are known. @param {string[]} kinds */
+export const canSee = (...kinds) => kinds.every((kind) => cluster.state.kinds[kind] === '');
+
+/** The kinds that cannot be read, and why. StorageClasses only refine a verdict, and few users may read them. */
+export const unreadable = () =>
+  Object.entries(cluster.state.kinds).filter(([kind, error]) => error && kind !== 'StorageClass');
+
 export const namespaces = () => current().namespaces;
 
 /** Until then, an empty list does not mean that there is nothing. */
-export const hasLoaded = () => ['Pod', 'Node', 'Deployment'].every((kind) => kind in cluster.state.kinds);
+export const hasLoaded = () =>
+  ['Pod', 'Node', 'Deployment', 'Service', 'EndpointSlice', 'PersistentVolumeClaim'].every(
+    (kind) => kind in cluster.state.kinds,
+  );
 
 /** @param {AbortController} connection */
 async function receive(connection) {

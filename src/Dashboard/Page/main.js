@@ -1,6 +1,6 @@
 /** The frame around the views, and the start. */
 
-import { cluster, follow, hasLoaded, namespaces } from './cluster.js';
+import { cluster, follow, hasLoaded, namespaces, unreadable } from './cluster.js';
 import { objectProblems } from './problems.js';
 import { sweep } from './reads.js';
 import { drawWith, redraw } from './redraw.js';
@@ -82,7 +82,7 @@ function notices() {
   if (cluster.state.error) {
     return [`The API server does not respond: ${cluster.state.error}. ${stale}`];
   }
-  const failed = Object.entries(cluster.state.kinds).filter(([, error]) => error);
+  const failed = unreadable();
   const kinds = failed.map(([kind]) => `${kind}s`).join(', ');
   return failed.slice(0, 1).map(([, error]) => `${kinds} cannot be read: ${error}`);
 }

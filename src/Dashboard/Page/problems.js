@@ -1,7 +1,9 @@
 /** Finds what is wrong, and says each thing once: a dead node, not each of its pods. */
 
+import { stateOfClaim } from './claims.js';
 import { cluster, ownedBy, podsOn, rowsOf } from './cluster.js';
 import { chosenNamespace, linkTo, nameIn } from './route.js';
+import { stateOfService } from './services.js';
 import { count } from './text.js';
 
 export const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'];
@@ -42,11 +44,27 @@ export const failingPodOf = (row) =>
     .sort((a, b) => (`${a.created} ${a.name}` < `${b.created} ${b.name}` ? -1 : 1))[0];
 
 /**
- * The row's own verdict, completed by what the clock, its node and its pods say.
+ * The pod whose log says why something fails. A Job's have ended, and the last has the last word.
+ * @param {ObjectRow} row
+ */
+export function crashedPodOf(row) {
+  const ended = row.state.health === 'Bad' ? ownedBy(row.id, 'Pod') : [];
+  const pod = failingPodOf(row) ?? ended.sort((a, b) => (b.created ?? '').localeCompare(a.created ?? ''))[0];
+  return pod?.pod?.hasCrashed && !isOnDeadNode(pod) ? pod : undefined;
+}
+
+/**
+ * The row's own verdict, completed by what the clock and other rows say.
  * @param {ObjectRow} row
  * @returns {Verdict}
  */
 export function stateOf(row) {
+  if (row.service) {
+    return stateOfService(row, stateOf);
+  }
+  if (row.claim) {
+    return stateOfClaim(row, warningsOf(row.id)[0]?.state.why);
+  }
   const pod = row.pod ? row : row.node ? undefined : failingPodOf(row);
   return pod ? stateOfPod(pod) : row.state;
 }
@@ -90,7 +108,7 @@ export function storeProblems(store) {
   }));
 }
 
-/** Causes come before their effects: nodes, then pods, then workloads whose pods say nothing. */
+/** Causes come before their effects: nodes, claims, pods, workloads whose pods say nothing, and Services. */
 export function objectProblems() {
   const nodes = rowsOf('Node').filter((row) => row.state.health === 'Bad');
   const pods = shownRows('Pod').filter((row) => stateOfPod(row).health === 'Bad' && !isOnDeadNode(row));
@@ -99,11 +117,20 @@ export function objectProblems() {
   const subjects = new Set(pods.map(subjectOf));
   const groups = Map.groupBy(pods, (row) => `${subjectOf(row)} ${stateOfPod(row).status}`).values();
   const others = shownRows(...WORKLOADS).filter((row) => row.state.health === 'Bad' && !subjects.has(row.id));
+  /** @param {string} kind */
+  const failing = (kind) =>
+    shownRows(kind)
+      .map((row) => problemOf(row.id, stateOf(row), ''))
+      .filter(({ state }) => state.health === 'Bad');
   return [
     nodes.map((row) => problemOf(row.id, row.state, count(podsOn(row.name).length, 'pod'))),
+    failing('PersistentVolumeClaim'),
     [...groups].flatMap(([pod, ...rest]) =>
-      pod ? [problemOf(subjectOf(pod), stateOfPod(pod), count(rest.length + 1, 'pod'))] : [],
+      pod
+        ? [{ ...problemOf(subjectOf(pod), stateOfPod(pod), count(rest.length + 1, 'pod')), crashed: crashedPodOf(pod) }]
+        : [],
     ),
-    others.map((row) => problemOf(row.id, row.state, '')),
+    others.map((row) => ({ ...problemOf(row.id, row.state, ''), crashed: crashedPodOf(row) })),
+    failing('Service'),
   ].flatMap((problems) => problems.sort((a, b) => (a.key < b.key ? -1 : 1)));
 }

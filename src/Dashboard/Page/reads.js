@@ -22,16 +22,16 @@ const reads = new Map();
 
 /**
  * @param {string} path
- * @param {{ everyMs: number, version?: unknown }} when It is also repeated when the version changes.
+ * @param {{ everyMs: number, version?: unknown, timeoutMs?: number }} when It is also repeated when the version changes.
  * @param {(response: Response, read: Read) => Promise<void>} take
  */
-function want(path, { everyMs, version }, take) {
+function want(path, { everyMs, version, timeoutMs }, take) {
   const read = reads.get(path) ?? { stop: new AbortController(), isWanted: true, endedAt: 0, version };
   reads.set(path, read);
   read.isWanted = true;
   if (Date.now() - read.endedAt >= (version === read.version ? everyMs : PAUSE_MS)) {
     Object.assign(read, { endedAt: Number.POSITIVE_INFINITY, version });
-    request(path, read.stop.signal)
+    request(path, AbortSignal.any([read.stop.signal, ...(timeoutMs ? [AbortSignal.timeout(timeoutMs)] : [])]))
       .then((response) => take(response, read))
       .then(() => undefined, messageOf)
       .then((error) => {
@@ -85,6 +85,14 @@ export const readChanges = (query) =>
   /** @type {Result<ChangeList>} */ (
     want(`/api/changes?${new URLSearchParams(query)}`, { everyMs: 10000, version: cluster.state.history }, takeJson)
   );
+
+/** The end of the log of a pod's crashed container. It changes only with a restart. @param {ObjectRow} row */
+export function readTail({ namespace, name, pod }) {
+  const query = new URLSearchParams({ namespace, pod: name, container: pod?.container ?? '' });
+  // A node that hangs must not hold the browser's few connections.
+  const when = { everyMs: 30000, version: pod?.restarts, timeoutMs: 10000 };
+  return /** @type {Result<string[]>} */ (want(`/api/tail?${query}`, when, takeLines));
+}
 
 /** @param {Record<string, string>} query */
 export const readLog = (query) =>

@@ -22,9 +22,13 @@ interface ObjectRow extends ObjectName {
   created?: string;
   owner?: string;
   containers?: { name: string; image: string }[];
+  labels?: Record<string, string>;
   replicas?: RolloutCounts;
-  pod?: { node: string; restarts: number; container: string; sources: string[] };
+  pod?: { node: string; restarts: number; container: string; sources: string[]; hasCrashed: boolean; claims: string[] };
   node?: { address: string; version: string; cpu: number; memory: number; pods: number };
+  service?: { selector: Record<string, string>; hasPorts: boolean };
+  slice?: { isReady: boolean; hasPorts: boolean };
+  claim?: { className: string; volume: string; hasNode: boolean };
 }
 
 interface RolloutCounts {
@@ -66,6 +70,7 @@ interface ChangeEntry extends ObjectName {
   isController: boolean;
   fields: ChangedField[];
   diff: string[];
+  restoreAt?: string;
   omitted?: string;
 }
 
@@ -98,6 +103,8 @@ interface Problem {
   state: Verdict;
   /** How far it reaches: "3 pods". */
   extent: string;
+  /** A pod whose log may say why. */
+  crashed?: ObjectRow | undefined;
 }
 
 type Child = import('preact').ComponentChildren;

@@ -17,11 +17,20 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
 
     public IReadOnlyList<ContainerRow>? Containers { get; init; }
 
+    /// <summary>Of a pod, or of the pods that a workload makes.</summary>
+    public IReadOnlyDictionary<string, string>? Labels { get; init; }
+
     public RolloutCounts? Replicas { get; init; }
 
     public PodDetails? Pod { get; init; }
 
     public NodeDetails? Node { get; init; }
+
+    public ServiceDetails? Service { get; init; }
+
+    public SliceDetails? Slice { get; init; }
+
+    public ClaimDetails? Claim { get; init; }
 
     public static string IdOf(string kind, string space, string name) => $"{kind}/{space}/{name}";
 
@@ -46,7 +55,24 @@ internal sealed record RolloutCounts(int Desired, int Ready, int Updated, int To
 /// <param name="Node">Empty until it is scheduled.</param>
 /// <param name="Container">The one whose log says most.</param>
 /// <param name="Sources">The ids of the ConfigMaps and Secrets that it reads.</param>
-internal sealed record PodDetails(string Node, int Restarts, string Container, IReadOnlyList<string> Sources);
+internal sealed record PodDetails(string Node, int Restarts, string Container, IReadOnlyList<string> Sources)
+{
+    /// <summary>That container has ended with an error, so its log may say why.</summary>
+    public bool HasCrashed { get; init; }
+
+    /// <summary>The names of the claims that it mounts.</summary>
+    public IReadOnlyList<string> Claims { get; init; } = [];
+}
+
+internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts);
+
+/// <param name="IsReady">One of its endpoints is.</param>
+/// <param name="HasPorts">False if its pods lack the ports that the Service names.</param>
+internal sealed record SliceDetails(bool IsReady, bool HasPorts);
+
+/// <param name="Volume">Empty unless it is bound, or asks for one by name.</param>
+/// <param name="HasNode">The scheduler has chosen where its volume is to be.</param>
+internal sealed record ClaimDetails(string ClassName, string Volume, bool HasNode);
 
 /// <summary>What it offers to pods, in cores, bytes and pods.</summary>
 internal sealed record NodeDetails(string Address, string Version, double Cpu, double Memory, long Pods);

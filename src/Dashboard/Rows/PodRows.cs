@@ -19,11 +19,16 @@ internal static class PodRows
         {
             Owner = FindDeployment(pod, row.Owner) ?? row.Owner,
             Containers = [.. containers.Select(static container => new ContainerRow(container.Name, container.Image))],
+            Labels = pod.Metadata.Labels,
             Pod = new PodDetails(
                 pod.Spec.NodeName,
                 (int)Math.Min(statuses.Sum(static status => (long)status.RestartCount), int.MaxValue),
                 failing?.Name ?? containers.FirstOrDefault()?.Name ?? "",
-                [.. SourcesOf(pod, containers).Distinct()]),
+                [.. SourcesOf(pod, containers).Distinct()])
+            {
+                HasCrashed = failing is { State.Terminated: not null } or { State.Waiting.Reason: "CrashLoopBackOff" },
+                Claims = [.. (pod.Spec.Volumes ?? []).Select(volume => ClaimOf(pod, volume)).OfType<string>()],
+            },
         };
     }
 
@@ -56,7 +61,7 @@ internal static class PodRows
                 unscheduled.Reason,
                 unscheduled.Message,
                 unscheduled.LastTransitionTime),
-            _ when ready?.Status == "True" => new(Health.Good, "Running"),
+            _ when ready?.Status == "True" => new(Health.Good, "Running", Since: since),
             _ => Await(pod, ready) with { Since = since, OverdueAt = since + Patience },
         };
     }
@@ -106,6 +111,9 @@ internal static class PodRows
             ? ObjectRow.IdOf("Deployment", space, name[..^(hash.Length + 1)])
             : null;
 
+    private static string? ClaimOf(Pod pod, Volume volume) =>
+        volume.Ephemeral is null ? volume.PersistentVolumeClaim?.ClaimName : $"{pod.Metadata.Name}-{volume.Name}";
+
     private static IEnumerable<string> SourcesOf(Pod pod, List<Container> containers)
     {
         List<Volume> volumes = pod.Spec.Volumes ?? [];
@@ -120,9 +128,9 @@ internal static class PodRows
                 .Select(static variable =>
                     (variable.ValueFrom?.ConfigMapKeyRef?.Name, variable.ValueFrom?.SecretKeyRef?.Name)),
         ];
+        // Every pod reads the cluster's CA, which says nothing about this one.
         return
             from pair in names
-            // Every pod has the first.
             where pair is { Map: not (null or "kube-root-ca.crt") } or { Secret: not null }
             select ObjectRow.IdOf(
                 pair.Secret is null ? "ConfigMap" : "Secret", pod.Metadata.Namespace, pair.Secret ?? pair.Map!);

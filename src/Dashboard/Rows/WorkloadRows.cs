@@ -76,6 +76,7 @@ internal static class WorkloadRows
     private static ObjectRow Of(KubernetesObject value, Verdict state, PodTemplateSpec template) =>
         ObjectRow.Of(value, state) with
         {
+            Labels = template.Metadata.Labels,
             Containers =
                 [.. (template.Spec.Containers ?? []).Select(
                     static container => new ContainerRow(container.Name, container.Image))],

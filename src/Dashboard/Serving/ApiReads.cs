@@ -5,12 +5,14 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.Dashboard.Serving;
 
 /// <summary>
-/// The four things that the page reads from the API server on demand. It is no proxy: the paths are made here, so the
+/// The five things that the page reads from the API server on demand. It is no proxy: the paths are made here, so the
 /// page cannot reach a Secret or an exec with the user's credentials.
 /// </summary>
 internal sealed class ApiReads(HttpConnection server)
 {
     private const int LogLines = 500;
+    private const int LastLines = 12;
+    private const int LastLinesBytesMax = 256 << 10;
 
     /// <summary>Null if the request is for none of them.</summary>
     public static string? PathFor(HttpRequest request)
@@ -31,6 +33,9 @@ internal sealed class ApiReads(HttpConnection server)
             "/api/log" when IsName(space) && IsName(pod) =>
                 $"/api/v1/namespaces/{space}/pods/{pod}/log?follow=true&tailLines={LogLines}&"
                 + Pass("container", "previous"),
+            "/api/tail" when IsName(space) && IsName(pod) =>
+                $"/api/v1/namespaces/{space}/pods/{pod}/log?tailLines={LastLines}&limitBytes={LastLinesBytesMax}&"
+                + Pass("container"),
             _ => null,
         };
     }

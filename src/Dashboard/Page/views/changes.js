@@ -2,7 +2,7 @@
 
 import { redraw } from '../redraw.js';
 import { idOf } from '../route.js';
-import { clock, day, shortUser, visible } from '../text.js';
+import { clock, day, shellLine, shortUser, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { empty, objectLink } from './parts.js';
 
@@ -55,6 +55,22 @@ function summary(change) {
   );
 }
 
+/**
+ * The command that undoes a deletion. One click selects it.
+ * @param {ChangeEntry} change
+ */
+export function undoOf({ action, resource, namespace, name, restoreAt }) {
+  if (!restoreAt) {
+    const isSecret = resource === 'secrets' && action.startsWith('delet');
+    return isSecret && h('p', { class: 'muted' }, 'Only a backup can bring a Secret back.');
+  }
+  const isNamespace = resource === 'namespaces';
+  const what = isNamespace ? ['-n', name] : [`${resource}/${name}`, ...(namespace ? ['-n', namespace] : [])];
+  const line = `${shellLine(['keelson', 'history', ...what, '--at', restoreAt])} | kubectl apply -f -`;
+  const label = isNamespace ? 'To bring it back, with all that people made in it but Secrets:' : 'To bring it back:';
+  return h('div', { class: 'undo' }, h('p', null, label), h('pre', null, visible(line)));
+}
+
 /** @param {ChangeEntry} change */
 function body(change) {
   const lines = change.diff.map((line) => h('span', { class: LINE_STYLES[line.charAt(0)] ?? '' }, visible(line)));
@@ -62,6 +78,7 @@ function body(change) {
   return h(
     'div',
     { class: 'body' },
+    undoOf(change),
     change.omitted ? empty(`No diff: ${change.omitted}.`) : h('pre', { class: 'diff' }, lines),
     h(
       'p',

@@ -1,13 +1,15 @@
 /** A container's log. */
 
-import { readLog } from '../reads.js';
-import { choose, parameter } from '../route.js';
-import { logLine } from '../text.js';
+import { readLog, readTail } from '../reads.js';
+import { choose, linkTo, parameter } from '../route.js';
+import { logLine, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { empty, section } from './parts.js';
 
 /** Pixels from the end at which the reader still counts as following. */
 const NEAR_END = 24;
+
+const GLANCE_LINES = 3;
 
 /** The lines that are on the page, and their text. */
 let shown = { lines: /** @type {string[]} */ ([]), text: '' };
@@ -23,6 +25,27 @@ function logBox(lines) {
     }
   };
   return h('pre', { ref, class: 'card log', tabindex: 0, role: 'region', 'aria-label': 'Log lines' }, shown.text);
+}
+
+/** A glance at why a container crashed; nothing unless there are lines. @param {ObjectRow} row A pod. */
+export function lastWords(row) {
+  const lines = (readTail(row).value ?? []).filter((line) => line.trim()).slice(-GLANCE_LINES);
+  return (
+    lines.length > 0 &&
+    h(
+      'span',
+      { class: 'tail' },
+      lines.map((line) => h('span', null, logLine(line))),
+    )
+  );
+}
+
+/** @param {ObjectRow} row A pod whose container has crashed. */
+export function tailOf(row) {
+  const { value, error } = readTail(row);
+  const link = h('a', { href: linkTo('object', { id: row.id }) }, visible(`Whole log of ${row.name}`));
+  const missing = value ? 'The container wrote nothing.' : 'Loading…';
+  return section('Last log lines', link, value?.length ? logBox(value) : empty(error ? `No log: ${error}` : missing));
 }
 
 /** @param {ObjectRow} row A pod. */

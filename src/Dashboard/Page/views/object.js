@@ -1,15 +1,17 @@
 /** One object: its state, the change before its failure, and its history. It need not exist any more. */
 
+import { usersOf } from '../claims.js';
 import { cluster, ownedBy, podsOn } from '../cluster.js';
-import { failingPodOf, stateOf, warningsOf } from '../problems.js';
+import { crashedPodOf, failingPodOf, stateOf, warningsOf } from '../problems.js';
 import { readChanges } from '../reads.js';
 import { nameIn, parameter } from '../route.js';
-import { suspectFor } from '../suspect.js';
+import { selectedBy, selectorText } from '../services.js';
+import { suspectsFor } from '../suspect.js';
 import { age, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
-import { changeItem, changesOr } from './changes.js';
+import { changeItem, changesOr, undoOf } from './changes.js';
 import { imagesOf, podTable, progress, workloadTable } from './lists.js';
-import { logOf } from './log.js';
+import { logOf, tailOf } from './log.js';
 import { usageOf } from './nodes.js';
 import { badge, objectLink, section, table } from './parts.js';
 import { historyPager } from './timeline.js';
@@ -24,6 +26,9 @@ function facts(row) {
     [nameIn(row.owner ?? '').kind, row.owner && objectLink(row.owner)],
     ['Node', row.pod?.node && objectLink(`Node//${row.pod.node}`)],
     ['Images', row.containers && h('span', { class: 'code' }, imagesOf(row))],
+    ['Selector', row.service && h('span', { class: 'code' }, visible(selectorText(row.service.selector)))],
+    ['StorageClass', visible(row.claim?.className ?? '')],
+    ['Volume', visible(row.claim?.volume ?? '')],
     ['Restarts', row.pod?.restarts],
     ['Address', visible(row.node?.address ?? '')],
     ['Version', visible(row.node?.version ?? '')],
@@ -47,9 +52,24 @@ function facts(row) {
 /** @param {ObjectRow} row */
 function suspect(row) {
   const pod = row.node ? undefined : failingPodOf(row);
-  const change = pod && stateOf(pod).status !== 'NodeLost' ? suspectFor(pod) : undefined;
+  const [change, restart] = pod && stateOf(pod).status !== 'NodeLost' ? suspectsFor(pod) : [];
   const card = change && h('div', { class: 'card suspect' }, changeItem(change, true));
-  return card && section('The last change before it failed', null, card);
+  const later = restart && [
+    h('p', { class: 'muted' }, 'Its pods were then restarted:'),
+    h('div', { class: 'card' }, changeItem(restart)),
+  ];
+  return card && section('The last change before it failed', null, card, later);
+}
+
+/** @param {ObjectRow} row */
+function podsOf(row) {
+  if (row.service) {
+    return selectedBy(row).filter(({ pod }) => pod);
+  }
+  if (row.claim) {
+    return usersOf(row);
+  }
+  return row.node ? podsOn(row.name) : ownedBy(row.id, 'Pod');
 }
 
 /** @param {string} id */
@@ -67,11 +87,13 @@ export function object() {
   const id = parameter('id');
   const { kind, namespace, name } = nameIn(id);
   const row = cluster.rows.get(id);
-  const pods = row?.node ? podsOn(name) : ownedBy(id, 'Pod');
+  const pods = row ? podsOf(row) : ownedBy(id, 'Pod');
+  const crashed = row && !row.pod && !row.node ? crashedPodOf(row) : undefined;
   const jobs = ownedBy(id, 'Job');
   const resource = parameter('resource') || kind;
   const read = readChanges({ resource, namespace, name, continue: parameter('continue'), limit: '20' });
-  const isGone = !row && cluster.state.kinds[kind] === '';
+  const [newest] = parameter('continue') ? [] : (read.value?.items ?? []);
+  const isGone = !row && (cluster.state.kinds[kind] === '' || newest?.action === 'deleted');
   return [
     h(
       'div',
@@ -85,6 +107,8 @@ export function object() {
       row ? badge(stateOf(row)) : isGone && badge({ health: 'Idle', status: 'Deleted' }),
     ),
     row && facts(row),
+    !row && newest?.restoreAt && h('div', { key: 'undo', class: 'card facts' }, undoOf(newest)),
+    crashed && tailOf(crashed),
     row && suspect(row),
     row?.pod && logOf(row),
     pods.length > 0 && section('Pods', null, podTable(pods)),

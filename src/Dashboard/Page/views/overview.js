@@ -1,6 +1,6 @@
 /** The first view: what is wrong and why, what is in motion, and what changed last. */
 
-import { cluster, rowsOf } from '../cluster.js';
+import { cluster, rowsOf, unreadable } from '../cluster.js';
 import { byUrgency, objectProblems, shownRows, stateOf, storeProblems, WORKLOADS } from '../problems.js';
 import { readChanges, readStore } from '../reads.js';
 import { chosenNamespace, linkTo } from '../route.js';
@@ -8,13 +8,14 @@ import { age, bytes, count, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { changesOr } from './changes.js';
 import { workloadTable } from './lists.js';
+import { lastWords } from './log.js';
 import { badge, header, paged, section } from './parts.js';
 
 const PROBLEMS_PER_PAGE = 10;
 const ROLLOUTS_MAX = 8;
 
 /** @param {Problem} problem */
-export const problemCard = ({ key, title, place, link, state, extent }) =>
+export const problemCard = ({ key, title, place, link, state, extent, crashed }) =>
   h(
     'a',
     { key, class: 'card problem', href: link },
@@ -27,6 +28,7 @@ export const problemCard = ({ key, title, place, link, state, extent }) =>
       h('span', { class: 'muted end' }, [extent, state.since && `for ${age(state.since)}`].filter(Boolean).join(' · ')),
     ),
     state.why && h('span', { class: 'why' }, visible(state.why)),
+    crashed && lastWords(crashed),
   );
 
 /** @param {string} view @param {string} label @param {string} value @param {string} note */
@@ -47,7 +49,7 @@ function healthTile(view, label, rows, word) {
 
 /** Says no more than is known. */
 function allClear() {
-  const isPartial = cluster.link !== 'open' || cluster.state.error || Object.values(cluster.state.kinds).some(Boolean);
+  const isPartial = cluster.link !== 'open' || cluster.state.error || unreadable().length > 0;
   return h('p', { class: 'card clear' }, isPartial ? 'No problems in what can be seen.' : 'Everything is healthy.');
 }
 
