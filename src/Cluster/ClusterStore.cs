@@ -45,14 +45,15 @@ public sealed class ClusterStore : IAsyncDisposable
         _node = node;
         _store = new KeyValueStore(
             options.Directory, new StoreOptions { LoggerFactory = options.LoggerFactory }, () => node.Engine,
-            timeoutMilliseconds);
+            timeoutMilliseconds, node.SynchronizeAsync);
         _ = LogRemovalAsync(node, options);
     }
 
     /// <summary>
     /// The store. Reads are local and immediate, and see all of this program's writes; those of other programs arrive a
     /// moment later. Call <see cref="SynchronizeAsync"/> first to see them too. Without a majority reads continue, and
-    /// writes end with <see cref="StoreError.TimedOut"/>: they may still take effect.
+    /// writes end with <see cref="StoreError.TimedOut"/>: they may still take effect. Transactions, locks,
+    /// <c>ChangeAsync</c>, <c>GetOrCreateAsync</c> and the cache see the writes of all programs, and need a majority.
     /// </summary>
     public IKeelsonStore Store => _store;
 

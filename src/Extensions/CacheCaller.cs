@@ -1,4 +1,5 @@
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
 
 namespace Keelson.Extensions;
 
@@ -9,6 +10,8 @@ namespace Keelson.Extensions;
 /// </param>
 internal readonly record struct CacheCaller(IKeelsonStore Store, bool Waits, CancellationToken Cancellation)
 {
+    public ValueTask SynchronizeAsync() => CompletedWrites.WaitAsync(Store, new StoreCaller(Cancellation, Waits));
+
     public ValueTask<TransactionResult> TransactAsync(Transaction transaction) =>
         Waits ? new(Store.Transact(transaction)) : Store.TransactAsync(transaction, Cancellation);
 

@@ -17,12 +17,6 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     /// <summary>Entries whose deadline is being moved, so that only one of many readers does it.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();
 
-    /// <summary>
-    /// Whether the last move of a deadline timed out: a replicated store without a majority still reads, but its writes
-    /// wait for seconds and fail. Until that is over, one move at a time is tried, and no reader waits for it.
-    /// </summary>
-    private volatile bool _isCutOff;
-
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private CacheCaller SyncCaller => new(store, Waits: true, default);
@@ -62,10 +56,10 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         CancellationToken token = default) =>
         SetAsync(AsyncCaller(token), key, value, options);
 
-    public void Refresh(string key) => CallerThread.Wait(() => FindAsync(SyncCaller, key));
+    public void Refresh(string key) => CallerThread.Wait(() => RefreshAsync(SyncCaller, key));
 
-    public async Task RefreshAsync(string key, CancellationToken token = default) =>
-        await FindAsync(AsyncCaller(token), key);
+    public Task RefreshAsync(string key, CancellationToken token = default) =>
+        RefreshAsync(AsyncCaller(token), key).AsTask();
 
     public void Remove(string key) => CallerThread.Wait(() => RemoveAsync(SyncCaller, key));
 
@@ -118,47 +112,58 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     /// <summary>Reads an entry and moves its deadline; null if there is none or it has expired.</summary>
     private async ValueTask<KeyValue?> FindAsync(CacheCaller caller, string key)
     {
-        ArgumentNullException.ThrowIfNull(key);
-        caller.Cancellation.ThrowIfCancellationRequested();
-        KeyValue? entry = store.Get(prefix + key);
-        if (entry is null || CacheExpiry.Read(entry.Value.Span) is var expiry && expiry.IsExpired(Now))
+        KeyValue? entry = await ReadAsync(caller, key);
+        if (entry is null || CacheExpiry.Read(entry.Value.Span).Touch(Now) is not { } later
+            || !_touched.TryAdd(key, true))
         {
-            return null;
+            return entry;
         }
 
-        bool isCutOff = _isCutOff;
-        if (expiry.Touch(Now) is { } later && (!isCutOff || _touched.IsEmpty) && _touched.TryAdd(key, true))
-        {
-            Task moving = MoveAsync(isCutOff ? AsyncCaller(default) : caller, key, entry, later);
-            await (isCutOff ? Task.CompletedTask : moving);
-        }
-
-        return entry;
-    }
-
-    /// <summary>Moves the deadline of an entry, unless somebody has set or removed it since it was read.</summary>
-    private async Task MoveAsync(CacheCaller caller, string key, KeyValue entry, CacheExpiry expiry)
-    {
-        byte[] moved = entry.Value.Memory.ToArray();
-        expiry.Write(moved);
         try
         {
-            await WriteAsync(caller, expiry, options => new Transaction
-            {
-                When = [Condition.Unchanged(entry.Key, entry.ModRevision)],
-                Then = [Operation.Put(entry.Key, moved, options)],
-            });
-            _isCutOff = false;
+            await MoveAsync(caller, entry, later);
         }
-        catch (StoreException exception)
+        catch (StoreException)
         {
             // The store is full or busy. The entry can be read all the same, and the next reader tries again.
-            _isCutOff = exception.Error == StoreError.TimedOut;
         }
         finally
         {
             _touched.TryRemove(key, out _);
         }
+
+        return entry;
+    }
+
+    /// <summary>A refresh only moves the deadline, so it neither skips that nor hides a failure.</summary>
+    private async ValueTask RefreshAsync(CacheCaller caller, string key)
+    {
+        if (await ReadAsync(caller, key) is { } entry && CacheExpiry.Read(entry.Value.Span).Touch(Now) is { } later)
+        {
+            await MoveAsync(caller, entry, later);
+        }
+    }
+
+    /// <summary>The entry as the last completed call of any instance left it; null if it has expired.</summary>
+    private async ValueTask<KeyValue?> ReadAsync(CacheCaller caller, string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        caller.Cancellation.ThrowIfCancellationRequested();
+        await caller.SynchronizeAsync();
+        KeyValue? entry = store.Get(prefix + key);
+        return entry is null || CacheExpiry.Read(entry.Value.Span).IsExpired(Now) ? null : entry;
+    }
+
+    /// <summary>Moves the deadline of an entry, unless somebody has set or removed it since it was read.</summary>
+    private ValueTask MoveAsync(CacheCaller caller, KeyValue entry, CacheExpiry expiry)
+    {
+        byte[] moved = entry.Value.Memory.ToArray();
+        expiry.Write(moved);
+        return WriteAsync(caller, expiry, options => new Transaction
+        {
+            When = [Condition.Unchanged(entry.Key, entry.ModRevision)],
+            Then = [Operation.Put(entry.Key, moved, options)],
+        });
     }
 
     private async ValueTask WriteAsync(CacheCaller caller, CacheExpiry expiry, Func<PutOptions, Transaction> put)

@@ -15,6 +15,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
 
     public override void Load()
     {
+        CompletedWrites.Wait(store);
         Revision revision = Read();
         _follower ??= FollowAsync(revision);
     }

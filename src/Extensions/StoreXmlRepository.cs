@@ -11,32 +11,62 @@ internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : I
 
     public void StoreElement(XElement element, string friendlyName)
     {
-        // The friendly name is optional. Elements without one must not replace each other.
-        string name = string.IsNullOrEmpty(friendlyName) ? $"{Guid.NewGuid()}" : friendlyName;
+        // The friendly name is optional, and need not be unique. A key that is replaced can never be made again.
         string text = element.ToString(SaveOptions.DisableFormatting);
-        store.Put(prefix + name, text);
+        if (string.IsNullOrEmpty(friendlyName) || !TryCreate(prefix + friendlyName, text))
+        {
+            store.Put($"{prefix}{friendlyName}{Guid.NewGuid()}", text);
+        }
     }
 
+    /// <summary>As the interface demands, the first deletion that fails ends the others.</summary>
     public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
     {
-        StoredElement[] found = [.. Read()];
+        StoredElement[] found = [.. Read().Where(IsOwn)];
         chooseElements(found);
-        foreach (StoredElement chosen in found.Where(static each => each.DeletionOrder is not null)
-            .OrderBy(static each => each.DeletionOrder))
-        {
-            store.Delete(KeyRange.Single(chosen.Key));
-        }
-
-        return true;
+        return found.Where(static each => each.DeletionOrder is not null).OrderBy(static each => each.DeletionOrder)
+            .All(chosen => TryDelete(chosen.Stored));
     }
 
-    private IEnumerable<StoredElement> Read() =>
-        store.Range(KeyRange.Prefix(prefix)).KeyValues
-            .Select(static found => new StoredElement(found.Key, XElement.Parse(found.Value.ToString())));
+    /// <summary>Keys further down belong to a program whose prefix begins with this one's.</summary>
+    private bool IsOwn(StoredElement element) =>
+        !element.Stored.Key.ToString()[prefix.Length..].Contains('/', StringComparison.Ordinal);
 
-    private sealed class StoredElement(Bytes key, XElement element) : IDeletableElement
+    /// <returns>False if the key has another value.</returns>
+    private bool TryCreate(Bytes key, Bytes text)
     {
-        public Bytes Key => key;
+        TransactionResult result = store.Transact(new Transaction
+        {
+            When = [Condition.Missing(key)],
+            Then = [Operation.Put(key, text)],
+            Otherwise = [Operation.Get(key)],
+        });
+        return result.Succeeded || result.Results[0].KeyValues[0].Value == text;
+    }
+
+    /// <returns>False if somebody has replaced the value that was chosen.</returns>
+    private bool TryDelete(KeyValue chosen)
+    {
+        TransactionResult result = store.Transact(new Transaction
+        {
+            When = [Condition.Unchanged(chosen.Key, chosen.ModRevision)],
+            Then = [Operation.Delete(KeyRange.Single(chosen.Key))],
+            Otherwise = [Operation.Get(chosen.Key)],
+        });
+        return result.Succeeded || result.Results[0].KeyValues.Count == 0;
+    }
+
+    /// <summary>Another instance may just have made or revoked a key.</summary>
+    private IEnumerable<StoredElement> Read()
+    {
+        CompletedWrites.Wait(store);
+        return store.Range(KeyRange.Prefix(prefix)).KeyValues
+            .Select(static found => new StoredElement(found, XElement.Parse(found.Value.ToString())));
+    }
+
+    private sealed class StoredElement(KeyValue stored, XElement element) : IDeletableElement
+    {
+        public KeyValue Stored => stored;
 
         public XElement Element => element;
 

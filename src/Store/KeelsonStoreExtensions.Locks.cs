@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Store.Host.Proposals;
 
 namespace Keelson.Store;
 
@@ -66,6 +67,7 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
+        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
         return store.GetLockHolder(name) is null
             ? await JoinAsync(store, name, options ?? new StoreLockOptions(), waits: false, cancellationToken)
             : null;
@@ -73,7 +75,8 @@ public static partial class KeelsonStoreExtensions
 
     /// <summary>
     /// The holder of a lock, or the leader: a key with <see cref="StoreLockOptions.Holder"/> as its value and the
-    /// fencing token as its create revision. Null if there is none.
+    /// fencing token as its create revision. Null if there is none. It is a read like <see cref="IKeelsonStore.Get"/>,
+    /// so on a replicated store it may be behind.
     /// </summary>
     public static KeyValue? GetLockHolder(this IKeelsonStore store, Bytes name) =>
         LockQueue.Candidates(store.Range(LockQueue.Below(name)).KeyValues, name)

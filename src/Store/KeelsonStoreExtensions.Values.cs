@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Base.Identity;
+using Keelson.Store.Host.Proposals;
 
 namespace Keelson.Store;
 
@@ -30,6 +31,7 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(factory);
+        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
         if (store.Get(key) is { } found)
         {
             return found;
@@ -61,6 +63,8 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(change);
+        // No write confirms the read if the function throws, or leaves a missing key missing.
+        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
         if (!KeyUpdateQueues.HasWaiters(store, key))
         {
             (bool succeeded, KeyValue? after) = await TryChangeAsync(

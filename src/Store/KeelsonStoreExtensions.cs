@@ -75,6 +75,12 @@ public static partial class KeelsonStoreExtensions
                 StoreError.Malformed, new FormatException("the continuation token is not one of this query"));
         }
 
+        if (continuationToken is not null && rest.Revision > store.Revision)
+        {
+            // The page before came from another member of a cluster, which was ahead of this one.
+            CompletedWrites.Wait(store);
+        }
+
         RangeResult result = store.Range(rest);
         Revision revision = rest.Revision ?? result.Revision;
         string? next = result.More ? PageToken.Create(revision, result.KeyValues[^1].Key) : null;

@@ -51,6 +51,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private readonly string _directory;
     private readonly StoreLogger? _logger;
     private readonly Func<StoreEngine> _current;
+    private readonly Func<ValueTask<StoreError>>? _synchronize;
     private readonly StoreEngine? _owned;
     private readonly StoreMeter _meter;
     private readonly long _requestBytesMax;
@@ -86,9 +87,15 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <param name="options">The logger and the request size limit.</param>
     /// <param name="current">The member's engine, which is replaced when the member installs a snapshot.</param>
     /// <param name="timeoutMilliseconds">The timeout of a write, which cannot complete without a quorum.</param>
+    /// <param name="synchronize">Completes when the member has applied all writes that have completed.</param>
     internal KeyValueStore(
-        string directory, StoreOptions options, Func<StoreEngine> current, long timeoutMilliseconds)
+        string directory,
+        StoreOptions options,
+        Func<StoreEngine> current,
+        long timeoutMilliseconds,
+        Func<ValueTask<StoreError>> synchronize)
     {
+        _synchronize = synchronize;
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         _current = current;
@@ -142,6 +149,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <summary>Opens a store on the caller's disk, which is closed with the store.</summary>
     internal static KeyValueStore Open(IDisk disk, StoreOptions options) =>
         new("", options.SurvivingFailure(), opened => StoreEngine.OpenEmbedded(disk, opened));
+
+    /// <summary>Whether other members take writes too, so that reads may be behind.</summary>
+    internal bool IsReplicated => _synchronize is not null;
 
     /// <summary>Where the store is, for its logs.</summary>
     private string Location => _directory.Length == 0 ? "memory" : _directory;
@@ -298,6 +308,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     {
         await caller.LeaveAsync();
         ArgumentNullException.ThrowIfNull(transaction);
+        if (transaction is { When.Count: 0, Then.Count: 0, Otherwise.Count: 0 })
+        {
+            return new TransactionResult(await SynchronizeAsync(caller), Succeeded: true, []);
+        }
+
         var request = new ProtoBuffer();
         transaction.Write(request);
         WarnOfPrefix(transaction.FindLikelyPrefix());
@@ -308,6 +323,22 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
             response.Written, outcome.Revision, transaction.Then.Count);
         response.Release();
         return result;
+    }
+
+    /// <summary>
+    /// An empty transaction only takes its place after all completed writes, which needs no entry in the log. See
+    /// <see cref="CompletedWrites"/>.
+    /// </summary>
+    private async ValueTask<Revision> SynchronizeAsync(StoreCaller caller)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        caller.Cancellation.ThrowIfCancellationRequested();
+        if (_synchronize is not null)
+        {
+            Refuse(await caller.FollowAsync(_synchronize()));
+        }
+
+        return Engine.State.Revision;
     }
 
     /// <summary>

@@ -100,36 +100,32 @@ public sealed class CacheTests
         Assert.That(both.Store.Get("cache/a")?.Version, Is.InRange(9, 11));
     }
 
-    /// <summary>A member of a cluster without a majority waits seconds for each write.</summary>
     [Test]
-    public void Reads_WhileTheStoreDoesNotAnswerWrites_DoNotAllWaitForIt()
+    public void Deadline_ThatCannotBeMoved_FailsARefreshButNoRead()
     {
         using var store = KeyValueStore.OpenInMemory();
-        bool isCutOff = false;
-        int waited = 0;
+        bool isFull = false;
         var time = new VirtualTime();
         using ServiceProvider provider = new ServiceCollection()
             .AddSingleton<TimeProvider>(time)
             .AddSingleton(HookedStore.Create(store, call =>
             {
-                if (isCutOff && call.StartsWith(nameof(IKeelsonStore.Transact), StringComparison.Ordinal))
+                if (isFull && call == nameof(IKeelsonStore.GrantLease))
                 {
-                    waited += call == nameof(IKeelsonStore.Transact) ? 1 : 0;
-                    throw new StoreException(StoreError.TimedOut);
+                    throw new StoreException(StoreError.NoSpace);
                 }
             }))
             .AddDistributedKeelsonCache()
             .BuildServiceProvider();
         IDistributedCache cache = provider.GetRequiredService<IDistributedCache>();
-        Array.ForEach(Keys, key => cache.Set(key, [1], new() { SlidingExpiration = TimeSpan.FromMinutes(20) }));
+        cache.Set("a", [1], new() { SlidingExpiration = TimeSpan.FromMinutes(20) });
         time.Pass(TimeSpan.FromMinutes(5));
-        isCutOff = true;
-        Assert.That(Keys.Select(cache.Get), Is.All.EqualTo(new byte[] { 1 }));
-        Assert.That(waited, Is.EqualTo(1));
-        isCutOff = false;
-        time.Pass(TimeSpan.FromMinutes(5));
-        Assert.That(cache.Get("a"), Is.Not.Null);
-        Assert.That(() => store.Get("cache/a")?.Version, Is.EqualTo(3).After(30).Seconds.PollEvery(1).MilliSeconds);
+        isFull = true;
+        Assert.That(cache.Get("a"), Is.EqualTo(new byte[] { 1 }));
+        Assert.That(() => cache.Refresh("a"), Throws.TypeOf<StoreException>());
+        isFull = false;
+        cache.Refresh("a");
+        Assert.That(store.Get("cache/a")?.Version, Is.EqualTo(2));
     }
 
     // A web server may make such calls on all threads of the pool at once, which then has none for anything else.

@@ -1,8 +1,11 @@
+using System.Xml.Linq;
 using Keelson.Extensions;
 using Keelson.Store;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Keelson.Embedding.Tests.Plugins;
 
@@ -32,6 +35,26 @@ public sealed class DataProtectionTests : StoreFixture
         IKey young = keys.CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
         Assert.That(keys.DeleteKeys(key => key.KeyId == old.KeyId), Is.True);
         Assert.That(keys.GetAllKeys().Select(static key => key.KeyId), Is.EqualTo(new[] { young.KeyId }));
+    }
+
+    [Test]
+    public async Task Keys_OfOthers_AreNeitherReplacedNorDeleted()
+    {
+        await using ServiceProvider program = Start();
+        var keys = (IDeletableXmlRepository)program.GetRequiredService<IOptions<KeyManagementOptions>>().Value
+            .XmlRepository!;
+        await Store.PutAsync("data-protection/other/key", "<nested />");
+        await Store.PutAsync("data-protection/key", "<earlier />");
+        keys.StoreElement(new XElement("later"), "key");
+        Assert.That(keys.GetAllElements(), Has.Count.EqualTo(3));
+
+        bool isDeleted = keys.DeleteElements(all =>
+        {
+            all.ToList().ForEach(static each => each.DeletionOrder = each.Element.Name == "earlier" ? 2 : 1);
+            Store.Put("data-protection/key", "<replaced />");
+        });
+        Assert.That(isDeleted, Is.False);
+        Assert.That(keys.GetAllElements().Select(static each => $"{each.Name}"), Is.EqualTo(["replaced", "nested"]));
     }
 
     private ServiceProvider Start()

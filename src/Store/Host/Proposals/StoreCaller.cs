@@ -15,4 +15,8 @@ internal readonly record struct StoreCaller(CancellationToken Cancellation, bool
     /// </summary>
     public CallerThread.Leaving LeaveAsync() =>
         Waits ? new CallerThread.Leaving(stays: true) : CallerThread.LeaveAsync();
+
+    /// <summary>Waits for work that others share, and that goes on if this caller cancels.</summary>
+    public ValueTask<T> FollowAsync<T>(ValueTask<T> work) =>
+        Waits ? new(CallerThread.Wait(work)) : new(work.AsTask().WaitAsync(Cancellation));
 }
