@@ -258,6 +258,13 @@ public sealed class CertificateFiles : IDisposable
             return AuthorityBundle.Load(File.ReadAllText(PathOf(file, "crt")), File.ReadAllText(PathOf(file, "key")));
         }
 
+        if (File.Exists(PathOf(file, "crt")))
+        {
+            // Its key may only be mislaid or kept elsewhere, and the certificate cannot be made again.
+            string hash = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(PathOf(file, "crt"))), 0, 4);
+            File.Move(PathOf(file, "crt"), PathOf(file, $"crt.without-key-{hash}"), overwrite: true);
+        }
+
         var created = Authority.Create($"keelson-{file}", Now);
         return new AuthorityBundle(created, [Save(file, created.Certificate)]);
     }

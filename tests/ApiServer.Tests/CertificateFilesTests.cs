@@ -26,6 +26,18 @@ public sealed class CertificateFilesTests
         }
     }
 
+    [Test]
+    public void Authority_WithoutItsKey_IsKeptBesideTheNewOne()
+    {
+        DirectoryInfo directory = Directory.CreateTempSubdirectory("keelson-pki-");
+        string folder = directory.CreateSubdirectory("pki").FullName;
+        File.WriteAllText(Path.Combine(folder, "client-ca.crt"), "mine");
+        new CertificateFiles(directory.FullName, TimeProvider.System).Dispose();
+        string[] kept = [.. Directory.GetFiles(folder, "client-ca.crt*").Select(File.ReadAllText)];
+        directory.Delete(recursive: true);
+        Assert.That(kept, Has.Length.EqualTo(2).And.Member("mine"));
+    }
+
     /// <returns>The key that the files have then.</returns>
     private static string Load(CertificateFiles files, string key)
     {

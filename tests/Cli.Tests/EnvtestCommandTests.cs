@@ -94,8 +94,13 @@ internal sealed class EnvtestCommandTests
     }
 
     [Test]
-    public async Task Directory_WithAnotherEtcd_IsLeftAlone()
+    public async Task Directory_WithAnotherEtcd_IsLeftAlone([Values] bool isLink)
     {
+        if (isLink)
+        {
+            File.CreateSymbolicLink(_files.PathOf("etcd"), _files.PathOf("etcd-3.5"));
+        }
+
         await File.WriteAllTextAsync(_files.PathOf("etcd"), "real");
         using var command = KeelsonProcess.Start("envtest", "--assets-dir", _files.PathOf(""));
         Assert.That(await command.WaitForExitAsync(), Is.EqualTo(1));

@@ -65,9 +65,20 @@ internal sealed class StoreToolsTests
     public async Task Download_BesideAnotherToTheSameFile_LeavesThatAlone()
     {
         string copy = Path.Combine(_directory, "copy");
-        await using FileStream other = File.Create($"{copy}.part");
+        await using FileStream other = File.Create($"{copy}.keelson.part");
         await RunAsync(1, "store", "snapshot", "save", copy, "--endpoint", "127.0.0.1:1");
-        Assert.That(File.Exists($"{copy}.part"), Is.True);
+        Assert.That(File.Exists($"{copy}.keelson.part"), Is.True);
+    }
+
+    [TestCase(".part", "store", "snapshot", "save", "copy", "--endpoint")]
+    [TestCase(".partial.backup.part", "import", "--data-dir", "copy", "--endpoints")]
+    public async Task Download_BesideAnothersFile_LeavesThatAlone(string suffix, params string[] arguments)
+    {
+        string copy = Path.Combine(_directory, "copy");
+        await File.WriteAllTextAsync(copy + suffix, "mine");
+        await RunAsync(
+            1, [.. arguments.Select(word => word == "copy" ? copy : word), $"unix://{_directory}/no-socket"]);
+        Assert.That(await File.ReadAllTextAsync(copy + suffix), Is.EqualTo("mine"));
     }
 
     [Test]
@@ -146,7 +157,7 @@ internal sealed class StoreToolsTests
     public async Task Tool_GivenWhatIsWrong_SaysSo(int code, string text, params string[] arguments)
     {
         Assert.That(await RunAsync(code, arguments), Does.Contain(text));
-        Assert.That(File.Exists("nothing here.part"), Is.False);
+        Assert.That(File.Exists("nothing here.keelson.part"), Is.False);
     }
 
     private static async Task<string> RunAsync(int code, params string[] arguments)

@@ -120,9 +120,11 @@ public sealed class EtcdDirectoryTests
             ["snapshot", "restore", $"{data}.db", "--data-dir", data, "--wal-dir", $"{data}.wal"]).RequireSuccess();
         File.WriteAllText(Path.Combine(data, "etcd-files"), "begun\n1\n");
         File.WriteAllText(Path.Combine(data, "root-0"), "half written");
+        File.WriteAllText(Path.Combine(data, "history-notes.txt"), "mine");
         cluster.Program = Ours;
         Assert.That(cluster.StartExpectingExit(0).Errors, Does.Contain("name its directory with --wal-dir"));
         cluster.Start(0, "--wal-dir", $"{data}.wal");
+        Assert.That(Path.Combine(data, "history-notes.txt"), Does.Exist);
         Assert.That(cluster.Etcdctl("get", "a").RequireSuccess(), Is.EqualTo("a\n1\n"));
     }
 

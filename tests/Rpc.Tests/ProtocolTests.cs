@@ -234,11 +234,15 @@ public sealed class ProtocolTests
     }
 
     [Test]
-    public async Task UnixSocket_PathIsOrdinaryFile_IsNotDeleted()
+    public async Task UnixSocket_PathIsOrdinaryFile_IsNotDeleted([Values] bool isLocked)
     {
         string path = NewSocketPath();
         await File.WriteAllTextAsync(path, "mine");
-        Assert.That(async () => await StartUnixAsync(path), Throws.InstanceOf<IOException>());
+        using (File.OpenHandle(path, share: isLocked ? FileShare.None : FileShare.ReadWrite))
+        {
+            Assert.That(async () => await StartUnixAsync(path), Throws.InstanceOf<IOException>());
+        }
+
         Assert.That(await File.ReadAllTextAsync(path), Is.EqualTo("mine"));
         File.Delete(path);
     }

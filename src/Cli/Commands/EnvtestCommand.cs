@@ -106,14 +106,19 @@ internal static class EnvtestCommand
         File.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is null or { Exists: true };
 
     private static void Link(string path, string target) =>
-        Replace(path, temporary => File.CreateSymbolicLink(temporary, target));
+        Replace(path, temporary => File.CreateSymbolicLink(temporary, target), target);
+
+    /// <summary>Whether it is a script of this command, or a link to any release of this program.</summary>
+    /// <param name="wanted">The target of the new link, which a concurrent run may have made already.</param>
+    private static bool IsOwn(FileInfo file, string? wanted) => file.LinkTarget is { } target
+        ? target == wanted || Path.GetFileName(target).StartsWith("keelson", StringComparison.Ordinal)
+        : file.Length <= ScriptBytesMax
+            && File.ReadAllText(file.FullName).StartsWith(ScriptStart, StringComparison.Ordinal);
 
     /// <summary>In one step, because tests that were started earlier may be using the file.</summary>
-    private static void Replace(string path, Action<string> create)
+    private static void Replace(string path, Action<string> create, string? target = null)
     {
-        if (new FileInfo(path) is { Exists: true, LinkTarget: null } file
-            && (file.Length > ScriptBytesMax
-                || !File.ReadAllText(path).StartsWith(ScriptStart, StringComparison.Ordinal)))
+        if (LeadsToFile(path) && !IsOwn(new FileInfo(path), target))
         {
             throw new IOException($"{path} is another program: remove it, or name another directory with --assets-dir");
         }

@@ -13,7 +13,8 @@ namespace Keelson.Cli.Migration;
 /// <param name="server">The running server; null for a file.</param>
 internal sealed class ImportRun(string? path, ServerAddress? server)
 {
-    private const string DownloadSuffix = ".backup";
+    /// <summary>A file of this name is replaced and deleted, so the name says whose it is.</summary>
+    private const string DownloadSuffix = ".keelson-download";
 
     /// <summary>
     /// Leaves time to start the new server and a mirror. A lease that expired there earlier would use up a revision,

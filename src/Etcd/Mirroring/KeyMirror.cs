@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd.Mirroring;
@@ -197,6 +198,16 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         if (end != EtcdErrors.Compacted)
         {
             throw MirrorException.Of("source", end);
+        }
+
+        // The comparison deletes what the source lacks. Clients may have moved to the target in the meantime.
+        if (!options.Replaces && !HasSameRevisions
+            && await _target.FindNewerAsync(options.Keys.Target, cancellationToken) is { } newer)
+        {
+            throw new MirrorException(
+                $"source: what happened after revision {_reached} is compacted, and the target has newer writes, such "
+                + $"as {Encoding.UTF8.GetString(newer.Key.Span)}; with --replace its keys become those of the source, "
+                + "and what the source lacks is deleted");
         }
 
         await _target.WriteAsync([], new MirrorPosition(_reached, IsCopied: false), cancellationToken);

@@ -47,6 +47,22 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         return reply.Count - reply.Values.Count(static value => MirrorPosition.IsKey(value.Key));
     }
 
+    /// <summary>A key that was written after the position, and so not by this mirror; null if there is none.</summary>
+    public async ValueTask<StoredValue?> FindNewerAsync(KeyBounds keys, CancellationToken cancellationToken)
+    {
+        using RangeReply reply = await RangeAsync(new RangeCommand(KeyBounds.Single(positionKey)), cancellationToken);
+        Revision last = reply.Values is [var position] ? position.ModRevision : default;
+        await foreach (StoredValue value in KeyPages.ReadAsync(store, keys, default, Name, cancellationToken))
+        {
+            if (value.ModRevision > last && !MirrorPosition.IsKey(value.Key))
+            {
+                return value;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Makes the changes and, unless it is null, stores the position, in one transaction.</summary>
     public async ValueTask WriteAsync(
         IReadOnlyList<TxnOperation> changes, MirrorPosition? position, CancellationToken cancellationToken)

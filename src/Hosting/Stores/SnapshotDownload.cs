@@ -17,7 +17,8 @@ internal static class SnapshotDownload
         MessageMethod.Create<SnapshotRequest, SnapshotResponse>(
             MethodType.ServerStreaming, "/etcdserverpb.Maintenance/Snapshot", SnapshotResponse.Parser);
 
-    private const string PartialSuffix = ".part";
+    /// <summary>A file of this name is replaced. Browsers and etcdctl use a plain ".part" for theirs.</summary>
+    private const string PartialSuffix = ".keelson.part";
 
     /// <summary>Returns the server's storage version; may be empty.</summary>
     /// <exception cref="IOException">The server refused, or the connection was lost.</exception>

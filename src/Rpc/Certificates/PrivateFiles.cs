@@ -18,7 +18,8 @@ public static class PrivateFiles
             return;
         }
 
-        string temporary = $"{path}.new";
+        // Not ".new", under which people prepare the next certificate or key themselves.
+        string temporary = $"{path}.keelson-new";
         File.Delete(temporary);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())

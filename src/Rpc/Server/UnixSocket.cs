@@ -7,6 +7,9 @@ namespace Keelson.Rpc.Server;
 /// <summary>Creates Unix sockets that only their owner may use.</summary>
 internal static class UnixSocket
 {
+    /// <summary>ENXIO on Linux.</summary>
+    private const int NoSuchDevice = 6;
+
     /// <summary>
     /// Binds a socket. The file mode is set before the server listens, so that nobody else can connect in between.
     /// </summary>
@@ -74,7 +77,7 @@ internal static class UnixSocket
     /// <summary>A killed process leaves its socket file behind. It is removed if nothing listens on it.</summary>
     private static void RemoveStale(string path, EndPoint endPoint)
     {
-        if (!File.Exists(path) || IsOrdinaryFile(path))
+        if (!File.Exists(path) || !IsSocket(path))
         {
             return;
         }
@@ -91,16 +94,22 @@ internal static class UnixSocket
     }
 
     /// <summary>
-    /// Opening a socket as a file fails (ENXIO). A file that can be opened is not a socket and is not removed.
+    /// Opening a socket as a file fails with ENXIO (open(2)). Other failures prove nothing: a file may be locked.
+    /// Connections to any file are refused, like those to a stale socket.
     /// </summary>
-    private static bool IsOrdinaryFile(string path)
+    private static bool IsSocket(string path)
     {
         try
         {
-            using var handle = File.OpenHandle(path);
-            return true;
+            // Opening a pipe only for reading would wait for a writer.
+            using var handle = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            return false;
         }
-        catch (IOException)
+        catch (IOException exception)
+        {
+            return exception.HResult == NoSuchDevice || !OperatingSystem.IsLinux();
+        }
+        catch (UnauthorizedAccessException)
         {
             return false;
         }

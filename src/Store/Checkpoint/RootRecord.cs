@@ -149,8 +149,7 @@ internal sealed record RootRecord
     /// Whether root records name files of this kind. Such a file is unneeded if none of them names it.
     /// </summary>
     public static bool MayName(string fileName) =>
-        fileName.StartsWith("history-", StringComparison.Ordinal)
-        || fileName.StartsWith("tree-", StringComparison.Ordinal);
+        NumberedFile.Matches(fileName, "history-") || NumberedFile.Matches(fileName, "tree-");
 
     /// <summary>Decodes the table of tree segments.</summary>
     /// <exception cref="StoreDamageException">As for <see cref="DecodeHistory"/>.</exception>

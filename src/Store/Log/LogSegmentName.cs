@@ -17,7 +17,7 @@ internal static class LogSegmentName
     public static string OfPrewrite(long number) =>
         PrewritePrefix + number.ToString("x16", CultureInfo.InvariantCulture);
 
-    public static bool IsPrewrite(string name) => name.StartsWith(PrewritePrefix, StringComparison.Ordinal);
+    public static bool IsPrewrite(string name) => NumberedFile.Matches(name, PrewritePrefix);
 
     public static bool TryParse(string name, out long number)
     {

@@ -13,6 +13,7 @@ namespace Keelson.StoreServer.Certificates;
 /// </summary>
 internal static class SelfSignedFiles
 {
+    private const string Subject = "O=etcd";
     private const int DaysPerYear = 365;
     private const long YearsMax = 1000;
 
@@ -27,7 +28,7 @@ internal static class SelfSignedFiles
     {
         string certificate = Path.Combine(folder, "cert.pem");
         string key = Path.Combine(folder, "key.pem");
-        if (!IsValid(certificate, key, now))
+        if (NeedsNewPair(certificate, key, now))
         {
             PrivateFiles.CreateDirectory(folder);
             TimeSpan lifetime = TimeSpan.FromDays(DaysPerYear * Math.Min(years, YearsMax));
@@ -40,21 +41,23 @@ internal static class SelfSignedFiles
         return settings with { CertificateFile = certificate, KeyFile = key };
     }
 
-    private static bool IsValid(string certificate, string key, DateTimeOffset now)
+    /// <summary>A certificate that somebody else put there is used as it is, as etcd does.</summary>
+    private static bool NeedsNewPair(string certificate, string key, DateTimeOffset now)
     {
-        if (!File.Exists(certificate) || !File.Exists(key))
+        if (!File.Exists(certificate))
         {
-            return false;
+            return true;
         }
 
         using X509Certificate2 kept = X509CertificateLoader.LoadCertificateFromFile(certificate);
-        return now < new DateTimeOffset(kept.NotAfter);
+        bool isOwn = kept.Subject == Subject && kept.Issuer == Subject;
+        return isOwn && (!File.Exists(key) || now >= new DateTimeOffset(kept.NotAfter));
     }
 
     private static X509Certificate2 Create(IEnumerable<EndpointUrl> urls, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("O=etcd", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(Subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));

@@ -81,8 +81,7 @@ public sealed class LogFile : IDisposable
 
     private void Rotate(FileStream full, LogRotation rotation)
     {
-        DateTimeOffset now = rotation.HasLocalTime ? _time.GetLocalNow() : _time.GetUtcNow();
-        string rotated = Stem + now.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
+        string rotated = Stem + NextTime(rotation).ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
         // Another program may have moved the file away.
         bool isThere = File.Exists(_path);
         using (full)
@@ -90,7 +89,7 @@ public sealed class LogFile : IDisposable
             _file = null;
             if (isThere)
             {
-                File.Move(_path, rotated, overwrite: true);
+                File.Move(_path, rotated);
             }
 
             _file = Open();
@@ -120,13 +119,7 @@ public sealed class LogFile : IDisposable
 
     private void DeleteOld(LogRotation rotation)
     {
-        string name = Path.GetFileName(Stem);
-        string[] rotated =
-        [
-            .. Directory.EnumerateFiles(Path.GetDirectoryName(_path)!, $"{name}*{Extension}*")
-                .Where(file => IsRotated(Path.GetFileName(file)[name.Length..]))
-                .OrderDescending(StringComparer.Ordinal),
-        ];
+        string[] rotated = ListRotated();
         DateTime oldest = rotation.Days > 0 ? _time.GetUtcNow().UtcDateTime.AddDays(-rotation.Days) : default;
         for (int number = 0; number < rotated.Length; number++)
         {
@@ -138,11 +131,32 @@ public sealed class LogFile : IDisposable
         }
     }
 
-    /// <summary>Other files may have similar names.</summary>
-    private bool IsRotated(string rest)
+    /// <summary>
+    /// The names give the order of the files. So the next one is later than all others even if the clock was set back,
+    /// or it would be the first to be deleted.
+    /// </summary>
+    private DateTime NextTime(LogRotation rotation)
     {
+        DateTime now = (rotation.HasLocalTime ? _time.GetLocalNow() : _time.GetUtcNow()).DateTime;
+        DateTime earliest = ListRotated() is [var newest, ..] ? TimeOf(newest)!.Value.AddMilliseconds(1) : now;
+        return now > earliest ? now : earliest;
+    }
+
+    /// <summary>The newest first.</summary>
+    private string[] ListRotated() =>
+    [
+        .. Directory.EnumerateFiles(Path.GetDirectoryName(_path)!, $"{Path.GetFileName(Stem)}*{Extension}*")
+            .Where(file => TimeOf(file) is not null).OrderDescending(StringComparer.Ordinal),
+    ];
+
+    /// <summary>The time in a rotated file's name; null for other files, which may have similar names.</summary>
+    private DateTime? TimeOf(string file)
+    {
+        string rest = file[Stem.Length..];
         string plain = rest.EndsWith(Compressed, StringComparison.Ordinal) ? rest[..^Compressed.Length] : rest;
         return plain.EndsWith(Extension, StringComparison.Ordinal) && DateTime.TryParseExact(
-            plain[..^Extension.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+            plain[..^Extension.Length], TimeFormat, CultureInfo.InvariantCulture, default, out DateTime time)
+            ? time
+            : null;
     }
 }

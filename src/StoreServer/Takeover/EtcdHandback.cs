@@ -25,6 +25,11 @@ internal sealed class EtcdHandback(string directory, string walFlag)
     private const int PieceBytes = 1 << 20;
     private const long First = 1;
 
+    /// <summary>The log's second record names its member, and ends well within this many bytes.</summary>
+    private const int LogHeadBytes = 128;
+
+    private const string Placeholder = "This member's data has not been written for etcd: its log says why.\n";
+
     private const string Advice =
         "Members of a cluster stop at different revisions, so none has left files for etcd. Save a backup from the "
         + "running cluster and restore it with etcdutl on each member, or remove all members but one first.";
@@ -33,6 +38,8 @@ internal sealed class EtcdHandback(string directory, string walFlag)
 
     private string Folder => Path.Combine(directory, EtcdDirectory.Folder);
 
+    private string Partial => Folder + SnapshotRestore.PartialSuffix;
+
     /// <summary>The store runs and has no clients any more.</summary>
     /// <exception cref="IOException">The files cannot be written.</exception>
     public void Write(StoreEngine engine, NodeIdentity identity, ILogger logger)
@@ -40,7 +47,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         MoveOldFilesAside();
         new TakeoverMark(TakeoverMark.HandedBack, First).Write(engine.Disk);
         // With a file of this name etcd refuses to start. Without one it would begin an empty store.
-        File.WriteAllText(Folder, "This member's data has not been written for etcd: its log says why.\n");
+        File.WriteAllText(Folder, Placeholder);
         if (MemberRoster.Read(engine).Members is not [Member self])
         {
             logger.CannotHandBack(Advice);
@@ -48,12 +55,11 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         }
 
         var member = new BackupMember(identity.Member, self.Name, self.PeerURLs, self.ClientURLs);
-        string partial = Folder + SnapshotRestore.PartialSuffix;
-        WriteDatabase(engine, member, Path.Combine(partial, "snap"));
-        WriteLog(identity, member, _wal.Length > 0 ? _wal : Path.Combine(partial, "wal"));
-        SnapshotRestore.Sync(partial);
+        WriteDatabase(engine, member, Path.Combine(Partial, "snap"));
+        WriteLog(identity, member, _wal.Length > 0 ? _wal : Path.Combine(Partial, "wal"));
+        SnapshotRestore.Sync(Partial);
         File.Delete(Folder);
-        Directory.Move(partial, Folder);
+        Directory.Move(Partial, Folder);
         SnapshotRestore.Sync(directory);
         logger.HandedBack(Folder);
     }
@@ -61,33 +67,65 @@ internal sealed class EtcdHandback(string directory, string walFlag)
     /// <summary>
     /// Undoes the handback when the store continues: etcd must not start on files that will be stale.
     /// </summary>
+    /// <exception cref="IOException">The folder has files that the handback did not write.</exception>
     public void TakeBack(IDisk disk)
     {
-        foreach (string path in (string[])[Folder, Folder + SnapshotRestore.PartialSuffix])
+        string[] folders = [.. ((string[])[Folder, Partial]).Where(Directory.Exists)];
+        if (folders.SelectMany(FindOthersFiles).FirstOrDefault() is { } other)
         {
-            if (Directory.Exists(path))
-            {
-                Directory.Delete(path, recursive: true);
-            }
+            throw new IOException(
+                $"expected only the files that were written for etcd at the last stop, found {other}: move {Folder} "
+                + "away to continue with the store, or into an empty data directory to take it over");
         }
 
-        File.Delete(Folder);
-        if (Directory.Exists(_wal))
+        Array.ForEach(folders, static folder => Directory.Delete(folder, recursive: true));
+        if (IsPlaceholder())
         {
-            File.Delete(Path.Combine(_wal, LogName));
+            File.Delete(Folder);
+        }
+
+        string log = Path.Combine(_wal, LogName);
+        if (_wal.Length > 0 && IdentityFile.TryRead(disk) is { } origin && IsLogOf(origin.Identity, log))
+        {
+            File.Delete(log);
         }
 
         disk.Sync();
         disk.Delete(TakeoverMark.FileName);
     }
 
-    /// <summary>Moves etcd's old files aside; only their owner may delete them.</summary>
+    /// <summary>A backup that etcdutl has restored there, for example, also has a file that ends with .snap.</summary>
+    private static IEnumerable<string> FindOthersFiles(string folder) =>
+        Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Where(file =>
+            Path.GetRelativePath(folder, file) is not ("snap/db" or $"snap/{RealDisk.LockName}" or $"wal/{LogName}"));
+
+    /// <summary>Every etcd gives its first log this name, and --wal-dir may lead to another's by now.</summary>
+    private static bool IsLogOf(NodeIdentity identity, string path)
+    {
+        if (!File.Exists(path))
+        {
+            return false;
+        }
+
+        using FileStream file = File.OpenRead(path);
+        var head = new byte[LogHeadBytes];
+        int length = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
+        return head.AsSpan(0, length).IndexOf(Metadata(identity)) >= 0;
+    }
+
+    /// <summary>A power failure may have cut it short.</summary>
+    private bool IsPlaceholder() => File.Exists(Folder) && new FileInfo(Folder).Length <= Placeholder.Length
+        && Placeholder.StartsWith(File.ReadAllText(Folder), StringComparison.Ordinal);
+
+    /// <summary>Moves aside etcd's old files and whatever else is in the way, for their owner to delete.</summary>
     private void MoveOldFilesAside()
     {
-        string aside = $"{Folder}.before-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
-        if (Directory.Exists(Folder))
+        string suffix = $".before-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
+        string aside = Folder + suffix;
+        foreach (string path in ((string[])[Folder, Partial]).Where(Path.Exists))
         {
-            Directory.Move(Folder, aside);
+            // This moves files too.
+            Directory.Move(path, path + suffix);
         }
 
         if (EtcdDirectory.HasLog(_wal))
@@ -131,14 +169,14 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         byte[] records =
         [
             .. EtcdRecord.Encode(EtcdRecord.Checksum, default, ref checksum),
-            .. EtcdRecord.Encode(EtcdRecord.Metadata, Message([self, identity.Cluster.Value]), ref checksum),
+            .. EtcdRecord.Encode(EtcdRecord.Metadata, Metadata(identity), ref checksum),
             .. EtcdRecord.Encode(EtcdRecord.Snapshot, Message([0, 0]), ref checksum),
             // A change of members with its term and index; then the term, the vote and the committed index.
             .. EtcdRecord.Encode(EtcdRecord.Entry, Message([1, First, First], addition), ref checksum),
             .. EtcdRecord.Encode(EtcdRecord.State, Message([First, self, First]), ref checksum),
         ];
         PrivateFiles.CreateDirectory(folder);
-        using (FileStream file = File.Create(Path.Combine(folder, LogName)))
+        using (FileStream file = File.Open(Path.Combine(folder, LogName), FileMode.CreateNew))
         {
             file.Write(records);
             file.Flush(flushToDisk: true);
@@ -146,6 +184,8 @@ internal sealed class EtcdHandback(string directory, string walFlag)
 
         SnapshotRestore.Sync(folder);
     }
+
+    private static byte[] Metadata(NodeIdentity identity) => Message([identity.Member.Value, identity.Cluster.Value]);
 
     /// <summary>These messages have numbers in their first fields, and perhaps bytes in the next.</summary>
     private static byte[] Message(ulong[] numbers, byte[]? bytes = null)

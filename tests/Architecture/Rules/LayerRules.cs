@@ -107,7 +107,7 @@ internal static class LayerRules
             ["Membership"], ["Access", "Discovery"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],
             ["Http", "Handlers"], ["Proxies"], [Layers.Top]),
         new("Keelson.Store",
-            ["Bytes.cs", "BytesJsonConverter.cs", "FileFormat.cs", "KeyRange.cs", "LeaseGrant.cs",
+            ["Bytes.cs", "BytesJsonConverter.cs", "FileFormat.cs", "KeyRange.cs", "LeaseGrant.cs", "NumberedFile.cs",
                 "StoreDamageException.cs", "StoreError.cs", "StoreException.cs", "StoreVersionException.cs",
                 "StrictUtf8.cs"],
             ["Log", "Tree"], ["History"],

@@ -296,6 +296,20 @@ public sealed class SnapshotRestoreTests : IDisposable
         Assert.That(target.Get("a")?.Value.ToString(), Is.EqualTo("1"));
     }
 
+    [TestCase("notes.txt")]
+    [TestCase("log-0000000000000001")]
+    public async Task Restore_BesideAnothersFolderWithItsWorkingName_IsRefused(string name)
+    {
+        await using KeyValueStore source = KeyValueStore.Open(Source, Options);
+        await SaveAsync(source);
+        string file = Path.Combine(Directory.CreateDirectory(Target + ".partial").FullName, name);
+        await File.WriteAllTextAsync(file, "mine");
+        await Assert.ThatAsync(
+            () => KeyValueStore.RestoreAsync(Backup, Target).AsTask(),
+            Throws.TypeOf<IOException>().With.Message.Contains(name));
+        Assert.That(await File.ReadAllTextAsync(file), Is.EqualTo("mine"));
+    }
+
     /// <summary>A server that goes on renews its leases, and the copy cannot know yet.</summary>
     [Test]
     public async Task Restore_OfLeasesThatAreRenewedElsewhere_KeepsThemForAWhile()

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Keelson.StoreServer.Certificates;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Tests.Peers;
+using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Certificates;
 
@@ -16,7 +17,7 @@ internal sealed class SelfSignedFilesTests
     {
         string folder = Directory.CreateTempSubdirectory("keelson-certificates-").FullName;
         Prepare(folder, Start);
-        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(folder, $"{file}.new"));
+        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(folder, $"{file}.keelson-new"));
         Assert.That(() => Prepare(folder, Start.AddYears(2)), Throws.Exception);
         obstacle.Delete();
 
@@ -27,6 +28,20 @@ internal sealed class SelfSignedFilesTests
         }
 
         Directory.Delete(folder, recursive: true);
+    }
+
+    [Test]
+    public void Files_OfOthers_AreNotReplaced()
+    {
+        using var other = new CertificateFolder();
+        string folder = other.PathOf("");
+        File.WriteAllText(other.PathOf("key.pem.new"), "mine");
+        Prepare(folder, Start);
+        Assert.That(File.ReadAllText(other.PathOf("key.pem.new")), Is.EqualTo("mine"));
+
+        File.Copy(other.AuthorityFile, other.PathOf("cert.pem"), overwrite: true);
+        Prepare(folder, Start.AddYears(100));
+        Assert.That(File.ReadAllText(other.PathOf("cert.pem")), Is.EqualTo(File.ReadAllText(other.AuthorityFile)));
     }
 
     private static TransportSecurity Prepare(string folder, DateTimeOffset now) =>

@@ -45,4 +45,18 @@ public sealed class LogFileTests
         Assert.That(File.ReadAllText(LogPath), Is.EqualTo("line\n"));
         Assert.That(_directory.GetFiles().Select(static file => file.UnixFileMode), Is.EqualTo(new[] { Mode, Mode }));
     }
+
+    [Test]
+    public void Rotation_AfterTheClockWasSetBack_KeepsTheNewestFileAndThoseOfOthers()
+    {
+        string older = Path.Combine(_directory.FullName, "a-2999-01-01T00-00-00.000.log");
+        File.WriteAllText(older, "older");
+        File.WriteAllText(Path.Combine(_directory.FullName, "a-notes.log"), "mine");
+        File.WriteAllBytes(LogPath, new byte[1 << 20]);
+        using var log = new LogFile(LogPath, Rotation with { Backups = 1 }, TimeProvider.System);
+        log.Write("line\n"u8);
+        Assert.That(
+            _directory.GetFiles().Select(static file => file.Name),
+            Is.EquivalentTo(["a.log", "a-notes.log", "a-2999-01-01T00-00-00.001.log.gz"]));
+    }
 }

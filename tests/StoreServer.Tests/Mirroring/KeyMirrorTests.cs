@@ -96,6 +96,23 @@ public sealed class KeyMirrorTests
     }
 
     [Test]
+    public async Task Mirror_BehindACompaction_DeletesNoNewerKeyOfTheTarget()
+    {
+        await PutAsync(_source, "moved/a", "1");
+        await RunAsync("moved/");
+        await PutAsync(_target, "moved/mine", "1");
+        await PutAsync(_source, "moved/a", "2");
+        await _source.CompactAsync(await PutAsync(_source, "moved/a", "3"), CancellationToken.None);
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            MirrorException? refused = await Assert.ThrowsAsync<MirrorException>(() => RunAsync("moved/"));
+            Assert.That(refused!.Message, Does.Contain("moved/mine; with --replace"));
+        }
+
+        Assert.That(await ReadAsync(_target, "moved/"), Is.EqualTo("moved/a=1 moved/mine=1"));
+    }
+
+    [Test]
     public async Task Lease_OfAKey_HasItsIdAtTheTarget()
     {
         LeaseId lease = (await _source.LeaseGrantAsync(default, 500, CancellationToken.None)).Value!.Lease;

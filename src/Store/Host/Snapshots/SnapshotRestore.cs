@@ -37,10 +37,17 @@ internal static class SnapshotRestore
         }
 
         RequireKnownVersion(snapshot);
-        Remove(partial);
+        RequireOnlyLeftovers(partial);
+        // The lock refuses a second restore to the same directory, and so protects the files of the first.
+        using RealDisk disk = RealDisk.Open(partial);
         try
         {
-            RestoreResult result = Build(snapshot, partial, options, cancellationToken);
+            foreach (string leftover in disk.List())
+            {
+                disk.Delete(leftover);
+            }
+
+            RestoreResult result = BuildIn(disk, snapshot, options, cancellationToken);
             if (Directory.Exists(target))
             {
                 MoveInto(partial, target);
@@ -82,13 +89,31 @@ internal static class SnapshotRestore
     public static IDiskFile OpenSnapshot(string path) => new RealDiskFile(
         Path.GetFullPath(path), LinuxCalls.ReadOnly, path, RealDisk.SectorBytesMax, LinuxFileCalls.Instance);
 
-    private static RestoreResult Build(
-        SnapshotReader snapshot, string partial, RestoreOptions options, CancellationToken cancellationToken)
+    /// <summary>
+    /// An interrupted restore leaves only roots and segments. Anything else is somebody's, and so is a store that was
+    /// ever opened, which has a log.
+    /// </summary>
+    private static void RequireOnlyLeftovers(string partial)
     {
-        using RealDisk disk = RealDisk.Open(partial);
-        using var build = new SnapshotBuild(disk, snapshot, options);
-        return build.Run(cancellationToken);
+        var folder = new DirectoryInfo(partial);
+        if (!folder.Exists)
+        {
+            return;
+        }
+
+        FileSystemInfo? other = folder.LinkTarget is not null
+            ? folder
+            : folder.EnumerateFileSystemInfos().FirstOrDefault(static entry => !IsLeftover(entry));
+        if (other is not null)
+        {
+            throw new IOException(
+                $"expected only the files of an interrupted restore in {partial}, found {other.Name}: move {partial} "
+                + "away, or restore into another directory");
+        }
     }
+
+    private static bool IsLeftover(FileSystemInfo entry) => entry is FileInfo { Name: var name }
+        && (name == RealDisk.LockName || RootSlots.IsFileName(name) || RootRecord.MayName(name));
 
     private static void RequireKnownVersion(SnapshotReader snapshot)
     {
