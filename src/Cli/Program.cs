@@ -136,7 +136,7 @@ internal static class Program
 
     private static async Task<int> RunAsync(string[] args)
     {
-        ParseResult result = CreateCommands().Parse(args);
+        ParseResult result = SubcommandOrder.Parse(CreateCommands(), args);
         // System.CommandLine returns 1 for every error; here invalid arguments return 2.
         return await (result.Errors.Count > 0 ? ReportUsageAsync(result) : RunAsync(result));
     }

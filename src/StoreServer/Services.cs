@@ -50,7 +50,7 @@ internal static class Services
         Add(voters, Maintenance, "Defragment", DefragmentRequest.Parser, _ => DefragmentHandler.Respond(store));
         Add(voters, Maintenance, "Hash", HashRequest.Parser, _ => HashHandler.Respond(store));
         voters.AddUnary(Maintenance, "HashKV", new MessageUnaryHandler<HashKVRequest, HashKVResponse>(
-            HashKVRequest.Parser, (call, request) => HashKVHandler.RespondAsync(store, gates, call, request)));
+            HashKVRequest.Parser, new HashKVHandler(store, gates).RespondAsync));
         voters.AddUnary(Maintenance, "MoveLeader", new MessageUnaryHandler<MoveLeaderRequest, MoveLeaderResponse>(
             MoveLeaderRequest.Parser, (_, request) => MoveLeaderHandler.RespondAsync(store, request)));
         voters.AddUnary(Maintenance, "Downgrade", new MessageUnaryHandler<DowngradeRequest, DowngradeResponse>(

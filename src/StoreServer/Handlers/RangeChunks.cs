@@ -45,6 +45,15 @@ internal sealed class RangeChunks
     /// <summary>The maximum size of the next chunk, not counting its last value.</summary>
     public ResponseSize NextSize => new(ChunkBytesMax, IsExact: false);
 
+    /// <summary>Writes a whole RangeResponse as the only RangeStreamResponse.</summary>
+    public static void WriteWhole(IBufferWriter<byte> response, ReadOnlySpan<byte> range)
+    {
+        var writer = new ProtoWriter(response.GetSpan(2 * ProtoSize.VarintBytesMax));
+        writer.BeginMessage(ResponseField, range.Length);
+        response.Advance(writer.Position);
+        response.Write(range);
+    }
+
     /// <summary>Writes the next RangeStreamResponse.</summary>
     public StoreError WriteNext(IBufferWriter<byte> response)
     {

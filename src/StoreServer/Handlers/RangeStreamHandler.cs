@@ -1,3 +1,4 @@
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
@@ -17,6 +18,8 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
     private static readonly RpcStatus OrderNotServed = new(
         StatusCode.Unimplemented, "etcdserver: range stream serves neither sort orders nor revision filters");
 
+    private readonly RangeHandler _unary = new(store, metrics, gates);
+
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
         if (await requests.ReadAsync() is not { } bytes)
@@ -29,6 +32,11 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
         if (!status.IsOK)
         {
             return status;
+        }
+
+        if (Store.Requests.RangeRequest.Parse(request).NeedsSorting)
+        {
+            return await SendSortedAsync(call, request, responses);
         }
 
         StoreError readError = await CurrentAsync(request);
@@ -63,6 +71,23 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
         return chunks.IsDone ? RpcStatus.OK : EtcdErrors.ServerStopped;
     }
 
+    /// <summary>
+    /// A sort needs all keys at once, so the response is one chunk, with the limits of the unary call. etcd sorts each
+    /// chunk by itself, and then repeats some keys and skips others.
+    /// </summary>
+    private async ValueTask<RpcStatus> SendSortedAsync(RpcCall call, byte[] request, IMessageWriter responses)
+    {
+        var range = new ProtoBuffer();
+        RpcStatus status = await _unary.HandleAsync(call, request, range);
+        if (status.IsOK)
+        {
+            RangeChunks.WriteWhole(responses.Begin(), range.Written);
+        }
+
+        range.Release();
+        return !status.IsOK || await responses.SendAsync() ? status : call.CancellationStatus;
+    }
+
     private async ValueTask<RpcStatus> WriteAsync(RangeChunks chunks, RpcCall call, IMessageWriter responses)
     {
         using IDisposable? turn = await gates.EnterWideAsync(chunks.NextSize, call.CancellationToken);
@@ -88,7 +113,8 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
             return ErrorStatus.Of(error);
         }
 
-        bool isOrdered = request.SortOrder != Store.Requests.SortOrder.None || request.NeedsSorting;
+        // etcd 3.7, etcdserver/txn/range.go: IsDefaultOrdering.
+        bool isOrdered = request.SortOrder != Store.Requests.SortOrder.None && request.NeedsSorting;
         return isOrdered || request.HasRevisionFilter ? OrderNotServed : RpcStatus.OK;
     }
 }

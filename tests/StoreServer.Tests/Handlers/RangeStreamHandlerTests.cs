@@ -98,8 +98,7 @@ internal sealed class RangeStreamHandlerTests
     }
 
     [TestCase(RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key, 0L)]
-    [TestCase(RangeRequest.Types.SortOrder.Ascend, RangeRequest.Types.SortTarget.Key, 0L)]
-    [TestCase(RangeRequest.Types.SortOrder.None, RangeRequest.Types.SortTarget.Mod, 0L)]
+    [TestCase(RangeRequest.Types.SortOrder.Ascend, RangeRequest.Types.SortTarget.Mod, 0L)]
     [TestCase(RangeRequest.Types.SortOrder.None, RangeRequest.Types.SortTarget.Key, 5L)]
     public async Task Order_OrFilter_IsUnimplemented(
         RangeRequest.Types.SortOrder order, RangeRequest.Types.SortTarget target, long minimum)
@@ -114,6 +113,26 @@ internal sealed class RangeStreamHandlerTests
         };
         RpcStatus status = await _node.SendBytesAsync("/etcdserverpb.KV/RangeStream", request.ToByteArray());
         Assert.That(status.Code, Is.EqualTo(StatusCode.Unimplemented));
+    }
+
+    [TestCase(RangeRequest.Types.SortOrder.Ascend, RangeRequest.Types.SortTarget.Key, "a")]
+    [TestCase(RangeRequest.Types.SortOrder.None, RangeRequest.Types.SortTarget.Create, "z")]
+    [TestCase(RangeRequest.Types.SortOrder.None, RangeRequest.Types.SortTarget.Mod, "z")]
+    public async Task DefaultOrder_OfATarget_IsServedAcrossAllKeys(
+        RangeRequest.Types.SortOrder order, RangeRequest.Types.SortTarget target, string first)
+    {
+        const string Letters = "zyxwvutsrqponmlkjihgfedcba";
+        foreach (char letter in Letters)
+        {
+            await _node.CallAsync(
+                "/etcdserverpb.KV/Put", new PutRequest { Key = Utf8($"a/{letter}") }, PutResponse.Parser);
+        }
+
+        List<RangeResponse> chunks = await StreamAsync(
+            new RangeRequest { Key = Utf8("a/"), RangeEnd = Utf8("a0"), SortOrder = order, SortTarget = target });
+        Assert.That(
+            chunks.SelectMany(static chunk => chunk.Kvs).Select(static each => each.Key.ToStringUtf8()[^1]),
+            Is.EqualTo(first == "z" ? Letters.AsEnumerable() : Letters.Reverse()));
     }
 
     [Test]
