@@ -18,6 +18,12 @@ internal sealed class ValueRules(bool isDefault)
 
     private long _steps;
 
+    /// <summary>Whether the value is a whole object, and not its status or a default.</summary>
+    private bool _isWhole;
+
+    /// <summary>Whether a whole object's apiVersion or kind has broken a rule, which no update may keep.</summary>
+    private bool _hasWrongType;
+
     /// <summary>The remaining budget for regular expressions, whose steps are much cheaper.</summary>
     private long _patternSteps = 10 * StepsMax;
 
@@ -34,6 +40,7 @@ internal sealed class ValueRules(bool isDefault)
 
     private void Run(DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
+        _isWhole = field is null;
         var found = new ValueErrors(field, errors.Version);
         Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
@@ -81,7 +88,8 @@ internal sealed class ValueRules(bool isDefault)
 
         ScalarRules.CheckEnum(value, limits.Enum, path, found);
         CheckObject(subject, schema, found);
-        if (found.Count > start && before is not null && IsUnchanged(value, before, schema))
+        bool mayKeepErrors = path is not null || !_hasWrongType;
+        if (found.Count > start && mayKeepErrors && before is not null && IsUnchanged(value, before, schema))
         {
             found.DropAfter(start);
         }
@@ -128,8 +136,7 @@ internal sealed class ValueRules(bool isDefault)
         {
             if (schema.Member(name) is { } own)
             {
-                DocumentNode? before = (subject.Before as DocumentObject)?.Find(name);
-                Check(new CheckedValue(member, before, ValueWalker.Below(subject.Path, name)), own, found);
+                CheckMember(subject, name, member, own, found);
             }
             else if (schema.AllowsOthers == false)
             {
@@ -144,6 +151,19 @@ internal sealed class ValueRules(bool isDefault)
                 found.Add(ValueWalker.Below(subject.Path, name), static (errors, field, _) => errors.Required(field));
             }
         }
+    }
+
+    /// <summary>
+    /// The stored object was converted to the version of the request, so its apiVersion and kind always look unchanged
+    /// (ratcheting.go: SubPropertyValidator).
+    /// </summary>
+    private void CheckMember(CheckedValue owner, string name, DocumentNode member, Schema schema, ValueErrors found)
+    {
+        bool isType = _isWhole && owner.Path is null && name is "apiVersion" or "kind";
+        DocumentNode? before = isType ? null : (owner.Before as DocumentObject)?.Find(name);
+        int start = found.Count;
+        Check(new CheckedValue(member, before, ValueWalker.Below(owner.Path, name)), schema, found);
+        _hasWrongType |= isType && found.Count > start;
     }
 
     private static void Forbid(string member, FieldPath? path, ValueErrors found) => found.Add(

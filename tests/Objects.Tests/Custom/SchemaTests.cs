@@ -141,6 +141,20 @@ public sealed class SchemaTests
         Assert.That((isValid(good), isValid(bad)), Is.EqualTo((true, false)));
     }
 
+    [TestCase("{'properties':{'kind':{'enum':['B']}}}", true)]
+    [TestCase("{'properties':{'apiVersion':{'pattern':'v2$'}}}", true)]
+    [TestCase("{'allOf':[{'properties':{'kind':{'maxLength':0}}}]}", true)]
+    [TestCase("{'not':{'properties':{'kind':{'enum':['B']}}}}", false)]
+    [TestCase("{'properties':{'spec':{'properties':{'kind':{'enum':['B']}}}}}", false)]
+    public void Rule_ForTheObjectsType_AppliesToAnUpdateThatChangesNothing(string schema, bool isRefused)
+    {
+        DocumentNode value =
+            SchemaReader.Read(Json("{'apiVersion':'g/v1','kind':'A','spec':{'kind':'A'}}"), Schema.Anything);
+        var errors = new FieldFaults();
+        ValueRules.Check(value, value, Compile(schema), null, errors);
+        Assert.That(errors.Count > 0, Is.EqualTo(isRefused));
+    }
+
     private static byte[] Json(string text) => Encoding.UTF8.GetBytes(text.Replace('\'', '"'));
 
     private static Schema Compile(string schema, SchemaCompiler? compiler = null) =>
