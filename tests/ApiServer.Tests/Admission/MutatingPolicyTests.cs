@@ -42,6 +42,9 @@ public sealed class MutatingPolicyTests : AdmissionFixture
         + "'downwardAPI': dyn({'items': [{'fieldRef': {'fieldPath': 'p'}}]})}]}}",
         "structs: .spec.volumes[0].downwardAPI.items, .spec.volumes[0].downwardAPI.items[0].fieldRef")]
     [TestCase("Object{spec: Object.spec{overhead: {'cpu': 'abc'}}}", "quantities must match")]
+    [TestCase("Object{spec: Object.spec{hostname: null}}", "hostname is null")]
+    [TestCase($"{Label}{{'a': null}}}}}}", "a is null")]
+    [TestCase("Object{spec: Object.spec{hostname: b'abc'}}", "bytes cannot be part of an ApplyConfiguration")]
     [TestCase("[JSONPatch{op: 'remove', path: '/spec/none'}]", "JSON Patch: ")]
     [TestCase("[JSONPatch{op: 'add', path: '/a', value: [lists.range(3000)].map(x, x.map(y, x))}]", "larger than")]
     public async Task Failure_DeniesTheRequest_UnlessItIsIgnored(string expression, string reason)

@@ -4,7 +4,10 @@ using Keelson.Objects.Patches;
 
 namespace Keelson.ApiServer.Admission.Mutations;
 
-/// <summary>Turns the result of one mutation into JSON (apiserver, pkg/cel/mutation/dynamic/objects.go).</summary>
+/// <summary>
+/// Turns the result of one mutation into JSON (apiserver, pkg/cel/mutation/dynamic/objects.go). Upstream converts
+/// neither null nor bytes for an ApplyConfiguration, so such a mutation fails and changes nothing.
+/// </summary>
 internal sealed class MutationJson
 {
     /// <summary>
@@ -14,10 +17,17 @@ internal sealed class MutationJson
 
     private long _size;
 
+    /// <summary>Whether the result is an ApplyConfiguration, and no JSON patch.</summary>
+    private bool _isConfiguration;
+
     /// <exception cref="PatchException">
     /// JSON has no such value, or an object's type is not that of its place.
     /// </exception>
-    public DocumentNode Of(CelValue result) => Of(result, path: null, depth: 1);
+    public DocumentNode Of(CelValue result)
+    {
+        _isConfiguration = result is not CelList;
+        return Of(result, path: null, depth: 1);
+    }
 
     private static PatchException Refuse(string why) => new(PatchError.Inapplicable, why);
 
@@ -35,6 +45,8 @@ internal sealed class MutationJson
             CelNull => DocumentScalar.Null,
             CelBool flag => flag.Value ? DocumentScalar.True : DocumentScalar.False,
             CelString or CelTimestamp or CelDuration => new DocumentScalar(ScalarKind.Text, $"{value}"),
+            CelBytes when _isConfiguration =>
+                throw Refuse("bytes cannot be part of an ApplyConfiguration: convert them to a string"),
             CelBytes bytes => new DocumentScalar(ScalarKind.Text, Convert.ToBase64String(bytes.Value)),
             CelInt or CelUint => new DocumentScalar(ScalarKind.Number, $"{value}"),
             CelDouble number when double.IsFinite(number.Value) =>
@@ -60,6 +72,12 @@ internal sealed class MutationJson
         {
             string field = (key as CelString)?.Value ?? throw Refuse(
                 $"map key {key} is of type {key.Type.Name}, not string");
+            if (_isConfiguration && map is CelStruct or CelMap.Built && map.Find(key) is CelNull)
+            {
+                // It would erase what the user has set. A part that is copied from an object may have nulls.
+                throw Refuse($"{field} is null, which an ApplyConfiguration cannot set: remove it with a JSONPatch");
+            }
+
             _size += field.Length;
             members.Members[field] = Of(map.Find(key)!, name is null ? path : $"{name}.{field}", depth + 1);
         }
