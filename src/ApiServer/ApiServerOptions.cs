@@ -106,6 +106,12 @@ public sealed record ApiServerOptions
     /// </summary>
     public KubernetesVersion? EmulatedVersion { get; init; }
 
+    /// <summary>
+    /// Whether objects that kube-apiserver stored may lose the fields that the cluster's version does not support.
+    /// Otherwise such objects stop the first start, and cannot be changed.
+    /// </summary>
+    public bool DropsUnsupportedFields { get; init; }
+
     /// <summary>Whether resource.k8s.io is also served as v1beta2, which Kubernetes has but turns off.</summary>
     public bool ServesBetaDevices { get; init; }
 

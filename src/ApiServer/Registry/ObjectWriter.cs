@@ -33,6 +33,9 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
     public EffectiveVersion Version { get; init; } = new(KubernetesVersion.Newest);
 
+    /// <summary>Whether a write may lose fields that another server has stored.</summary>
+    public bool DropsUnsupportedFields { get; init; }
+
     /// <summary>Call it before the first write.</summary>
     public void AddObservers(params IEnumerable<IWriteObserver> observers) => _commit.Observers.AddRange(observers);
 
@@ -199,11 +202,39 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
         return StatusErrors.NotFound(request.PathKind, request.Name);
     }
 
+    /// <summary>Null unless the write would lose stored fields. An object can always be deleted.</summary>
+    private StatusError? RefuseLoss(WriteAttempt attempt)
+    {
+        WriteRequest request = attempt.Admitted.Write;
+        if (attempt is not { Intent.Delete: null, Current: { } stored }
+            || attempt.Admitted.Before is not { Metadata.DeletionTimestamp: null } before
+            || request.Kind.Codec.FindLostFields(stored.Value.Span, request.Version) is not { } lost)
+        {
+            return null;
+        }
+
+        if (DropsUnsupportedFields)
+        {
+            request.Warnings?.Add($"stored fields that this cluster does not support are dropped: {lost}");
+            return null;
+        }
+
+        return StatusErrors.NotAdmitted(
+            request.PathKind,
+            before,
+            $"kube-apiserver stored fields that a write would lose: {lost}. {LostFields.Advise(lost.Needed)}");
+    }
+
     /// <summary>Null if the write must be repeated: the object or a key that a plugin required has changed.</summary>
     private async ValueTask<ApiResult<WriteResult>?> TryAsync(WriteAttempt attempt)
     {
         try
         {
+            if (RefuseLoss(attempt) is { } loss)
+            {
+                return loss;
+            }
+
             if (await _preparation.RunAsync(attempt) is { } refusal)
             {
                 // The refusal may be due to a plugin's stale cache.

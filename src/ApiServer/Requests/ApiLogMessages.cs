@@ -109,6 +109,12 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1143, LogLevel.Warning, "--emulated-version is ignored: a cluster's version cannot be lowered")]
     public static partial void VersionNotLowered(this ILogger logger, string version, string served);
 
+    [LoggerMessage(1144, LogLevel.Warning, "--drop-unsupported-fields: stored objects lose fields at their next write")]
+    public static partial void FieldsGivenUp(this ILogger logger, int count, string objects);
+
+    [LoggerMessage(1145, LogLevel.Warning, "objects were not checked for unsupported fields; their writes will be")]
+    public static partial void TakeoverNotChecked(this ILogger logger, string resource, string reason);
+
     [LoggerMessage(1151, LogLevel.Warning, "old changes could not be deleted from the history; retrying")]
     public static partial void HistoryNotTrimmed(this ILogger logger, string reason);
 }

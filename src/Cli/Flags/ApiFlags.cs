@@ -18,6 +18,9 @@ internal static class ApiFlags
     private static readonly Option<string> Version =
         DefineVersion("A new cluster defaults to the newest; an existing one is raised to it, for good.");
 
+    private static readonly Option<bool> DropsFields = Define.Flag<bool>(
+        "--drop-unsupported-fields", "Take over kube-apiserver's data even if objects lose fields.");
+
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, ApiAddressFlags.Bound, ApiAddressFlags.Advertised, ApiAddressFlags.Names);
@@ -28,13 +31,14 @@ internal static class ApiFlags
         RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
         AdmissionFlags.AddTo(command);
-        command.AddFlags(HelpGroup.Api, Version, ApiAddressFlags.InsecureNodes);
+        command.AddFlags(HelpGroup.Api, Version, DropsFields, ApiAddressFlags.InsecureNodes);
         EncryptionFlags.AddTo(command);
     }
 
     public static ApiServerOptions WithFlags(this ApiServerOptions options, ParseResult flags) => (options with
     {
         EmulatedVersion = ReadVersion(flags),
+        DropsUnsupportedFields = flags.GetValue(DropsFields),
         Flags = Describe(flags),
         TokenFile = flags.GetValue(TokenFile),
         Access = AccessFlags.Read(flags),

@@ -20,14 +20,15 @@ internal sealed class StorageStage
         Store = store;
         BuiltIn = KindTable.Create(time, options.EventLife, options.ServesBetaDevices);
         Kinds = new KindCatalog(new ServedKinds(BuiltIn.Of(context.Version.Current)));
+        Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
+        Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
         Version = new ClusterVersion(new VersionStore(store), options, logger)
         {
             Served = context.Version,
             Kinds = Kinds,
             BuiltIn = BuiltIn,
+            Takeover = new TakeoverCheck(Objects, BuiltIn, options.DropsUnsupportedFields, logger),
         };
-        Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
-        Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
         History = options.History is not { Retention.Ticks: > 0 } history
             ? null
             : new HistoryTrimmer(store, Objects, new HistoryBudget(history, options.StoreSpace), logger)

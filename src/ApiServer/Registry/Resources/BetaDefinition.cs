@@ -14,7 +14,7 @@ internal static class BetaDefinition
 
     private const string Columns = "additionalPrinterColumns";
 
-    /// <summary>The same definition with the fields of v1.</summary>
+    /// <summary>The same definition with the fields of v1 in place of those of v1beta1.</summary>
     public static byte[] ToV1(ReadOnlySpan<byte> json)
     {
         DocumentNode definition = DocumentNode.Parse(json);
@@ -34,6 +34,9 @@ internal static class BetaDefinition
                 Copy(conversion, "conversionReviewVersions", webhook);
                 conversion.Members["webhook"] = webhook;
             }
+
+            Remove(spec.Find("conversion") as DocumentObject, "webhookClientConfig", "conversionReviewVersions");
+            Remove(spec, "version", "validation", "subresources", "selectableFields", Columns);
         }
 
         return Encoding.UTF8.GetBytes(Documents.TextOf(definition));
@@ -58,8 +61,12 @@ internal static class BetaDefinition
         foreach (DocumentObject column in ObjectsIn(version, Columns))
         {
             Copy(column, "JSONPath", column, "jsonPath");
+            Remove(column, "JSONPath");
         }
     }
+
+    private static void Remove(DocumentObject? owner, params string[] names) =>
+        Array.ForEach(names, name => owner?.Members.Remove(name));
 
     private static IEnumerable<DocumentObject> ObjectsIn(DocumentObject owner, string list) =>
         (owner.Find(list) as DocumentList)?.Elements.OfType<DocumentObject>() ?? [];

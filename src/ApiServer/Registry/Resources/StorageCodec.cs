@@ -104,6 +104,37 @@ internal class StorageCodec
     /// <summary>Whether a stored value is already what clients receive, except for its resourceVersion.</summary>
     public bool IsOwn(ReadOnlySpan<byte> stored) => stored.StartsWith(_storedHead) && stored[^1] == '}';
 
+    /// <summary>Whether any release of Keelson wrote a value of a built-in kind.</summary>
+    public static bool IsKeelsons(ReadOnlySpan<byte> stored) => stored.StartsWith("{\"shape\":"u8);
+
+    /// <summary>
+    /// What a write would lose of a value that another server stored. Null if nothing, and if the value cannot be
+    /// decoded, which no write accepts. Custom objects are pruned by their schema, as in kube-apiserver.
+    /// </summary>
+    public LostFields? FindLostFields(ReadOnlySpan<byte> stored, KubernetesVersion served)
+    {
+        if (_view?.Stored is { } source)
+        {
+            return source.Codec.FindLostFields(stored, served);
+        }
+
+        if (_kind.Custom is not null || IsKeelsons(stored))
+        {
+            return null;
+        }
+
+        try
+        {
+            ReadOnlySpan<byte> content = OpenForeign(stored, out ObjectView? other);
+            return LostFields.Find(
+                other?.Served.Description ?? _kind, content, ObjectProtobuf.IsProtobuf(stored), served);
+        }
+        catch (ObjectFormatException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>A version of this kind; null if it has none of that name.</summary>
     public virtual KindDescription? FindVersion(string apiVersion) =>
         _kind.ApiVersion == apiVersion ? _kind
@@ -248,14 +279,9 @@ internal class StorageCodec
 
     protected virtual KubernetesObject ReadForeign(ReadOnlySpan<byte> stored)
     {
-        bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
-        TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
-        ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type)
-            : type.ApiVersion == BetaDefinition.ApiVersion ? BetaDefinition.ToV1(stored)
-            : stored;
-        ObjectView? other = OlderView?.Served.Description.ApiVersion == type.ApiVersion ? OlderView : null;
+        ReadOnlySpan<byte> content = OpenForeign(stored, out ObjectView? other);
         KindDescription kind = other?.Served.Description ?? _kind;
-        var value = (KubernetesObject)(isProtobuf
+        var value = (KubernetesObject)(ObjectProtobuf.IsProtobuf(stored)
             ? ObjectProtobuf.Read(kind, content)
             : ObjectJson.Read(kind, content));
         if (other is not null)
@@ -266,6 +292,19 @@ internal class StorageCodec
 
         ObjectDefaults.Apply(value);
         return value;
+    }
+
+    /// <summary>The protobuf message or the JSON of a value that another server stored.</summary>
+    /// <param name="other">The view of the version in which it was stored; null for this kind's own.</param>
+    private ReadOnlySpan<byte> OpenForeign(ReadOnlySpan<byte> stored, out ObjectView? other)
+    {
+        bool isProtobuf = ObjectProtobuf.IsProtobuf(stored);
+        TypeMeta type = isProtobuf ? default : TypeMeta.Read(stored);
+        ReadOnlySpan<byte> content = isProtobuf ? ObjectProtobuf.Open(stored, out type)
+            : type.ApiVersion == BetaDefinition.ApiVersion ? BetaDefinition.ToV1(stored)
+            : stored;
+        other = OlderView?.Served.Description.ApiVersion == type.ApiVersion ? OlderView : null;
+        return content;
     }
 
     /// <summary>Decodes a value with this server's head once, before it is first copied to a client.</summary>

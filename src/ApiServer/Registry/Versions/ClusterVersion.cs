@@ -22,10 +22,14 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
     /// <summary>Of all versions.</summary>
     public required ServedKinds BuiltIn { get; init; }
 
+    public required TakeoverCheck Takeover { get; init; }
+
     private bool IsRaiseWanted => options.EmulatedVersion > Served.Current;
 
     /// <summary>Must come before the first object is written: an empty store is a new cluster.</summary>
-    /// <exception cref="IOException">The store does not respond, or the cluster is newer than this program.</exception>
+    /// <exception cref="IOException">
+    /// The store does not respond, the cluster is newer than this program, or a takeover would lose fields.
+    /// </exception>
     public async Task StartAsync(CancellationToken stopping)
     {
         using var timeout = new CancellationTokenSource(StartTimeout, options.Time);
@@ -49,6 +53,13 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
         if (options.EmulatedVersion < version)
         {
             logger.VersionNotLowered($"{options.EmulatedVersion}", $"{version}");
+        }
+
+        // Only a cluster whose objects are older than its version can be kube-apiserver's. The check comes before the
+        // raise, which cannot be undone.
+        if (Served.IsLenient)
+        {
+            await Takeover.RunAsync(IsRaiseWanted ? options.EmulatedVersion!.Value : version, stopping);
         }
 
         await TryAsync(() => RaiseAsync(stopping));
