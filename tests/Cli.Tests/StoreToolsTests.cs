@@ -70,6 +70,15 @@ internal sealed class StoreToolsTests
         Assert.That(File.Exists($"{copy}.keelson.part"), Is.True);
     }
 
+    [Test]
+    public async Task Import_BelowAFolderThatIsMissing_GetsAsFarAsTheServer()
+    {
+        using KeelsonProcess process = KeelsonProcess.Start(
+            "import", "--data-dir", $"{_directory}/data/store", "--endpoints", $"unix://{_directory}/no-socket");
+        Assert.That(await process.WaitForExitAsync(), Is.EqualTo(1));
+        Assert.That(process.Text, Does.Contain("connection error"));
+    }
+
     [TestCase(".part", "store", "snapshot", "save", "copy", "--endpoint")]
     [TestCase(".partial.backup.part", "import", "--data-dir", "copy", "--endpoints")]
     public async Task Download_BesideAnothersFile_LeavesThatAlone(string suffix, params string[] arguments)

@@ -2,6 +2,7 @@ using Keelson.Cli.Flags;
 using Keelson.Cli.Output;
 using Keelson.Etcd.Mirroring;
 using Keelson.Hosting.Stores;
+using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Takeover;
@@ -89,6 +90,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         }
 
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
+        PrivateFiles.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(download))!);
         await SnapshotDownload.RunAsync(connection, download, new DownloadProgress(), cancellationToken);
         return download;
     }
