@@ -33,11 +33,14 @@ public sealed class CatchUpTests
     {
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember late = await StopOneAsync(cluster);
+        string[] others = ["history-notes.txt", "prewrite-hook"];
+        Array.ForEach(others, name => late.Disk.Open(name, DiskOpenMode.New).Dispose());
         await WriteUntilCompactedAsync(cluster, late);
         cluster.Start(late);
         await cluster.ConvergeAsync();
         // The member receives this only after the state.
         await cluster.Until(() => late.Installations == 1);
+        Assert.That(late.Disk.List(), Is.SupersetOf(others), "the state replaces only the store's own files");
         await RequireEqualAsync(cluster);
 
         await late.PutAsync("after", "1");

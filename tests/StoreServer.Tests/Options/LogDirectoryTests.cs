@@ -23,9 +23,12 @@ internal sealed class LogDirectoryTests
     public async Task Log_OfAnExistingStore_MovesOutOnAndBack()
     {
         string[] places = ["data", "first", "second", "data"];
+        string others = Path.Combine(Directory.CreateDirectory(PathOf("first")).FullName, "prewrite-hook");
+        await File.WriteAllTextAsync(others, "mine");
         for (int step = 0; step < places.Length; step++)
         {
             Assert.That(await PutAsync("data", places[step]), Is.EqualTo(step + 2));
+            Assert.That(others, Does.Exist);
             Assert.That(
                 places.Distinct().Where(HasLog), Is.EqualTo((string[])[places[step]]), "the log is in one place");
             Assert.That(
