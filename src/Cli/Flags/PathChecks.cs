@@ -90,9 +90,10 @@ internal static class PathChecks
     /// <summary>A path that does not lead to what its option needs; null if there is none.</summary>
     public static string? FindUnusable(ParseResult flags) =>
         (from path in PathsOf(flags)
-         let error = path.Value.Length > 0 ? RuleOf(path.Name, flags)?.Invoke(path.Value) : null
-         where error is not null
-         select $"{path.Name} takes {error}").FirstOrDefault();
+         where path.Value.Length > 0
+         let error = RuleOf(path.Name, flags)?.Invoke(path.Value)
+         select AbsolutePaths.FindUnexpanded(path.Name, path.Value, ".")
+            ?? (error is null ? null : $"{path.Name} takes {error}")).FirstOrDefault(static error => error is not null);
 
     /// <summary>A node with a token writes its kubeconfig itself.</summary>
     private static Func<string, string?>? RuleOf(string name, ParseResult flags) =>

@@ -22,7 +22,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
         }
 
         RequireUsableTarget(file);
-        using BackupSource source = await BackupSource.OpenAsync(directory);
+        using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
         RequireReplaceable(file, source);
         if (!source.HasMajority)
         {
@@ -68,7 +68,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     /// <summary>
     /// The file may be all that is left of a lost cluster, whose machine was rebuilt with its cron jobs.
     /// </summary>
-    private static void RequireReplaceable(string file, BackupSource source)
+    private static void RequireReplaceable(string file, BackupOrigin source)
     {
         if (!HasContent(file))
         {

@@ -77,7 +77,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
     private async Task LookAsync()
     {
-        using BackupSource source = await BackupSource.OpenAsync(directory);
+        using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
         _own = FindOwn(source.Cluster, source.Revision);
     }
 

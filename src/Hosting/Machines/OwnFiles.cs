@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Keelson.ApiServer.Certificates;
 using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Machines;
 
@@ -10,9 +11,6 @@ namespace Keelson.Hosting.Machines;
 /// </summary>
 internal static partial class OwnFiles
 {
-    /// <summary>A file has it while it is being replaced.</summary>
-    private const string UnfinishedSuffix = ".new";
-
     private static readonly string[] Kubeconfigs =
         ["admin.kubeconfig", "bootstrap.kubeconfig", "node.kubeconfig", "node.kubeconfig.pem"];
 
@@ -58,7 +56,7 @@ internal static partial class OwnFiles
     {
         foreach (string path in names.Select(name => Path.Combine(directory, name)))
         {
-            Array.ForEach(Array.FindAll([path + UnfinishedSuffix, path], File.Exists), File.Delete);
+            Array.ForEach(Array.FindAll([path + PrivateFiles.UnfinishedSuffix, path], File.Exists), File.Delete);
         }
     }
 
@@ -84,7 +82,7 @@ internal static partial class OwnFiles
     {
         bool HasOwnName(string path)
         {
-            bool isUnfinished = Path.GetExtension(path) == UnfinishedSuffix;
+            bool isUnfinished = Path.GetExtension(path) == PrivateFiles.UnfinishedSuffix;
             return isOwn(isUnfinished ? Path.GetFileNameWithoutExtension(path) : Path.GetFileName(path));
         }
 
@@ -92,7 +90,8 @@ internal static partial class OwnFiles
     }
 
     [GeneratedRegex(
-        @"^(identity|lock|peers|initial-cluster|wal-dir|log-end|root-[01]|(log|prewrite|history|tree)-[0-9a-f]{16})\z")]
+        @"^((identity|peers|initial-cluster|wal-dir)(\.new)?|lock|log-end|root-[01]"
+        + @"|(log|prewrite|history|tree)-[0-9a-f]{16})\z")]
     private static partial Regex StoreFile();
 
     /// <summary>

@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.Hosting.Nodes;
 
-/// <summary>Checks that a node's container runtime responds, and runs no other node's pods.</summary>
+/// <summary>Checks that a node's container runtime responds, has all of its pods, and none of another node.</summary>
 internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -12,7 +12,7 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
     private Task? _early;
     private long _earlyTimestamp;
 
-    /// <summary>Refuses foreign pods only. A runtime that is down is reported by <see cref="RunAsync"/>.</summary>
+    /// <summary>Refuses only because of pods. A runtime that is down is reported by <see cref="RunAsync"/>.</summary>
     public async Task RunEarlyAsync(CancellationToken stop)
     {
         Task result = await Task.WhenAny(CheckAsync(stop));
@@ -31,6 +31,7 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
 
     private async Task CheckAsync(CancellationToken stop)
     {
+        await new FormerRuntime(node.DataDirectory, time).RequireNoOtherAsync(node.RuntimeEndpoint).WaitAsync(stop);
         if (await ContainerRuntimes.FindErrorAsync(node.RuntimeEndpoint, ProbeTimeout, time, stop) is { } error)
         {
             throw new RuntimeException($"the container runtime is down: {error}");

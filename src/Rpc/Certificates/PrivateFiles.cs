@@ -4,6 +4,11 @@ namespace Keelson.Rpc.Certificates;
 /// <remarks>On Windows they inherit the permissions of their parent.</remarks>
 public static class PrivateFiles
 {
+    /// <summary>
+    /// Of a file that is being written. Under a plain ".new", people prepare the next certificate or key themselves.
+    /// </summary>
+    public const string UnfinishedSuffix = ".keelson-new";
+
     public static void CreateDirectory(string path) => _ = OperatingSystem.IsWindows()
         ? Directory.CreateDirectory(path)
         : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
@@ -18,8 +23,7 @@ public static class PrivateFiles
             return;
         }
 
-        // Not ".new", under which people prepare the next certificate or key themselves.
-        string temporary = $"{path}.keelson-new";
+        string temporary = path + UnfinishedSuffix;
         File.Delete(temporary);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())

@@ -46,7 +46,7 @@ internal sealed class ScheduledBackupsTests : HostFixture
         await new ClusterRestore(Clock).RunAsync(Folder.PathOf(Saved[0]), restored, default);
         await using ControlPlaneHost copy = await StartAsync(Options with { DataDirectory = restored });
         Assert.That(await copy.Admin.FindAsync<ConfigMap>("default", "late"), Is.Not.Null);
-        using BackupSource source = await BackupSource.OpenAsync(restored);
+        using BackupOrigin source = await BackupOrigin.OpenAsync(restored);
         Assert.That(source.Cluster.Id, Is.Not.Null.And.EqualTo(SavedBackup.In(Folder).First().Cluster.Id));
     }
 

@@ -24,7 +24,7 @@ internal static class GeneratedObjects
         {
             { Resource: "configmaps", Name: "kube-root-ca.crt" } => true,
             { Resource: "services" or "endpoints" or "endpointslices.discovery.k8s.io" } =>
-                changed is { Namespace: "default", Name: "kubernetes" }
+                (changed.Namespace == "default" && changed.Name == "kubernetes")
                 || ChangeRules.IsMadeForService(label => metadata?["labels"]?[label]?.ToString()),
             { Resource: "serviceaccounts", Name: "default" } =>
                 value.All(static member => member.Key is "kind" or "apiVersion" or "metadata")

@@ -6,7 +6,7 @@ using Keelson.Rpc;
 namespace Keelson.Hosting.Backups;
 
 /// <summary>The store member from which a master's backup is taken, and what it has.</summary>
-internal sealed class BackupSource : IDisposable
+internal sealed class BackupOrigin : IDisposable
 {
     private const string SimulatedNodesPrefix = "/registry/minions/simulated-";
 
@@ -14,7 +14,7 @@ internal sealed class BackupSource : IDisposable
 
     private readonly StoreConnection[] _contacts;
 
-    private BackupSource(StoreConnection[] contacts) => _contacts = contacts;
+    private BackupOrigin(StoreConnection[] contacts) => _contacts = contacts;
 
     public required StoreConnection Member { get; init; }
 
@@ -32,7 +32,7 @@ internal sealed class BackupSource : IDisposable
     /// and still worth saving.
     /// </summary>
     /// <exception cref="IOException">The store does not respond.</exception>
-    public static async Task<BackupSource> OpenAsync(string directory)
+    public static async Task<BackupOrigin> OpenAsync(string directory)
     {
         StoreConnection[] contacts =
             StoreConnection.Open(directory, MachineDirectory.ReadFlags(directory), RequestTimeout);
@@ -46,7 +46,7 @@ internal sealed class BackupSource : IDisposable
                 if (contacts.Zip(responses).Where(static entry => entry.Second.IsOK)
                     .OrderByDescending(static entry => entry.Second.Value!.Header.Revision).ToList() is [var best, ..])
                 {
-                    return new BackupSource(contacts)
+                    return new BackupOrigin(contacts)
                     {
                         Member = best.First,
                         HasMajority = needsMajority,
