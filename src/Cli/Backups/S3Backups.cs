@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Amazon.Runtime;
 using Keelson.Hosting.Backups;
@@ -133,8 +134,12 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
                 key, encrypted => cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop), stop);
             return BackupHead.Parse(start.ToArray());
         }
-        catch (Exception exception) when ((exception is IOException failure && IsUndecryptable(failure))
-            || exception is AmazonServiceException { ErrorType: ErrorType.Sender })
+        catch (IOException exception) when (IsUndecryptable(exception))
+        {
+            return null;
+        }
+        catch (AmazonServiceException refusal) when (refusal.StatusCode is HttpStatusCode.Forbidden
+            or HttpStatusCode.NotFound)
         {
             return null;
         }

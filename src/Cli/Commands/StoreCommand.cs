@@ -1,6 +1,5 @@
 using System.Collections;
 using System.CommandLine;
-using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Hosting.Text;

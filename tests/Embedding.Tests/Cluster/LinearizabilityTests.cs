@@ -3,7 +3,6 @@ using Keelson.Embedding.Tests.Plugins;
 using Keelson.Extensions;
 using Keelson.Store;
 using Keelson.Wire;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;

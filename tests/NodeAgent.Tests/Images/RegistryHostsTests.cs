@@ -40,10 +40,10 @@ public sealed class RegistryHostsTests
     [TestCase("http://mirror.test:80", "mirror.test:80", true)]
     [TestCase("http://mirror.test", "mirror.test:443", false)]
     [TestCase("https://mirror.test:5000", "mirror.test", false)]
-    public void Mirror_GetsTheSettingsOfItsHost(string url, string host, bool applies)
+    public void Mirror_GetsTheSettingsOfItsHost(string mirror, string host, bool applies)
     {
         var hosts = new RegistryHosts(
-            [new("images.test") { Mirrors = [new(url)] }, new(host) { Login = Login, CAFile = "/ca.crt" }]);
+            [new("images.test") { Mirrors = [new(mirror)] }, new(host) { Login = Login, CAFile = "/ca.crt" }]);
 
         hosts.Write(_folder);
 
