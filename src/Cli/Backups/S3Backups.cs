@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Text;
+using Keelson.Rpc;
 
 namespace Keelson.Cli.Backups;
 

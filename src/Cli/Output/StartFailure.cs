@@ -11,10 +11,16 @@ internal static class StartFailure
         string reason = $"did not start: {exception.Message.TrimEnd('.')}";
         return exception.GetBaseException() switch
         {
-            SocketException when exception is IOException or SocketException => $"{reason}; {addressAdvice}",
+            SocketException cause when exception is IOException or SocketException && IsOfListening(cause) =>
+                $"{reason}; {addressAdvice}",
             _ when exception is UnauthorizedAccessException =>
                 $"{reason}; grant this user permission, or name another path",
             _ => reason,
         };
     }
+
+    /// <summary>A start also calls other servers, whose failures no other port cures.</summary>
+    private static bool IsOfListening(SocketException error) => error.SocketErrorCode
+        is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable or SocketError.AccessDenied
+        or SocketError.AddressFamilyNotSupported or SocketError.InvalidArgument;
 }

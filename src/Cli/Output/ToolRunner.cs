@@ -1,6 +1,7 @@
+using System.Net.Sockets;
 using Keelson.Base.Seams;
 using Keelson.Client;
-using Keelson.Hosting.Text;
+using Keelson.Rpc;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 
@@ -86,12 +87,21 @@ internal static class ToolRunner
         }
         catch (HttpRequestException exception)
         {
-            throw new IOException(
-                $"the API server does not respond: {exception.Explain().TrimEnd('.')}. Is it running?", exception);
+            throw new IOException(DescribeFailedCall(exception), exception);
         }
         catch (Exception exception) when (exception is ApiException or FormatException)
         {
             throw new IOException(exception.Message, exception);
         }
     });
+
+    /// <summary>A refused certificate or a failed credential plugin is no sign of a server that is down.</summary>
+    public static string DescribeFailedCall(HttpRequestException exception)
+    {
+        string cause = exception.Explain().TrimEnd('.');
+        return exception.GetBaseException() is SocketException or TimeoutException
+            || exception.HttpRequestError == HttpRequestError.ConnectionError
+            ? $"the API server does not respond: {cause}. Is it running?"
+            : $"the call to the API server failed: {cause}";
+    }
 }

@@ -4,7 +4,7 @@ namespace Keelson.Client.Connections;
 
 /// <summary>
 /// Reports a connect timeout as a connection error. .NET reports it as a cancellation, which callers would mistake for
-/// their own.
+/// their own. Also puts the cause of a failed handshake or a broken connection into the message.
 /// </summary>
 internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
@@ -22,10 +22,11 @@ internal sealed class DialingHandler(HttpMessageHandler inner) : DelegatingHandl
                 (exception.InnerException ?? exception).Message,
                 exception);
         }
-        catch (HttpRequestException exception) when (exception.InnerException is AuthenticationException refusal)
+        catch (HttpRequestException exception) when (exception.InnerException is AuthenticationException or IOException)
         {
-            // The outer messages only refer to the inner exception.
-            throw new HttpRequestException(exception.HttpRequestError, refusal.GetBaseException().Message, refusal);
+            // The outer messages only refer to the inner exception, or say that an error occurred.
+            throw new HttpRequestException(
+                exception.HttpRequestError, exception.GetBaseException().Message, exception.InnerException);
         }
     }
 }

@@ -8,7 +8,7 @@ internal static partial class ControllerLogMessages
     [LoggerMessage(3001, LogLevel.Error, "a controller failed to sync an object; retrying")]
     public static partial void PlanFailed(this ILogger logger, Exception exception, string controller, string key);
 
-    [LoggerMessage(3002, LogLevel.Warning, "a controller cannot reach the API server; retrying")]
+    [LoggerMessage(3002, LogLevel.Warning, "a controller's call to the API server or its cloud failed; retrying")]
     public static partial void ServerAway(this ILogger logger, string controller, string key, string reason);
 
     [LoggerMessage(3003, LogLevel.Warning, "API discovery failed; retrying")]

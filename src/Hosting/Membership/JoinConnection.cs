@@ -6,6 +6,7 @@ using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
+using Keelson.Rpc;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Membership;
@@ -33,6 +34,11 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             try
             {
                 return await OpenAsync(server, hash, token, time);
+            }
+            catch (HttpRequestException exception)
+                when (exception.HttpRequestError == HttpRequestError.SecureConnectionError)
+            {
+                errors.Add($"{server} responds, but the TLS handshake failed: {exception.Explain()}");
             }
             catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
             {

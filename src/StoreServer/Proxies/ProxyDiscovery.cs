@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Keelson.Rpc;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Options;
@@ -78,7 +79,7 @@ public sealed record ProxyDiscovery(string Domain, string Name)
         catch (Exception exception) when (exception
             is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
-            return exception.Message;
+            return exception.Explain();
         }
     }
 }

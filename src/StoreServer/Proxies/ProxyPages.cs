@@ -62,7 +62,7 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
             }
             catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
             {
-                error = exception.Message;
+                error = exception.Explain();
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
 
-namespace Keelson.Hosting.Text;
+namespace Keelson.Rpc;
 
 /// <summary>The words for a failed call to another machine.</summary>
 internal static class ExceptionText
@@ -13,7 +14,7 @@ internal static class ExceptionText
     {
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
         {
-            if (cause is HttpRequestException)
+            if (cause is HttpRequestException or AuthenticationException)
             {
                 // For a socket's error, the outer message has the address too.
                 return cause.InnerException is SocketException ? cause.Message : cause.GetBaseException().Message;
