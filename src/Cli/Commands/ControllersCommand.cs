@@ -59,10 +59,11 @@ internal static class ControllersCommand
                 Logger = session.Logger,
             };
             string? cloud = flags.GetValue(CloudFlags.Config);
-            await session.LeadAsync(
+            Task LeadAsync(CancellationToken end) => session.LeadAsync(
                 Elections.ControllersLease,
                 leader => term => ControllerTerm.RunAsync(controllers with { ClientOf = _ => leader }, cloud, term),
-                stop);
+                end);
+            await VersionGuard.RunAsync(session, LeadAsync, stop);
         }));
         return command;
     }

@@ -30,8 +30,9 @@ internal static class SchedulerCommand
                 : new(SchedulerConfiguration.Named(flags.GetRequiredValue(name)));
             access = access with { Kubeconfig = access.Kubeconfig ?? setup.Kubeconfig };
             ApiClient client = options.Connect(access);
-            return stop => ClusterSession.RunAsync(
-                client, access, context.Output, (session, end) => RunAsync(session, setup, end), stop);
+            Task GuardAsync(ClusterSession session, CancellationToken stop) =>
+                VersionGuard.RunAsync(session, end => RunAsync(session, setup, end), stop);
+            return stop => ClusterSession.RunAsync(client, access, context.Output, GuardAsync, stop);
         }));
         return command;
     }

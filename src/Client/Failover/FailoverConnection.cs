@@ -13,6 +13,7 @@ namespace Keelson.Client.Failover;
 internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
 {
     private const int TriesMax = 3;
+    private const int PageBytesMax = 1 << 20;
 
     /// <summary>
     /// After this wait a watch is tried anyway: a server may serve although it says that it is not ready.
@@ -69,6 +70,18 @@ internal sealed class FailoverConnection(ServerChoice choice) : IApiConnection
             }
         }
     }
+
+    /// <summary>Gets a small page that has no kind, such as /version.</summary>
+    /// <inheritdoc cref="IApiConnection.SendAsync" path="/exception"/>
+    public Task<byte[]> ReadPageAsync(string path, CancellationToken cancellation) => CallAsync(
+        async (server, token) =>
+        {
+            using HttpResponseMessage response = await ((HttpConnection)server).OpenAsync(path, token);
+            await response.Content.LoadIntoBufferAsync(PageBytesMax, token);
+            return await response.Content.ReadAsByteArrayAsync(token);
+        },
+        isRead: true,
+        cancellation);
 
     /// <summary>Whether another server might do better.</summary>
     private static bool IsOfServer(Exception error, ServerLink link) =>
