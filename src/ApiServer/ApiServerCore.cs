@@ -60,6 +60,9 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     public KubernetesVersion Version => _context.Version.Current;
 
+    /// <inheritdoc cref="Registry.Versions.ClusterVersion.Outdated"/>
+    public Task Outdated => _storage.Version.Outdated;
+
     public WatchCache.Cacher Cacher => _storage.Cacher;
 
     public System.Diagnostics.Metrics.Meter Meter => _context.Meter;

@@ -74,6 +74,12 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>For a cluster administrator. Without an <see cref="Issuer"/> the file is not written.</summary>
     public string KubeconfigPath { get; }
 
+    /// <summary>
+    /// Completes when the cluster has become newer than this program, whose writes would drop fields. The owner must
+    /// then dispose of the server.
+    /// </summary>
+    public Task Outdated => _core!.Outdated;
+
     /// <summary>The served kinds; they can change while the server runs.</summary>
     internal KindCatalog Kinds => _core!.Kinds;
 

@@ -5,6 +5,7 @@ using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Rpc.Certificates;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer;
@@ -97,7 +98,11 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
     {
         var file = new CertificateFile<T>(paths, parse, (path, error) =>
         {
-            if (error is not null)
+            if (error is null)
+            {
+                logger.Recovered(nameof(ApiLogMessages.AccessFileRefused), path);
+            }
+            else
             {
                 logger.AccessFileRefused(path, error);
             }

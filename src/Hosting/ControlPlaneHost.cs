@@ -38,7 +38,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private ControlPlaneHost(ControlPlaneOptions options, HostContext context)
     {
-        (_options, _context) = (options, context);
+        _options = options;
+        var troubles = new Troubles(Directory, context.Warnings.WriteLine);
+        _context = TroubleLog.AddTo(
+            context, _resources.Push(new LastingFailures(MasterTroubles.Kinds, troubles, context.Time)));
         _machine = MachineFile.Find(Directory);
         _runtime = options.Node is null ? null : new RuntimeCheck(options.Node, context.Time);
         _metrics = _resources.Push(options.ComponentPorts is { } ports ? new MasterMetrics(ports) : null);
@@ -55,8 +58,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     public IReadOnlyList<string> StoreAddresses => _store?.Addresses ?? _options.ExternalStore!.Servers.Split(',');
 
-    /// <summary>Completes when the master cannot go on: its store member has failed, or was removed.</summary>
-    public Task Ended => _store is null ? new TaskCompletionSource().Task : Task.WhenAny(_store.Failed, _store.Removed);
+    /// <summary>
+    /// Completes when the master cannot go on: its store member has failed or was removed, or the cluster has become
+    /// newer than this program.
+    /// </summary>
+    public Task Ended =>
+        _store is null ? Server.Outdated : Task.WhenAny(Server.Outdated, _store.Failed, _store.Removed);
 
     public bool HasLeftCluster => _store?.Removed.IsCompleted == true;
 

@@ -46,6 +46,11 @@ internal sealed class MasterChores : IAsyncDisposable
             _running.Add(loops.RunAsync(new ComponentServices(ports, components.Admin, context).RunAsync));
         }
 
+        if (options is { CloudConfig: { } cloud, HasControllers: true })
+        {
+            _running.Add(loops.RunAsync(new CloudFileCheck(cloud, context.Time, context.LoggerOf("Master")).RunAsync));
+        }
+
         if (options.Backups is { } schedule)
         {
             _running.Add(loops.RunAsync(new ScheduledBackups(schedule, directory, options.Name, context).RunAsync));

@@ -65,6 +65,7 @@ internal sealed class MasterKeys : IAsyncDisposable
                 bool isDone = (await plans.ReadAsync(stop)).Plan?.Kind != RotationKind.SecretsKey
                     && SecretsKeyFile.Encrypts(directory);
                 await (isDone ? Task.CompletedTask : rotation.RunAsync(RotationKind.SecretsKey));
+                _context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
                 return;
             }
             catch (IOException exception)

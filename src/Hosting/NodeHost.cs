@@ -25,7 +25,14 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
     /// <summary>Waits for the API server and the runtime as needed. Returns when the node has left.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        new Troubles(_node.DataDirectory, context.Warnings.WriteLine).ClearAll();
+        var troubles = new Troubles(_node.DataDirectory, context.Warnings.WriteLine);
+        troubles.ClearAll();
+        using var failures = new LastingFailures(NodeTroubles.OfHost, troubles, context.Time);
+        await new NodeHost(options, TroubleLog.AddTo(context, failures)).ServeAsync(stop);
+    }
+
+    private async Task ServeAsync(CancellationToken stop)
+    {
         await using var monitor = AddressMonitor.Start(options.AddressTracking, context);
         _access.Servers.Learn(HintFile.Masters.ReadEndPoints(_node.DataDirectory).Where(master => master.Port > 0));
         await (CreateCredentials()?.PrepareAsync(stop) ?? Task.CompletedTask);

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Keelson.Client;
 using Keelson.NodeAgent.Credentials;
 using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent;
 
@@ -75,6 +76,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
             try
             {
                 delay = await RenewIfDueAsync(client, cancellation);
+                options.Logger.Recovered(nameof(NodeLogMessages.CertificateNotRenewed));
             }
             catch (Exception exception) when (exception is IOException or FormatException or ApiException
                 or UnauthorizedAccessException)

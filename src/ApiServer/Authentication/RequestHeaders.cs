@@ -6,6 +6,7 @@ using Keelson.ApiServer.Access.Options;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
 using Keelson.Rpc.Certificates;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -33,7 +34,11 @@ internal sealed class RequestHeaders
         (Options, _users, _time) = (options, users, time);
         var file = new CertificateFile<X509Certificate2Collection>([options.ClientCaFile], Read, (path, error) =>
         {
-            if (error is not null)
+            if (error is null)
+            {
+                logger.Recovered(nameof(ApiLogMessages.AccessFileRefused), path);
+            }
+            else
             {
                 logger.AccessFileRefused(path, error);
             }

@@ -4,6 +4,7 @@ using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Authentication;
@@ -65,10 +66,14 @@ internal sealed class ReviewClient(
             : FailureOf(reply);
         Observer?.Invoke(new(result, elapsed, IsLast: true));
         cancellation.ThrowIfCancellationRequested();
-        if (response is null && time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
+        if (response is not null)
+        {
+            logger.Recovered(nameof(ApiLogMessages.ReviewFailed), _displayUrl);
+        }
+        else if (time.GetElapsedTime(Volatile.Read(ref _reportedAt)) >= ReportInterval)
         {
             Volatile.Write(ref _reportedAt, time.GetTimestamp());
-            logger.ReviewFailed(kind, _displayUrl, error);
+            logger.ReviewFailed(_displayUrl, kind, error);
         }
 
         return (response, error);

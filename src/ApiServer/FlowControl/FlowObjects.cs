@@ -148,5 +148,9 @@ internal sealed class FlowObjects : IWriteObserver
         {
             _logger.FlowNotWritten(request.Name, error.Message);
         }
+        else
+        {
+            _logger.Recovered(nameof(ApiLogMessages.FlowNotWritten), request.Name);
+        }
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Json;
+using Keelson.Rpc.Server;
 
 namespace Keelson.ApiServer.Handlers;
 
@@ -38,7 +39,14 @@ internal sealed class ObjectEncoder(ApiCall call, PooledBuffer output)
         catch (Exception exception) when (exception is ObjectFormatException or JsonException)
         {
             output.Truncate(length);
-            Report(Encoding.UTF8.GetString(key.Span), exception);
+            string name = Encoding.UTF8.GetString(key.Span);
+            Report(name, exception);
+            if (eventType == "DELETED")
+            {
+                // The event of a deletion carries the object once more.
+                call.Logger.Recovered(nameof(ApiLogMessages.ObjectLeftOut), name);
+            }
+
             return false;
         }
     }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Pipeline;
@@ -43,6 +44,10 @@ internal sealed class CertificateRenewal(CertificateFiles files, string? kubecon
         if (errors.Count > 0)
         {
             logger.CertificatesNotRenewed(string.Join("; ", errors));
+        }
+        else
+        {
+            logger.Recovered(nameof(ApiLogMessages.CertificatesNotRenewed));
         }
     }
 

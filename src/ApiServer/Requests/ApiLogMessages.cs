@@ -76,7 +76,7 @@ internal static partial class ApiLogMessages
     public static partial void IssuerUnreachable(this ILogger logger, string issuer, string reason);
 
     [LoggerMessage(1016, LogLevel.Error, "a webhook does not respond to reviews")]
-    public static partial void ReviewFailed(this ILogger logger, string kind, string url, string reason);
+    public static partial void ReviewFailed(this ILogger logger, string url, string kind, string reason);
 
     [LoggerMessage(1131, LogLevel.Error, "an object was not decrypted or encrypted; see --encryption-provider-config")]
     public static partial void ValueNotTransformed(this ILogger logger, string key, string reason);
@@ -98,6 +98,10 @@ internal static partial class ApiLogMessages
 
     [LoggerMessage(1090, LogLevel.Error, "audit events are lost; apiserver_audit_error_total counts them")]
     public static partial void AuditEventsLost(this ILogger logger, string output, string reason);
+
+    [LoggerMessage(
+        1140, LogLevel.Critical, "stopping, as the cluster is newer than this program: install the masters' release")]
+    public static partial void VersionTooNew(this ILogger logger, string version, string newest);
 
     [LoggerMessage(1141, LogLevel.Information, "the cluster's version of Kubernetes was raised")]
     public static partial void VersionRaised(this ILogger logger, string version);

@@ -2,6 +2,7 @@ using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Rpc;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Storage;
@@ -97,6 +98,8 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
         (Revision before, _seen) = (_seen, result.Value.Header.Revision);
         if (!result.Value.Succeeded)
         {
+            // It was another server's turn, and that one reports its own failure.
+            logger.Recovered(nameof(ApiLogMessages.CompactionFailed));
             _turn = result.Value.Outcomes is [TxnOutcome.Range { Result.Values: [var found] }] ? found.Version : 0;
             return;
         }
@@ -127,7 +130,11 @@ internal sealed class HistoryCompactor(IKeyValueStore store, TimeProvider time, 
     private async ValueTask CompactAsync(Revision before, CancellationToken cancellation)
     {
         RpcStatus status = before.Value == 0 ? RpcStatus.OK : await store.CompactAsync(before, cancellation);
-        if (!status.IsOK && status != EtcdErrors.Compacted)
+        if (status.IsOK || status == EtcdErrors.Compacted)
+        {
+            logger.Recovered(nameof(ApiLogMessages.CompactionFailed));
+        }
+        else
         {
             logger.CompactionFailed(status.ToString());
         }

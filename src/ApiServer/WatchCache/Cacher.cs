@@ -193,6 +193,7 @@ internal sealed class Cacher : IAsyncDisposable
     private async ValueTask<bool> BeginAsync(CancellationToken cancellation)
     {
         _late.Clear();
+        UnreadableObjects.Forget(_logger, key: null);
         if (await _storage.ReadRevisionAsync(cancellation) is not { IsOK: true, Value: var now }
             || !await _listeners.BeginAsync(now.Revision, cancellation))
         {
@@ -263,6 +264,7 @@ internal sealed class Cacher : IAsyncDisposable
             }
 
             StoreEvent storeEvent = batch.Events.Count > 1 ? StoreEvent.CopyOf(change) : new(change);
+            UnreadableObjects.Forget(_logger, storeEvent.KeyText);
             if (FindCache(storeEvent.KeyText) is { } cache)
             {
                 storeEvent = storeEvent.DecryptNow(_storage.Transformer);

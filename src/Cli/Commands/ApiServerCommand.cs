@@ -53,8 +53,8 @@ internal static class ApiServerCommand
             ready.SetResult();
             await PrintReadyAsync(server, flags);
             process.NotifyReady();
-            await process.Signals.Received;
-            return ExitCode.Success;
+            await Task.WhenAny(process.Signals.Received, server.Outdated);
+            return server.Outdated.IsCompleted ? ExitCode.Failure : ExitCode.Success;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

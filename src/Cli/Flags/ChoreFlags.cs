@@ -73,7 +73,7 @@ internal static class ChoreFlags
             HasIngressController = flags.GetValue(Ingress) != "none",
             VirtualAddress = address,
             RotatesKeys = true,
-            IdleSettings = [.. FindIdle(flags)],
+            IdleSettings = [.. FindIdle(flags), .. IdleFlags.Find(flags, options)],
             EncryptsSecrets = flags.GetValue(Encrypts),
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =

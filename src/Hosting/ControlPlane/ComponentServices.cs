@@ -1,6 +1,7 @@
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.Hosting.ControlPlane;
 
@@ -27,6 +28,7 @@ internal sealed class ComponentServices(ComponentPorts ports, ApiClient client, 
                 await PublishAsync("kube-controller-manager", ports.Controllers, masters, stop);
                 await PublishAsync("kube-scheduler", ports.Scheduler, masters, stop);
                 logged = null;
+                context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.ComponentsNotPublished));
             }
             catch (Exception exception) when (ApiException.IsFailedRequest(exception))
             {

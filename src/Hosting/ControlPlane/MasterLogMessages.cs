@@ -19,4 +19,10 @@ internal static partial class MasterLogMessages
 
     [LoggerMessage(5, LogLevel.Warning, "Secrets are not all encrypted yet; retrying")]
     public static partial void SecretsNotEncrypted(this ILogger logger, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "a part of this master must wait; retrying")]
+    public static partial void StartDelayed(this ILogger logger, string part, string reason);
+
+    [LoggerMessage(7, LogLevel.Error, "the cloud provider cannot use its file")]
+    public static partial void CloudConfigUnusable(this ILogger logger, string reason);
 }

@@ -1,7 +1,7 @@
 using Keelson.Base;
 using Keelson.Client;
 using Keelson.NodeAgent.Runtime;
-using Keelson.StoreServer.Logging;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Hosting.ControlPlane;
@@ -27,11 +27,16 @@ internal sealed class StartRetries(ILogger logger, TimeProvider time, Cancellati
             try
             {
                 await start();
+                logger.Recovered(nameof(MasterLogMessages.StartDelayed), part);
                 return;
             }
             catch (Exception exception) when (ShouldRetry(exception))
             {
-                logger.LogWarnings(logged == exception.Message ? [] : [$"{part} must wait: {exception.Message}"]);
+                if (logged != exception.Message)
+                {
+                    logger.StartDelayed(part, exception.Message);
+                }
+
                 (logged, delay) = (exception.Message, RetryDelays.Growing.After(delay));
                 _waiting.TrySetResult();
             }

@@ -29,6 +29,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly CriRuntime _runtime;
     private readonly NetworkProber _prober;
     private readonly Troubles _troubles;
+    private readonly LastingFailures _failures;
     private readonly TroubleLog _logger;
     private readonly HostContext _context;
     private readonly TimeSpan _shutdownGrace;
@@ -40,7 +41,8 @@ internal sealed class MachineNode : IAsyncDisposable
     {
         (_context, _shutdownGrace, EndsPods) = (context, options.ShutdownGrace, options.EndsPods);
         _troubles = new Troubles(options.DataDirectory, context.Warnings.WriteLine);
-        _logger = new TroubleLog(context.LoggerOf("Node"), _troubles);
+        _failures = new LastingFailures(NodeTroubles.OfAgent, _troubles, context.Time);
+        _logger = new TroubleLog(context.LoggerOf("Node"), _failures);
         string socket = ContainerRuntimes.PathOf(options.RuntimeEndpoint);
         IReadOnlyList<Registry> registries = options.Settings.Registries;
         _runtime = new CriRuntime(socket, context.Time)
@@ -133,7 +135,7 @@ internal sealed class MachineNode : IAsyncDisposable
             await _network.DisposeAsync();
         }
 
-        _logger.ForgetAll();
+        _failures.Dispose();
         _troubles.Clear(NoNetwork);
         _prober.Dispose();
         _runtime.Dispose();

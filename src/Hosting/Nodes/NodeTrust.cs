@@ -6,9 +6,10 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.Hosting.Machines;
 using Keelson.NodeAgent;
+using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Certificates;
-using Keelson.StoreServer.Logging;
+using Keelson.Rpc.Server;
 
 namespace Keelson.Hosting.Nodes;
 
@@ -56,6 +57,7 @@ internal sealed partial class NodeTrust(string directory, ClientOptions access, 
             if (WantedOf(node) == node.Metadata.Annotations?.GetValueOrDefault(Present)
                 || await TryFollowAsync(client, node, stop))
             {
+                access.Logger.Recovered(nameof(NodeLogMessages.AuthoritiesNotTaken));
                 node = await _latest.Reader.ReadAsync(stop);
                 continue;
             }
@@ -88,7 +90,7 @@ internal sealed partial class NodeTrust(string directory, ClientOptions access, 
         catch (Exception exception) when (ApiException.IsFailedRequest(exception)
             || exception is UnauthorizedAccessException or FormatException or KeyNotFoundException)
         {
-            access.Logger.LogWarnings([$"the node has not taken the cluster's new CAs; retrying: {exception.Message}"]);
+            access.Logger.AuthoritiesNotTaken(exception.Message);
             return false;
         }
     }

@@ -6,6 +6,7 @@ using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Workers;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Eviction;
 

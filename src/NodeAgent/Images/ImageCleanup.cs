@@ -2,6 +2,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Images;
 

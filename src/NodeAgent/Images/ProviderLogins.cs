@@ -5,6 +5,7 @@ using Keelson.Client;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 using Logins = (string Place, Keelson.NodeAgent.Runtime.RegistryLogin Login)[];
 

@@ -5,11 +5,6 @@ namespace Keelson.NodeAgent.Logging;
 /// <summary>All log messages of the node agent; templates contain no values.</summary>
 internal static partial class NodeLogMessages
 {
-    /// <summary>Says that a failure has ended, if there was one. It writes no line.</summary>
-    /// <inheritdoc cref="IRecoveryLog.Forget"/>
-    public static void Recovered(this ILogger logger, string failure, string? subject = null) =>
-        (logger as IRecoveryLog)?.Forget(failure, subject);
-
     [LoggerMessage(4001, LogLevel.Warning, "failed to sync a pod; retrying")]
     public static partial void PodSyncFailed(this ILogger logger, string pod, string reason);
 
@@ -87,6 +82,9 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4041, LogLevel.Error, "the node's certificate could not be renewed; retrying")]
     public static partial void CertificateNotRenewed(this ILogger logger, string reason);
+
+    [LoggerMessage(4049, LogLevel.Warning, "the node has not taken the cluster's new CAs; retrying")]
+    public static partial void AuthoritiesNotTaken(this ILogger logger, string reason);
 
     [LoggerMessage(4042, LogLevel.Information, "the node has a new certificate")]
     public static partial void CertificateRenewed(this ILogger logger, string node);

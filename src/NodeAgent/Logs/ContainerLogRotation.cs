@@ -1,6 +1,7 @@
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Logs;
 

@@ -2,6 +2,7 @@ using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Workers;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Static;
 

@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Values;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Volumes;
 

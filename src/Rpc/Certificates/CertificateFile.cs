@@ -17,12 +17,13 @@ public sealed class CertificateFile<T>
     private readonly Func<IReadOnlyList<byte[]>, T> _parse;
     private readonly CertificateFileChanged? _changed;
     private byte[][] _contents;
+    private bool _areContentsValid = true;
     private string _error = "";
     private T _value;
 
     /// <param name="paths">The files, in the order in which <paramref name="parse"/> takes their content.</param>
     /// <param name="parse">Throws <see cref="CryptographicException"/> if the content is invalid.</param>
-    /// <param name="changed">Called once for each new content, under a lock.</param>
+    /// <param name="changed">Called once for each new content, and when a missing file is back, under a lock.</param>
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
     public CertificateFile(
         IReadOnlyList<string> paths, Func<IReadOnlyList<byte[]>, T> parse, CertificateFileChanged? changed = null)
@@ -57,8 +58,14 @@ public sealed class CertificateFile<T>
             if (!IsKnown(contents))
             {
                 // Invalid content is remembered too, and so parsed and reported only once.
-                _contents = contents;
+                (_contents, _areContentsValid) = (contents, false);
                 _value = Parse(contents);
+                _areContentsValid = true;
+                _changed?.Invoke(Names, null);
+            }
+            else if (_areContentsValid && _error.Length > 0)
+            {
+                // A file that could not be read is back.
                 _changed?.Invoke(Names, null);
             }
 

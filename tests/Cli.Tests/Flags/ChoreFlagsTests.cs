@@ -20,7 +20,15 @@ internal sealed class ChoreFlagsTests
     [TestCase("--backup-interval 0 --backup-dir /b", "")]
     [TestCase(
         "--backup-interval 1h --backup-s3-region eu", "--backup-s3-region has no effect, and no backup is copied")]
-    public void BackupFlag_WithoutEffect_IsATrouble(string flags, string expected) => Assert.That(
+    [TestCase("--audit-log-maxage 7", "--audit-log-maxage has no effect without --audit-policy-file")]
+    [TestCase("--audit-log-compress=false --simulated-nodes 0 --simulated-devices 0 --keep-pods", "")]
+    [TestCase(
+        "--oidc-issuer-url https://id.invalid --oidc-client-id k --oidc-groups-prefix o:",
+        "--oidc-groups-prefix has no effect without --oidc-groups-claim")]
+    [TestCase("--node-labels a=b", "--node-labels has no effect without --container-runtime-endpoint")]
+    [TestCase("--node-labels a=b --container-runtime-endpoint /none", "")]
+    [TestCase("--simulated-nodes 0 --simulated-devices 2", "--simulated-devices has no effect without simulated nodes")]
+    public void Flag_WithoutEffect_IsATrouble(string flags, string expected) => Assert.That(
         string.Concat(UpFlags.Read(UpCommand.Create().Parse(flags)).IdleSettings.Select(static each => each.Text)),
         Is.EqualTo(expected));
 }

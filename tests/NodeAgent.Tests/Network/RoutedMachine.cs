@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
-using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Routes;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Tests.Network;

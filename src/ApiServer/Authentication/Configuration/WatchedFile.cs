@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Requests;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Authentication.Configuration;
@@ -44,6 +45,7 @@ internal sealed class WatchedFile
             }
 
             _error = "";
+            _logger.Recovered(nameof(ApiLogMessages.AccessFileRefused), _path);
         }
         catch (Exception exception)
         {

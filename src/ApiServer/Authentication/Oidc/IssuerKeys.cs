@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Authentication.Configuration;
 using Keelson.ApiServer.Requests;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 
@@ -20,12 +21,16 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
 
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>A lasting failure is logged again, so that silence means that the issuer is no longer used.</summary>
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+
     private readonly Lock _lock = new();
     private volatile SecurityKey[]? _keys;
     private volatile string? _hash;
     private volatile string _error = "";
     private Task? _fetching;
     private long _endedAt;
+    private long _loggedAt;
 
     public IssuerAddress Address => address;
 
@@ -64,12 +69,14 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
         {
             (_keys, _hash) = await address.FetchKeysAsync(timeout.Token);
             _error = "";
+            logger.Recovered(nameof(ApiLogMessages.IssuerUnreachable), address.Url);
         }
         catch (Exception exception)
         {
             // The library throws undocumented exceptions for unusual keys.
-            if (exception.Message != _error)
+            if (exception.Message != _error || time.GetElapsedTime(_loggedAt) >= LogInterval)
             {
+                _loggedAt = time.GetTimestamp();
                 logger.IssuerUnreachable(address.Url, exception.Message);
             }
 

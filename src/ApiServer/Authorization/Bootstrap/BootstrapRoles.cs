@@ -3,6 +3,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.RbacV1;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Authorization.Bootstrap;
@@ -28,6 +29,10 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
         if (errors.FirstOrDefault(error => error is not null) is { } first)
         {
             logger.BootstrapIncomplete(_remaining.Count, first.Message);
+        }
+        else
+        {
+            logger.Recovered(nameof(ApiLogMessages.BootstrapIncomplete));
         }
     }
 

@@ -139,13 +139,13 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
                     ? api
                     : new(service, _services));
         _apis = after;
-        _loops.RemoveAll(static loop => loop.IsCompletedSuccessfully);
-        _loops.AddRange(after.Values.Except(before.Values).Select(api => api.RunAsync(Describe, _stop.Token)));
         foreach (RemoteApi gone in before.Values.Except(after.Values))
         {
             gone.Stop();
         }
 
+        _loops.RemoveAll(static loop => loop.IsCompletedSuccessfully);
+        _loops.AddRange(after.Values.Except(before.Values).Select(api => api.RunAsync(Describe, _stop.Token)));
         Describe();
     }
 

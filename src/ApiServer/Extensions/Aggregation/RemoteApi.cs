@@ -4,6 +4,7 @@ using Keelson.ApiServer.Registry.Strategies;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Objects.ApiregistrationV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.ApiServer.Extensions.Aggregation;
 
@@ -24,7 +25,10 @@ internal sealed class RemoteApi
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RemoteRoute _unavailable;
+    private readonly Lock _logLock = new();
     private volatile RemoteRoute _route;
+    private Availability? _logged;
+    private bool _isStopped;
 
     public RemoteApi(APIService service, AggregationServices services)
     {
@@ -50,7 +54,15 @@ internal sealed class RemoteApi
     public void Wake() => _wake.Writer.TryWrite(true);
 
     /// <summary>Ends the loop after the check that is running.</summary>
-    public void Stop() => _wake.Writer.TryComplete();
+    public void Stop()
+    {
+        _wake.Writer.TryComplete();
+        lock (_logLock)
+        {
+            _isStopped = true;
+            _services.Logger.Recovered(nameof(ApiLogMessages.ApiUnavailable), _service.Metadata.Name);
+        }
+    }
 
     /// <param name="checkedOnce">Called when <see cref="Route"/> may have changed.</param>
     /// <param name="stop">Cancels the loop at once.</param>
@@ -66,6 +78,7 @@ internal sealed class RemoteApi
             {
                 Availability? found = await CheckAsync(stop);
                 checkedOnce();
+                Log(found);
                 bool isWritten = found is not null && await WriteStatusAsync(found, stop);
                 _checked.TrySetResult();
                 bool isSettled = isWritten && found!.Reason != "FailedDiscoveryCheck";
@@ -96,12 +109,11 @@ internal sealed class RemoteApi
 
     private async Task<bool> WriteStatusAsync(Availability found, CancellationToken stop)
     {
-        bool hasChanged = false;
         ApiResult<WriteResult> written = await _services.Writer.UpdateAsync(
             stored =>
             {
                 var service = (APIService)stored.Clone();
-                hasChanged = IsFor(service) && !found.IsIn(service);
+                bool hasChanged = IsFor(service) && !found.IsIn(service);
                 return hasChanged ? found.SetIn(service, _services.Time.GetUtcNow()) : service;
             },
             new WriteRequest(_services.Kinds.Find(APIService.Definition), "", _service.Metadata.Name)
@@ -110,11 +122,28 @@ internal sealed class RemoteApi
                 User = UserInfo.Server,
                 Cancellation = stop,
             });
-        if (hasChanged && found != Availability.Passed)
-        {
-            _services.Logger.ApiUnavailable(_service.Metadata.Name, found.Message);
-        }
-
         return written.IsOK;
+    }
+
+    /// <summary>Each server logs what it finds itself, whichever of them writes the status.</summary>
+    private void Log(Availability? found)
+    {
+        lock (_logLock)
+        {
+            if (_isStopped || found is null || found == _logged)
+            {
+                return;
+            }
+
+            _logged = found;
+            if (found == Availability.Passed)
+            {
+                _services.Logger.Recovered(nameof(ApiLogMessages.ApiUnavailable), _service.Metadata.Name);
+            }
+            else
+            {
+                _services.Logger.ApiUnavailable(_service.Metadata.Name, found.Message);
+            }
+        }
     }
 }

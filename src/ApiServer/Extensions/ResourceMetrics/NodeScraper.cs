@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.CoreV1;
+using Keelson.Rpc;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Extensions.ResourceMetrics;
@@ -87,12 +89,13 @@ internal sealed class NodeScraper(
 
             byte[]? summary = window is null ? null : await FetchAsync(node);
             entry.HasAnswered = summary is not null;
+            logger.Recovered(nameof(ApiLogMessages.NodeNotMeasured), node.Metadata.Name);
             return summary is null ? null : NodeSample.Parse(summary, time.GetUtcNow(), window!.Value);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or JsonException
             or OperationCanceledException or InvalidOperationException)
         {
-            logger.NodeNotMeasured(node.Metadata.Name, exception.Message);
+            logger.NodeNotMeasured(node.Metadata.Name, exception.Explain());
             return null;
         }
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Audit;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -48,6 +49,7 @@ internal sealed class AuditTrail : IDisposable
             {
                 WaitMax = options.BatchWaitMax,
                 Lost = (count, reason) => ReportLoss("webhook", count, reason),
+                Sent = () => logger.Recovered(nameof(ApiLogMessages.AuditEventsLost), "webhook"),
             };
         }
     }
@@ -132,6 +134,8 @@ internal sealed class AuditTrail : IDisposable
             {
                 _log?.Invoke(line);
             }
+
+            _logger.Recovered(nameof(ApiLogMessages.AuditEventsLost), "log");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Threading.Channels;
 using Keelson.ApiServer.Requests;
+using Keelson.Rpc;
 
 namespace Keelson.ApiServer.Pipeline.Audit;
 
@@ -30,6 +31,9 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
     /// <summary>Called with the number of lost events and the reason.</summary>
     public required Action<int, string> Lost { get; init; }
 
+    /// <summary>Called when the collector has taken a batch.</summary>
+    public Action? Sent { get; init; }
+
     public void Add(byte[] line)
     {
         if (Interlocked.Add(ref _bytes, line.Length) > BytesMax || !_waiting.Writer.TryWrite(line))
@@ -54,6 +58,10 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
             if (await SendAsync(batch, deadline.Token) is { } error)
             {
                 Lost(batch.Count, error);
+            }
+            else
+            {
+                Sent?.Invoke();
             }
         }
     }
@@ -129,8 +137,8 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         catch (Exception exception) when (
             exception is HttpRequestException or IOException or OperationCanceledException)
         {
-            return (
-                exception is OperationCanceledException ? "the collector does not respond" : exception.Message, true);
+            bool isSilent = exception is OperationCanceledException;
+            return (isSilent ? "the collector does not respond" : exception.Explain(), true);
         }
     }
 }

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Registry.Services;
@@ -41,6 +42,8 @@ internal sealed class DefaultRange(
             return;
         }
 
+        _hasWarned = false;
+        logger.Recovered(nameof(ApiLogMessages.ServiceRangeDiffers));
         value.Spec.Cidrs = [.. configured];
         value.Status.Conditions ??=
         [

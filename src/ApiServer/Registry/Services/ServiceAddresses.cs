@@ -5,6 +5,7 @@ using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 using IPEndPoint = System.Net.IPEndPoint;
 
@@ -139,7 +140,11 @@ internal sealed class ServiceAddresses : IAsyncDisposable
             },
             Interval,
             _stop.Token);
-        if (error is not null && !_stop.IsCancellationRequested)
+        if (error is null)
+        {
+            _logger.Recovered(nameof(ApiLogMessages.KubernetesServiceNotKept));
+        }
+        else if (!_stop.IsCancellationRequested)
         {
             _logger.KubernetesServiceNotKept(error.Message);
         }

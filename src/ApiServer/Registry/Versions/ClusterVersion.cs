@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Registry.Versions;
@@ -13,7 +14,14 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan RaiseInterval = TimeSpan.FromSeconds(5);
 
+    private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _refusal = "";
+
+    /// <summary>
+    /// Completes when the cluster's version has risen above what this program can serve. That happens if the server was
+    /// paused or cut off for so long that the others took it for gone.
+    /// </summary>
+    public Task Outdated => _outdated.Task;
 
     public required EffectiveVersion Served { get; init; }
 
@@ -65,7 +73,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
         await TryAsync(() => RaiseAsync(stopping));
     }
 
-    /// <summary>Follows the version until there is no higher one.</summary>
+    /// <summary>Follows the version until it is too high for this program.</summary>
     /// <param name="onRaised">Adds what the new version needs.</param>
     public async Task RunAsync(Func<CancellationToken, Task> onRaised, CancellationToken stop)
     {
@@ -74,7 +82,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
             await Task.Delay(RetryDelays.AfterLastingFailure, options.Time, stop);
         }
 
-        while (Served.Current < KubernetesVersion.Newest)
+        while (!Outdated.IsCompleted)
         {
             KubernetesVersion before = Served.Current;
             await TryAsync(() => IsRaiseWanted ? RaiseAsync(stop) : FollowAsync(stop));
@@ -146,10 +154,20 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
 
     private void Rise(KubernetesVersion version)
     {
-        if (version > Served.Current && version.IsSupported)
+        if (version > KubernetesVersion.Newest)
+        {
+            logger.VersionTooNew($"{version}", $"{KubernetesVersion.Newest}");
+            _outdated.TrySetResult();
+        }
+        else if (version > Served.Current)
         {
             Serve(version);
             logger.VersionRaised($"{version}");
+        }
+
+        if (!IsRaiseWanted)
+        {
+            logger.Recovered(nameof(ApiLogMessages.VersionNotRaised));
         }
     }
 

@@ -97,6 +97,7 @@ internal sealed class ResourceEncryption : IValueTransformer
             if (hash == _rules!.Hash)
             {
                 (_waiting, _refusal) = (null, null);
+                _logger.Recovered(nameof(ApiLogMessages.EncryptionNotReloaded));
                 return;
             }
 
@@ -110,6 +111,7 @@ internal sealed class ResourceEncryption : IValueTransformer
             (_rules, _waiting, _refusal) = (next, null, null);
             _metrics.Reload("success");
             _logger.EncryptionReloaded(next.Hash);
+            _logger.Recovered(nameof(ApiLogMessages.EncryptionNotReloaded));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException)
         {

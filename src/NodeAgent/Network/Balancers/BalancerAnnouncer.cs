@@ -4,9 +4,9 @@ using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Balancers;
 using Keelson.NodeAgent.Clocks;
-using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.Objects.DiscoveryV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Balancers;
 

@@ -4,6 +4,7 @@ using Keelson.Network;
 using Keelson.Network.Balancers;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Balancers;
@@ -61,6 +62,7 @@ internal sealed class VirtualAddress
         {
             await SyncAsync(isFit);
             _failure = null;
+            _logger.Recovered(nameof(BalancerLogMessages.VirtualAddressNotHeld));
         }
         catch (Exception exception) when (exception is IOException or SocketException)
         {

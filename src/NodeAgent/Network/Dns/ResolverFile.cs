@@ -1,6 +1,6 @@
 using System.Net;
 using Keelson.Network.Dns;
-using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Dns;
 

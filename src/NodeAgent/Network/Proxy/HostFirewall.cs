@@ -3,7 +3,7 @@ using Keelson.Network.Firewalls;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.NodeAgent.Files;
-using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Proxy;

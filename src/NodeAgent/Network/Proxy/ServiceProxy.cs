@@ -5,8 +5,8 @@ using Keelson.Network;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.NodeAgent.Files;
-using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Netlink;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 

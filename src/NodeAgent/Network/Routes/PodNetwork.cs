@@ -4,9 +4,9 @@ using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
-using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Routes;
 

@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Csi.Messages;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
 

@@ -8,6 +8,7 @@ using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.StorageV1;
+using Keelson.Rpc.Server;
 using Registered = (
     System.Action Forget, System.Func<System.Threading.CancellationToken, System.Threading.Tasks.Task>? Follow);
 using RegistrationClient = Keelson.NodeAgent.Csi.Messages.Registration.RegistrationClient;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Keelson.NodeAgent.Logging;
+namespace Keelson.Rpc.Server;
 
 /// <summary>A log that keeps track of which failures last, and so has to learn when they end.</summary>
 internal interface IRecoveryLog : ILogger

@@ -1,0 +1,33 @@
+using Keelson.Base;
+using Keelson.Hosting.Cloud;
+using Keelson.Rpc.Server;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Hosting.ControlPlane;
+
+/// <summary>
+/// Reports a <c>--cloud-config</c> that has become unusable. The cloud provider reads it only on the leading master,
+/// and only when it needs a machine.
+/// </summary>
+internal sealed class CloudFileCheck(string path, TimeProvider time, ILogger logger)
+{
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (string? logged = null; ; await Task.Delay(RetryDelays.AfterLastingFailure, time, stop))
+        {
+            try
+            {
+                _ = CloudFile.Read(path);
+                logged = null;
+                logger.Recovered(nameof(MasterLogMessages.CloudConfigUnusable));
+            }
+            catch (IOException exception)
+            {
+                if (exception.Message != logged)
+                {
+                    logger.CloudConfigUnusable(logged = exception.Message);
+                }
+            }
+        }
+    }
+}
