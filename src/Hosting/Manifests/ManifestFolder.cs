@@ -105,25 +105,34 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
         {
             return exception.Message;
         }
+        catch (InvalidOperationException exception)
+        {
+            // JSON can escape half of a surrogate pair, which no string of a name can hold.
+            return $"{path}: {exception.Message}";
+        }
         catch (OutOfMemoryException)
         {
             return $"{path} is too large for this master's memory: split it";
         }
 
-        string? first = null;
+        (string first, int failures) = ("", 0);
         foreach (ManifestObject manifest in manifests.Where(each => each.GoesFirst == goesFirst))
         {
             try
             {
                 await server.ApplyAsync(manifest, stop);
             }
-            catch (Exception exception) when (ApiException.IsFailedRequest(exception) || exception is FormatException)
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception)
+                || exception is FormatException or InvalidOperationException or ArgumentException)
             {
-                first ??= exception is ApiException ? exception.Message : $"{manifest}: {exception.Message}";
+                if (failures++ == 0)
+                {
+                    first = exception is ApiException ? exception.Message : $"{manifest.Source}: {exception.Message}";
+                }
             }
         }
 
-        return first ?? "";
+        return failures > 1 ? $"{first} (and {failures - 1} more objects of this file)" : first;
     }
 
     private void Finish(KnownFile file, string error)

@@ -45,12 +45,12 @@ internal sealed record ManifestObject(string Source, JsonElement Json)
 
     /// <summary>
     /// What is applied. An object that was exported has the fields that its former cluster gave it, and an apply would
-    /// take them for preconditions.
+    /// take them for preconditions. Nulls are left out, as by kubectl: in a map they would become empty texts.
     /// </summary>
     public byte[] ToPatch()
     {
         var output = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(output))
+        using (var json = new Utf8JsonWriter(output, new JsonWriterOptions { MaxDepth = ManifestText.DepthMax }))
         {
             json.WriteStartObject();
             json.WriteString("apiVersion", ApiVersion);
@@ -69,10 +69,33 @@ internal sealed record ManifestObject(string Source, JsonElement Json)
 
     private static void Copy(JsonElement parent, string[] skipped, Utf8JsonWriter json)
     {
-        foreach (JsonProperty field in parent.EnumerateObject().Where(field => !skipped.Contains(field.Name)))
+        foreach (JsonProperty field in parent.EnumerateObject())
         {
-            json.WritePropertyName(field.Name);
-            json.WriteRawValue(field.Value.GetRawText(), skipInputValidation: true);
+            if (field.Value.ValueKind != JsonValueKind.Null && !skipped.Contains(field.Name))
+            {
+                json.WritePropertyName(field.Name);
+                Copy(field.Value, json);
+            }
+        }
+    }
+
+    private static void Copy(JsonElement value, Utf8JsonWriter json)
+    {
+        if (value.ValueKind == JsonValueKind.Object)
+        {
+            json.WriteStartObject();
+            Copy(value, [], json);
+            json.WriteEndObject();
+        }
+        else if (value.ValueKind == JsonValueKind.Array)
+        {
+            json.WriteStartArray();
+            value.EnumerateArray().ToList().ForEach(item => Copy(item, json));
+            json.WriteEndArray();
+        }
+        else
+        {
+            json.WriteRawValue(value.GetRawText(), skipInputValidation: true);
         }
     }
 

@@ -12,7 +12,7 @@ namespace Keelson.Hosting.Manifests;
 internal static partial class ManifestText
 {
     /// <summary>The server has a lower limit.</summary>
-    private const int DepthMax = 10_000;
+    public const int DepthMax = 1000;
 
     /// <returns>Each document, and its first line.</returns>
     /// <exception cref="FormatException">The text is neither YAML nor JSON; the message has the line.</exception>
@@ -65,7 +65,13 @@ internal static partial class ManifestText
     private static JsonElement ReadYaml(string document, string file, int line)
     {
         string source = $"{file}:{line}";
-        document = EndMarker().Replace(document, "");
+        // kubectl ends every line, and takes a comment that touches the marker.
+        document = EndMarker().Replace(document, "") + (document.EndsWith('\n') ? "" : "\n");
+        if (document.StartsWith("---#", StringComparison.Ordinal))
+        {
+            document = document.Insert("---".Length, " ");
+        }
+
         try
         {
             return YamlDocument.ToJson(document, source, mustEnd: true);
@@ -78,7 +84,7 @@ internal static partial class ManifestText
     }
 
     /// <summary>YAML allows no such line within a document, not even in a quoted text.</summary>
-    [GeneratedRegex(@"^(?=\uFEFF?---(?:\s|$))|(?<=^\.\.\.[ \t\r]*\n)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?=\uFEFF?---(?:\s|#|$))|(?<=^\.\.\.[ \t\r]*\n)", RegexOptions.Multiline)]
     private static partial Regex DocumentBoundary();
 
     [GeneratedRegex(@"\A\uFEFF|(?<=\A\uFEFF?---[^\n]*\n\s*)\uFEFF")]

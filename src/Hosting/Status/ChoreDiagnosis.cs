@@ -1,3 +1,4 @@
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 
 namespace Keelson.Hosting.Status;
@@ -41,6 +42,14 @@ internal static class ChoreDiagnosis
                 Topic,
                 result.Error.Length > ErrorLengthMax ? $"{result.Error[..ErrorLengthMax]}…" : result.Error,
                 $"correct {result.File}, or add what it needs; it is then applied by itself");
+        }
+
+        if (failed.Length > ErrorsShownMax)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"not applied either: {Finding.List(failed[ErrorsShownMax..].Select(static result => result.File))}",
+                $"{HintFile.Applied.PathIn(facts.Directory)} has the error of each file");
         }
     }
 

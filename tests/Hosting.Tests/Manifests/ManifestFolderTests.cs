@@ -83,12 +83,16 @@ internal sealed class ManifestFolderTests : HostFixture
               creationTimestamp: "2026-01-01T00:00:00Z", managedFields: [{manager: kubectl, operation: Update}]}
             """);
         Write("listed.yaml", "{apiVersion: v1, kind: ConfigMapList, items: [{metadata: {name: listed}}]}");
+        Write("plain.yaml", "---# a\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  b:\n  c: |\n    x");
         await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
-        await UntilErrorsAsync(static errors => errors.Length == 2);
+        await UntilErrorsAsync(static errors => errors.Length == 3);
 
         Assert.That(ManifestResult.ReadAll(Root).Select(static result => result.Error), Has.All.Empty);
         Assert.That(await plane.Admin.FindAsync<ConfigMap>("default", "exported"), Is.Not.Null);
         Assert.That(await plane.Admin.FindAsync<ConfigMap>("default", "listed"), Is.Not.Null);
+        Assert.That(
+            (await plane.Admin.GetAsync<ConfigMap>("default", "a")).Data,
+            Is.EqualTo(new Dictionary<string, string> { ["c"] = "x\n" }));
     }
 
     [Test]
@@ -106,11 +110,13 @@ internal sealed class ManifestFolderTests : HostFixture
         Write("e-loud.YAML", MapWith(""));
         File.CreateSymbolicLink($"{Folder}/f-device.yaml", "/dev/zero");
         Write("g/1/2/3/4/5/6/7/8/deep.yaml", MapWith(""));
+        Write("g0-half.json", """{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "\ud83d"}}""");
         Write("h-good.yaml", MapWith(""));
         string[] causes =
         [
             "may have 32 MiB", "is not UTF-8", "policy/v1beta1 is not served; this cluster has PodDisruptionBudget in "
-            + "policy/v1", "has Ingress in networking.k8s.io/v1", "lower case", "not a regular file", "deep", "",
+            + "policy/v1", "has Ingress in networking.k8s.io/v1", "lower case", "not a regular file", "deep",
+            "surrogate", "",
         ];
 
         await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
