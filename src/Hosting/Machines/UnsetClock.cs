@@ -17,8 +17,8 @@ internal static class UnsetClock
         now < Authority.Epoch ? $"the clock says {now:u}, which is before this program was made" : null;
 
     /// <summary>
-    /// Refuses to make CAs while the clock is unset. Those that an earlier version has made then get new certificates
-    /// for their keys, so that all that they have signed stays theirs.
+    /// Refuses to make CAs while the clock is unset. Those that an earlier version has made then, or while the clock
+    /// was ahead, get new certificates for their keys, so that all that they have signed stays theirs.
     /// </summary>
     /// <exception cref="IOException">The directory has no CAs yet, and the clock is unset.</exception>
     public static void PrepareCAs(string directory, DateTimeOffset now)
@@ -35,11 +35,11 @@ internal static class UnsetClock
 
         foreach (string name in CertificateFiles.SharedFiles.Where(static name => Path.GetExtension(name) == ".crt"))
         {
-            ExtendIfMadeUnset(Path.Combine(directory, "pki", name), now);
+            ExtendIfMisdated(Path.Combine(directory, "pki", name), now);
         }
     }
 
-    private static void ExtendIfMadeUnset(string path, DateTimeOffset now)
+    private static void ExtendIfMisdated(string path, DateTimeOffset now)
     {
         string keyPath = Path.ChangeExtension(path, ".key");
         if (!File.Exists(path) || !File.Exists(keyPath))
@@ -49,15 +49,21 @@ internal static class UnsetClock
 
         X509Certificate2Collection all = [];
         all.ImportFromPemFile(path);
-        if (all is not [var old] || !old.Subject.StartsWith("CN=keelson-", StringComparison.Ordinal)
-            || new DateTimeOffset(old.NotBefore) >= Authority.Epoch || new DateTimeOffset(old.NotAfter) > now)
+        if (all is not [var old] || !old.Subject.StartsWith("CN=keelson-", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        (DateTimeOffset from, DateTimeOffset to) = (new(old.NotBefore), new(old.NotAfter));
+        bool wasClockUnset = from < Authority.Epoch && to <= now;
+        if (!wasClockUnset && from <= now)
         {
             return;
         }
 
         using var key = ECDsa.Create();
         key.ImportFromPem(File.ReadAllText(keyPath));
-        using var extended = Authority.Create(old.SubjectName, key, now);
+        using var extended = Authority.Create(old.SubjectName, key, from > now ? from : now);
         PrivateFiles.Write(path, extended.Certificate.ExportCertificatePem());
     }
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.Client;
 using Keelson.Hosting.Machines;
@@ -15,6 +17,23 @@ internal sealed class UnsetClockTests : HostFixture
     public void FirstStart_In1970_IsRefused() => Assert.That(
         () => UnsetClock.PrepareCAs(Root, DateTimeOffset.UnixEpoch),
         Throws.TypeOf<IOException>().With.Message.Contains("the clock says 1970"));
+
+    [Test]
+    public void CA_ThatAnEarlierVersionMadeInTheFuture_BecomesValid()
+    {
+        using var key = ECDsa.Create();
+        DateTimeOffset future = Clock.GetUtcNow().AddYears(13);
+        using X509Certificate2 made = new CertificateRequest("CN=keelson-node-ca", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(future, future.AddYears(10));
+        Directory.CreateDirectory($"{Root}/pki");
+        File.WriteAllText($"{Root}/pki/node-ca.crt", made.ExportCertificatePem());
+        File.WriteAllText($"{Root}/pki/node-ca.key", key.ExportPkcs8PrivateKeyPem());
+
+        UnsetClock.PrepareCAs(Root, Clock.GetUtcNow());
+
+        using var now = X509Certificate2.CreateFromPemFile($"{Root}/pki/node-ca.crt", $"{Root}/pki/node-ca.key");
+        Assert.That(new DateTimeOffset(now.NotBefore), Is.LessThan(Clock.GetUtcNow()));
+    }
 
     /// <param name="years">From now. Earlier versions did not refuse a start in 1970.</param>
     [Test]
