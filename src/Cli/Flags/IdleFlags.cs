@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Flags;
 
@@ -11,7 +12,7 @@ namespace Keelson.Cli.Flags;
 internal static class IdleFlags
 {
     private const string Runtime = "--container-runtime-endpoint";
-    private const string Store = "--etcd-servers";
+    private const string Store = StoreEndpoints.FlagName;
 
     /// <summary>A flag, and those that mean nothing without it.</summary>
     private static readonly (string Topic, string Needed, string[] Flags)[] Needs =
@@ -28,7 +29,6 @@ internal static class IdleFlags
             "--authorization-webhook-version", "--authorization-webhook-cache-authorized-ttl",
             "--authorization-webhook-cache-unauthorized-ttl",
         ]),
-        ("store", Store, ["--etcd-cafile", "--etcd-certfile", "--etcd-keyfile"]),
     ];
 
     private static readonly string[] OfNode =

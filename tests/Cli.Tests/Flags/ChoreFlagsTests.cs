@@ -26,6 +26,8 @@ internal sealed class ChoreFlagsTests
         "--oidc-issuer-url https://id.invalid --oidc-client-id k --oidc-groups-prefix o:",
         "--oidc-groups-prefix has no effect without --oidc-groups-claim")]
     [TestCase("--node-labels a=b", "--node-labels has no effect without --container-runtime-endpoint")]
+    [TestCase(
+        "--store-endpoints http://127.0.0.1:1 --store-port 1", "--store-port has no effect with --store-endpoints")]
     [TestCase("--node-labels a=b --container-runtime-endpoint /none", "")]
     [TestCase("--simulated-nodes 0 --simulated-devices 2", "--simulated-devices has no effect without simulated nodes")]
     public void Flag_WithoutEffect_IsATrouble(string flags, string expected) => Assert.That(

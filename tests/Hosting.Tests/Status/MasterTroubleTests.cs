@@ -1,6 +1,5 @@
 using System.Text;
 using Keelson.Etcd;
-using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Objects.ApiregistrationV1;
 
