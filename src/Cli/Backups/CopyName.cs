@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Keelson.Hosting.Backups;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Backups;
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
 using Keelson.Rpc;
 
 namespace Keelson.Cli.Backups;
@@ -24,7 +25,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     /// <summary>The key of the last copy that was read back.</summary>
     private string? _checked;
 
-    public Task CopyAsync(string file, int keep, CancellationToken stop)
+    public Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
     {
         BackupHead head = BackupHead.Find(file) ?? throw new IOException($"{file} is no longer a backup");
         CopyName name = CopyName.Parse(Path.GetFileName(file) + CopyName.Suffix)! with { Head = head };
@@ -34,6 +35,9 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         async Task StoreAsync(S3Bucket bucket, CancellationToken cancellation)
         {
             CopyName[] listed = await ListAsync(bucket, name.Master, cancellation);
+            CopyName[] others = [.. listed.Where(each => each.Master == name.Master && place.Folder + each != key)];
+            await ReadHeadsAsync(bucket, others.Where(static each => each.Head is null), cancellation);
+            SavedBackup[] old = [.. chooseOld([.. others.Select(Describe)])];
             bool isThere = listed.Any(each => place.Folder + each == key);
             if (!isThere || (key != _checked && !await IsEqualAsync(bucket, file, key, cancellation)))
             {
@@ -41,11 +45,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
             }
 
             _checked = key;
-            CopyName[] others = [.. listed.Where(each => each.Master == name.Master && place.Folder + each != key)];
-            await ReadHeadsAsync(bucket, others.Where(static each => each.Head is null), cancellation);
-            SavedBackup[] older =
-                BackupChoice.Own(others.Select(Describe), head.Cluster, head.Revision, time.GetUtcNow());
-            await RemoveAsync(bucket, older.Skip(keep - 1), cancellation);
+            await RemoveAsync(bucket, old, cancellation);
         }
     }
 

@@ -34,27 +34,16 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
         return HintFile.Runtime.Read(Directory) is [[_, ..] last] ? last : null;
     }
 
+    /// <summary>The name of its node and store member; null if that is not recorded.</summary>
+    public string? FindName() =>
+        MachineFile.Find(Directory)?.Name ?? FlagLine.Find(FindWords(), JoinCommand.NameFlag);
+
     /// <summary>
-    /// The flags with which the machine ran before <c>keelson setup</c> took it over, each with its values. Without
-    /// them it could get another name, other ranges or an empty store.
+    /// The flags with which the machine has run, each with its values. Without them it could get another name, other
+    /// ranges or an empty store, or lose the keys of its Secrets.
     /// </summary>
-    public string[][] FindKeptFlags()
-    {
-        bool isRecorded = HintFile.SetUp.IsIn(Directory) || (Unit is null && HintFile.KeptFlags.IsIn(Directory));
-        string[] words = isRecorded ? HintFile.KeptFlags.Read(Directory) : FindWords();
-        List<List<string>> flags = [];
-        foreach (string word in words)
-        {
-            if (word.StartsWith("--", StringComparison.Ordinal) || flags.Count == 0)
-            {
-                flags.Add([]);
-            }
-
-            flags[^1].Add(word);
-        }
-
-        return [.. from flag in flags where !NotKept.Contains(FlagLine.NameOf(flag[0])) select flag.ToArray()];
-    }
+    public string[][] FindKeptFlags() =>
+        Keepable(HintFile.KeptFlags.IsIn(Directory) ? HintFile.KeptFlags.Read(Directory) : FindWords());
 
     /// <summary>Saves what would be lost with the unit.</summary>
     public void Record()
@@ -64,11 +53,15 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
             ContainerRuntimes.Record(runtime, Directory, ProcessHost.Console);
         }
 
-        if (!HintFile.SetUp.IsIn(Directory) && FindKeptFlags() is [_, ..] flags)
-        {
-            HintFile.KeptFlags.Write(Directory, flags.SelectMany(static words => words));
-        }
+        Keep(FindKeptFlags().SelectMany(static words => words));
     }
+
+    /// <summary>Makes these the flags that the next setup keeps.</summary>
+    public void Keep(IEnumerable<string> words) =>
+        HintFile.KeptFlags.Write(Directory, Keepable(words).SelectMany(static flag => flag));
+
+    private static string[][] Keepable(IEnumerable<string> words) =>
+        Array.FindAll(FlagLine.Group(words), static flag => !NotKept.Contains(FlagLine.NameOf(flag[0])));
 
     private string[] FindWords()
     {

@@ -18,7 +18,8 @@ namespace Keelson.Cli.Commands;
 /// </summary>
 internal static class JoinCommand
 {
-    private const string NameFlag = "--hostname-override";
+    public const string NameFlag = "--hostname-override";
+
     private const string TokenAdvice = "`keelson token create` on a master prints the join command";
 
     private static readonly Argument<string[]> Args = new("server-and-flags")

@@ -63,13 +63,19 @@ internal static class RestoreCommand
     private static string? FindSetUp() =>
         DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
 
-    private static string DescribeStart(BackupManifest manifest, string directory)
+    /// <param name="name">The machine's so far. Under another one, its node would end its pods.</param>
+    private static string DescribeStart(BackupManifest manifest, FormerMachine former, string? name)
     {
-        string? runtime = ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
-        return FindSetUp() == directory
-            ? ShellLine.Of(
-                ["keelson", "setup", .. RestorePlan.LineOf(UpFlags.Shared, manifest, directory, null).Skip(2)])
-            : ShellLine.Of(RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime));
+        string directory = former.Directory;
+        string[] own = name is null || name == Define.MachineName ? [] : [$"{JoinCommand.NameFlag}={name}"];
+        if (FindSetUp() == directory)
+        {
+            IEnumerable<string> flags = RestorePlan.LineOf(UpFlags.Shared, manifest, directory, null).Skip(2);
+            return ShellLine.Of(["keelson", "setup", .. flags, .. own]);
+        }
+
+        string? runtime = former.FindRuntime() ?? ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
+        return ShellLine.Of([.. RestorePlan.LineOf(UpFlags.Shared, manifest, directory, runtime), .. own]);
     }
 
     private static string DescribeFiles(string directory, string? replaced) =>
@@ -78,16 +84,38 @@ internal static class RestoreCommand
             ? "This node's pods and volumes are kept as they are."
             : "A backup has no volumes. Keep node/volumes of the former data directory, or move it into this one.");
 
+    /// <summary>What belongs to the machine, not to its cluster, outlasts the restore.</summary>
+    private static (string? Name, string[][] Flags) FindOwnFlags(FormerMachine former)
+    {
+        try
+        {
+            return (former.FindName(), former.FindKeptFlags());
+        }
+        catch (IOException exception)
+        {
+            // Damage to the former state must not prevent its replacement.
+            Console.Error.WriteLine($"this machine's former name and flags are not known: {exception.Message}");
+            return (null, []);
+        }
+    }
+
     private static async Task<int> RunAsync(string file, string directory, CancellationToken stop)
     {
+        var former = FormerMachine.In(directory);
+        (string? name, string[][] kept) = FindOwnFlags(former);
         (BackupManifest manifest, RestoreResult store, string? replaced) =
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
+        if (kept.Length > 0)
+        {
+            former.Keep(kept.Where(static flag => RestorePlan.Keeps(UpFlags.Shared, flag[0])).SelectMany(flag => flag));
+        }
+
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}
 
             This starts it with the cluster's flags:
-              {DescribeStart(manifest, directory)}
+              {DescribeStart(manifest, former, name)}
             """);
         await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
         if (StoreConnection.FindEndpoints(manifest.Flags) is { } endpoints)

@@ -56,6 +56,7 @@ internal static class SetupCommand
     {
         Command root = flags.RootCommandResult.Command;
         SetupLine line = await SetupLine.OfAsync(flags.GetValue(Args) ?? [], root);
+        await TellKeptAsync(line);
         UnitInstaller.RequireRole(new UnitPlanner(root).Read(line.Role, line.Words), "setup");
         UninstallCommand.RequireSystemd();
         await CheckAsync(line, root, flags.GetValue(IgnoresFaults));
@@ -63,7 +64,11 @@ internal static class SetupCommand
         folder.RequireWritable(line.Role);
         await RequireReplaceableAsync(line, folder);
         Uninstallation.Cancel();
-        await TakeOverAsync(line);
+        if (Directory.Exists(line.Directory))
+        {
+            line.Former.Record();
+        }
+
         if (line.RunsContainerd)
         {
             await Console.Out.WriteLineAsync($"starting {OwnContainerd.Unit}");
@@ -73,6 +78,7 @@ internal static class SetupCommand
         int code = await InstallAsync(line, new UnitPlanner(root), new UnitInstaller(folder, run));
         if (code == ExitCode.Success)
         {
+            line.Former.Keep(InstalledUnit.Find(folder)!.Flags);
             HintFile.SetUp.Write(line.Directory, []);
             DataDirectories.Forget(line.Former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
@@ -122,20 +128,19 @@ internal static class SetupCommand
             .RequireNoOtherAsync(line.Runtime);
     }
 
-    /// <summary>A repetition finds the new unit, which no longer tells what was kept from what was typed.</summary>
-    private static async Task TakeOverAsync(SetupLine line)
+    /// <summary>The file is written first, so that a flag which a check refuses can be deleted from it.</summary>
+    private static async Task TellKeptAsync(SetupLine line)
     {
-        if (Directory.Exists(line.Directory))
+        if (line.Kept.Count == 0 || !Directory.Exists(line.Directory))
         {
-            line.Former.Record();
+            return;
         }
 
-        if (line.Kept.Count > 0)
-        {
-            await Console.Out.WriteLineAsync(
-                $"keeping this machine's former flags, from {HintFile.KeptFlags.PathIn(line.Directory)}: "
-                + ShellLine.Of([.. line.Kept]));
-        }
+        UninstallCommand.RequireSystemd();
+        line.Former.Keep(line.Former.FindKeptFlags().SelectMany(static words => words));
+        await Console.Out.WriteLineAsync(
+            $"keeping this machine's flags: {ShellLine.Of([.. line.Kept])}\n"
+            + $"to drop one, delete its line in {HintFile.KeptFlags.PathIn(line.Directory)}");
     }
 
     private static async Task<int> InstallAsync(SetupLine line, UnitPlanner planner, UnitInstaller installer)

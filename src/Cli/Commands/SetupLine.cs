@@ -21,7 +21,7 @@ internal sealed record SetupLine(string Role, string[] Words, string[] Configure
 
     public required FormerMachine Former { get; init; }
 
-    /// <summary>Those of the words that are kept from before the takeover.</summary>
+    /// <summary>Those of the words that are kept from before.</summary>
     public required IReadOnlyList<string> Kept { get; init; }
 
     public string Runtime => FlagLine.Find(Configured, RuntimeFlag)!;

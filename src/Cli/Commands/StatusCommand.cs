@@ -57,6 +57,7 @@ internal static class StatusCommand
             facts = await new MachineSurvey(directory, PatientTimeout, TimeProvider.System).RunAsync();
         }
 
-        return MachineDiagnosis.Of(facts);
+        Finding[] settings = FormerMachine.In(directory).Unit is { } unit ? OverriddenKeys.Find(unit) : [];
+        return [.. MachineDiagnosis.Of(facts), .. settings];
     }
 }

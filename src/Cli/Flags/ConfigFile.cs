@@ -56,10 +56,15 @@ internal static class ConfigFile
 
     /// <summary>The path that the file has for a flag; null if it has none.</summary>
     /// <exception cref="FormatException">The file cannot be read.</exception>
-    public static string? Find(string[] words, string flag) => PathOf(words) is [_, ..] path
-        && Array.Find(ConfigSetting.ReadAll(Path.GetFullPath(path)), entry => entry.Flag == flag) is { } setting
+    public static string? Find(string[] words, string flag) =>
+        Array.Find(Read(words), entry => entry.Flag == flag) is { } setting
             ? FlagLine.Find([.. setting.ToWords(new Option<string>(flag))], flag)
             : null;
+
+    /// <summary>The settings of the file that a command line reads.</summary>
+    /// <exception cref="FormatException">The file cannot be read.</exception>
+    public static ConfigSetting[] Read(string[] words) =>
+        PathOf(words) is [_, ..] path ? ConfigSetting.ReadAll(Path.GetFullPath(path)) : [];
 
     /// <summary>The flags that <c>keelson join</c> hands on to the command that runs the machine.</summary>
     public static string[] RunningFlagsOf(ParseResult join) =>

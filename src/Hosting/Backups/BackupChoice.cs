@@ -1,3 +1,5 @@
+using Keelson.Hosting.Machines;
+
 namespace Keelson.Hosting.Backups;
 
 /// <summary>
@@ -9,13 +11,9 @@ internal static class BackupChoice
     /// <summary>Masters whose clocks differ by less do not contradict each other.</summary>
     private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// The backups of earlier states of a running cluster, the newest first. One with a higher revision than the
-    /// cluster has is left out: it has writes that the cluster has lost, or is of a restored twin.
-    /// </summary>
-    public static SavedBackup[] Own(
-        IEnumerable<SavedBackup> all, ClusterIdentity cluster, long revision, DateTimeOffset now) =>
-        NewestFirst(all.Where(each => each.Cluster.IsSameAs(cluster) && each.Revision <= revision), now);
+    /// <summary>The backups of a cluster, the newest first.</summary>
+    public static SavedBackup[] Own(IEnumerable<SavedBackup> all, ClusterIdentity cluster, DateTimeOffset now) =>
+        NewestFirst(all.Where(each => each.Cluster.IsSameAs(cluster)), now);
 
     /// <summary>The oldest backups that together make enough room; none if all but the newest would not.</summary>
     /// <param name="own">The newest first.</param>

@@ -11,6 +11,22 @@ internal sealed record BackupHead(ClusterIdentity Cluster, long Revision)
     /// <summary>The head lies within so many bytes.</summary>
     public const int BytesMax = 1 << 16;
 
+    /// <summary>
+    /// Those of any cluster. A link, or another file with such a name, is no backup that a master made.
+    /// </summary>
+    public static IEnumerable<SavedBackup> ListIn(BackupFolder folder)
+    {
+        foreach (DateTimeOffset time in folder.FindTimes(""))
+        {
+            string path = folder.PathOf(time);
+            if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 }
+                && Find(path) is { } head)
+            {
+                yield return new SavedBackup(path, time, head.Cluster, head.Revision);
+            }
+        }
+    }
+
     /// <summary>Null if the file is not the backup of a cluster, or this user may not read it.</summary>
     public static BackupHead? Find(string file)
     {

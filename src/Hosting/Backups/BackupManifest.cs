@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Backups;
 

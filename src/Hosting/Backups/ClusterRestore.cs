@@ -27,6 +27,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     {
         BackupArchive.RequireArchive(file);
         RequireEmptyOrOfMachine(directory);
+        RequireOneDisk(directory);
         string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static path => !Directory.Exists(path))];
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
@@ -73,6 +74,20 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         return !File.Exists(Path.Combine(store, RealDisk.LockName)) ? null
             : MachineDirectory.TryHold(store, RealDisk.LockName)
                 ?? throw new IOException($"{directory} is in use by another keelson: stop that first");
+    }
+
+    /// <summary>A restore exchanges whole folders, which would leave the disk that somebody has chosen.</summary>
+    private static void RequireOneDisk(string directory)
+    {
+        foreach (string folder in Parts.Select(part => Path.Combine(directory, part)))
+        {
+            if (Directory.Exists(folder) && OwnFiles.IsElsewhere(folder))
+            {
+                throw new IOException(
+                    $"{folder} is a mount point or a link, and a restore replaces it as a whole: unmount or remove it, "
+                    + "restore, and then move the new folder's files to that disk in place of the old ones");
+            }
+        }
     }
 
     private static void RequireEmptyOrOfMachine(string directory)

@@ -41,6 +41,7 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
                 Directory.Move(move.To, move.From);
             }
 
+            OwnFiles.DeleteIfEmpty(Folder);
             throw;
         }
     }
@@ -53,7 +54,6 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
             HintFile.Masters.PathIn(directory), Path.Combine(directory, "admin.kubeconfig"),
             Path.Combine(directory, "node.kubeconfig"), Path.Combine(directory, "node.kubeconfig.pem"),
             HintFile.Command.PathIn(directory), HintFile.Contacts.PathIn(directory),
-            HintFile.KeptFlags.PathIn(directory),
         ];
         foreach (string path in paths.Where(Path.Exists))
         {

@@ -31,19 +31,18 @@ internal static class RestorePlan
     public static long BumpAfter(TimeSpan age) =>
         Math.Clamp(BumpMin + (BumpPerSecond * (long)age.TotalSeconds), BumpMin, RestoreOptions.RevisionBumpMax);
 
-    /// <summary>
-    /// The command line that starts the restored cluster. It has a store of its own, whatever the old one had.
-    /// </summary>
+    /// <summary>False for the flags of an external store: a restored cluster has one of its own.</summary>
+    public static bool Keeps(SharedFlags shared, string flag) =>
+        FlagLine.NameOf(flag) != StoreEndpoints.FlagName && !shared.CopiedFiles.Contains(FlagLine.NameOf(flag));
+
+    /// <summary>The command line that starts the restored cluster.</summary>
     /// <param name="runtime">The socket of this machine's container runtime; null for none.</param>
     public static IReadOnlyList<string> LineOf(
         SharedFlags shared, BackupManifest manifest, string directory, string? runtime) =>
     [
         "keelson", "up", $"--data-dir={directory}",
         .. manifest.AcceptsMachines ? ["--bind-address=0.0.0.0"] : Array.Empty<string>(),
-        .. from flag in manifest.Flags
-           let name = FlagLine.NameOf(flag)
-           where name != StoreEndpoints.FlagName && !shared.CopiedFiles.Contains(name)
-           select flag,
+        .. manifest.Flags.Where(flag => Keeps(shared, flag)),
         $"--simulated-nodes={manifest.SimulatedNodes}",
         .. runtime is null || manifest.SimulatedNodes > 0
             ? Array.Empty<string>()

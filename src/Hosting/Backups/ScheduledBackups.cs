@@ -18,6 +18,12 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMinutes(5);
 
     private readonly BackupFolder _folder = new(schedule.Folder, master);
+    private readonly LaterBackups _later = new(directory, context.Warnings.WriteLine);
+
+    /// <summary>The store's at the first look. No copy from before the start should have a higher one.</summary>
+    private long? _firstRevision;
+
+    private bool _hasSeenCopies;
 
     /// <summary>The cluster's backups at the last look, the newest first.</summary>
     private SavedBackup[] _own = [];
@@ -26,9 +32,9 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
     public async Task RunAsync(CancellationToken stop)
     {
-        // Until the store says which cluster this is, its CA does.
-        await RecordAsync(
-            () => Task.FromResult(_own = FindOwn(ClusterIdentity.Of(directory, id: null), long.MaxValue)), stop);
+        // The master's start does not wait for this.
+        await Task.Yield();
+        await RecordAsync(() => BeginAsync().WaitAsync(stop), stop);
         while (true)
         {
             await Task.Delay(schedule.Interval < CheckPeriod ? schedule.Interval : CheckPeriod, context.Time, stop);
@@ -55,7 +61,21 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
             error = exception.Message;
         }
 
+        _later.Report();
         new BackupResult(_folder, _own.FirstOrDefault()?.Time, error).Write(directory, context.Warnings.WriteLine);
+    }
+
+    private async Task BeginAsync()
+    {
+        try
+        {
+            await LookAsync();
+        }
+        catch (IOException)
+        {
+            // A store that is not ready is reported by the first check. Until then, the CA tells the cluster.
+            _own = FindOwn(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, id: null), long.MaxValue);
+        }
     }
 
     private async Task CheckAsync(CancellationToken stop)
@@ -71,18 +91,29 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         Delete(_own.Skip(schedule.Keep));
         if (schedule.Copies is { } copies && _own is [var last, ..])
         {
-            await copies.CopyAsync(last.Place, schedule.Keep, stop);
+            await copies.CopyAsync(last.Place, others => ChooseOldCopies(others, last), stop);
         }
     }
 
     private async Task LookAsync()
     {
         using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
-        _own = FindOwn(source.Cluster, source.Revision);
+        // A member without a majority may only be behind, so its revision proves no loss.
+        long revision = source.HasMajority ? source.Revision : long.MaxValue;
+        _firstRevision ??= revision;
+        _own = FindOwn(BackupHead.ListIn(_folder), source.Cluster, revision);
     }
 
-    private SavedBackup[] FindOwn(ClusterIdentity cluster, long revision) =>
-        BackupChoice.Own(SavedBackup.In(_folder), cluster, revision, Now);
+    private IEnumerable<SavedBackup> ChooseOldCopies(SavedBackup[] others, SavedBackup copied)
+    {
+        long revision = _hasSeenCopies ? long.MaxValue : _firstRevision!.Value;
+        _hasSeenCopies = true;
+        return FindOwn(others, copied.Cluster, revision).Where(each => each.Revision <= copied.Revision)
+            .Skip(schedule.Keep - 1);
+    }
+
+    private SavedBackup[] FindOwn(IEnumerable<SavedBackup> all, ClusterIdentity cluster, long revision) =>
+        Array.FindAll(BackupChoice.Own(all, cluster, Now), backup => !_later.Has(backup, revision));
 
     /// <summary>
     /// For lack of room, older backups go if that makes enough. The newest stays until there is a newer.

@@ -1,10 +1,14 @@
+using Keelson.Hosting.Machines;
+
 namespace Keelson.Hosting.ControlPlane;
 
 /// <summary>A place away from the machine that gets copies of a master's backups.</summary>
 internal interface IBackupCopies
 {
     /// <summary>Makes sure that it has a checked copy of the newest backup. Cheap if that is known.</summary>
-    /// <param name="keep">How many of this master's copies stay.</param>
-    /// <exception cref="IOException">It has none.</exception>
-    Task CopyAsync(string file, int keep, CancellationToken stop);
+    /// <param name="chooseOld">
+    /// Gets this master's other copies, of any cluster, before the upload. It returns those to remove after it.
+    /// </param>
+    /// <exception cref="IOException">It has none, or the old ones stay.</exception>
+    Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop);
 }

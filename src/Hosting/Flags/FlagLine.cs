@@ -18,6 +18,28 @@ internal static class FlagLine
             : null).OfType<string>(),
     ];
 
+    /// <summary>Each flag with the words that follow it. A single value is joined to its name by "=".</summary>
+    public static string[][] Group(IEnumerable<string> words)
+    {
+        List<List<string>> flags = [];
+        foreach (string word in words)
+        {
+            if (word.StartsWith("--", StringComparison.Ordinal) || flags.Count == 0)
+            {
+                flags.Add([]);
+            }
+
+            flags[^1].Add(word);
+        }
+
+        // The parser takes "--name=" for a flag whose value is the next word.
+        return
+        [
+            .. from flag in flags
+               select flag is [var name, [_, ..] value] && name == NameOf(name) ? [$"{name}={value}"] : flag.ToArray(),
+        ];
+    }
+
     public static string NameOf(string flag) => flag.Split('=', 2)[0];
 
     public static bool IsTrue(IReadOnlyList<string> words, string name) =>

@@ -87,7 +87,7 @@ internal sealed class DataRemoval(string directory)
 
         BackupFolder backups = last.Folder with { Folder = folder };
         BackupWork.RemoveKilled(backups);
-        SavedBackup[] all = [.. SavedBackup.In(backups)];
+        SavedBackup[] all = [.. BackupHead.ListIn(backups)];
         var cluster = ClusterIdentity.Of(directory, all.FirstOrDefault(each => each.Time == last.Newest)?.Cluster.Id);
         return from backup in all
                where backup.Cluster.IsSameAs(cluster)

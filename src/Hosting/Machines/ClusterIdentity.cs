@@ -1,9 +1,8 @@
-using Keelson.Hosting.Machines;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
 
-namespace Keelson.Hosting.Backups;
+namespace Keelson.Hosting.Machines;
 
 /// <summary>Tells a cluster's backups from those of another, such as the one that its machine ran before.</summary>
 /// <param name="Id">

@@ -28,13 +28,16 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="BackupResult"/>.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
+    /// <summary>The time and revision of each backup that has writes which the cluster has lost.</summary>
+    public static HintFile LaterBackups { get; } = new("later-backups");
+
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
     public static HintFile ImageErrors { get; } = new("image-errors");
 
     /// <summary>Empty. It says that <c>keelson setup</c> has installed the machine.</summary>
     public static HintFile SetUp { get; } = new("set-up");
 
-    /// <summary>The flags of a machine that <c>keelson setup</c> has taken over, a word on each line.</summary>
+    /// <summary>The flags that the next <c>keelson setup</c> keeps, a word on each line.</summary>
     public static HintFile KeptFlags { get; } = new("kept-flags");
 
     /// <summary>While a rotation is under way: the private key with which this master gets the new keys.</summary>
@@ -42,7 +45,7 @@ internal sealed record HintFile(string Name)
 
     /// <summary>Of those in the data directory itself.</summary>
     public static IEnumerable<string> Names =>
-        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, ImageErrors, SetUp, KeptFlags])
+        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, LaterBackups, ImageErrors, SetUp, KeptFlags])
             .Select(file => file.Name);
 
     public bool IsIn(string directory) => File.Exists(PathIn(directory));

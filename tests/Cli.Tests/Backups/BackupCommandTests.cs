@@ -68,6 +68,7 @@ internal sealed class BackupCommandTests
         await SucceedAsync(machines, 1, "backup", file);
         await machines[1].KillAsync();
         await machines[9].KillAsync();
+        Assert.That(await SucceedAsync(machines, 1, "restore", file), Does.Contain("--hostname-override=m1"));
         await StartRestoredAsync(machines, 2, file, machines.AddressOf(2));
         Assert.That(await ReadAsync(machines.ClientOf(2)), Is.EqualTo(["saved"]));
         await machines.ExpectStatusAsync(2, 0, "nodes         1 of 1 ready");

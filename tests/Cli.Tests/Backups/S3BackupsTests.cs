@@ -78,7 +78,7 @@ internal sealed class S3BackupsTests : IDisposable
         for (int check = 0; check < 3; check++)
         {
             await Assert.ThatAsync(
-                () => copies.CopyAsync(file, keep: 1, default),
+                () => copies.CopyAsync(file, Keeping(Lost, 1), default),
                 Throws.TypeOf<IOException>().With.Message.Contains("is copied, but older copies cannot be removed"));
         }
 
@@ -90,9 +90,9 @@ internal sealed class S3BackupsTests : IDisposable
     {
         var copies = new S3Backups(_place, TimeProvider.System);
         string file = Write(Lost, days: -1, revision: 2);
-        await copies.CopyAsync(file, keep: 1, default);
+        await copies.CopyAsync(file, Keeping(Lost, 1), default);
         _bucket.Objects.Clear();
-        await copies.CopyAsync(file, keep: 1, default);
+        await copies.CopyAsync(file, Keeping(Lost, 1), default);
         Assert.That(_bucket.Objects, Has.Count.EqualTo(1));
     }
 
@@ -130,7 +130,11 @@ internal sealed class S3BackupsTests : IDisposable
         new S3Backups(_place, TimeProvider.System).DownloadAsync(Stream.Null, default);
 
     private Task CopyAsync(ClusterIdentity cluster, int days, long revision, int keep = 2) =>
-        new S3Backups(_place, TimeProvider.System).CopyAsync(Write(cluster, days, revision), keep, default);
+        new S3Backups(_place, TimeProvider.System)
+            .CopyAsync(Write(cluster, days, revision), Keeping(cluster, keep), default);
+
+    private Func<SavedBackup[], IEnumerable<SavedBackup>> Keeping(ClusterIdentity cluster, int count) =>
+        others => BackupChoice.Own(others, cluster, _now).Skip(count - 1);
 
     private string Write(ClusterIdentity cluster, int days, long revision)
     {

@@ -165,7 +165,10 @@ internal sealed partial class TutorialTests : PageFixture
         Assert.That(
             machine.Try($"{SetupOf(commands[1])} --container-runtime-endpoint {OwnSocket}").Errors,
             Does.Contain("default/db").And.Contain("would run a second time"));
-        machine.Run(commands[1]);
+        machine.Run($"{SetupOf(commands[1])} --max-pods 77");
+        machine.Run("mkdir /etc/keelson; echo 'max-pods: 78' >/etc/keelson/config.yaml");
+        Assert.That(machine.Try("keelson status").Output, Does.Contain("max-pods has no effect"));
+        machine.Run("rm /etc/keelson/config.yaml", commands[1], "systemctl cat keelson | grep -e --max-pods=77");
         Assert.That(
             machine.Run("keelson setup --secrets-encryption"),
             Does.Contain("The master earlier is ready").And.Contain("keelson setup join"));
@@ -175,7 +178,7 @@ internal sealed partial class TutorialTests : PageFixture
         if (isNative)
         {
             Assert.That(machine.Run("readlink /usr/local/bin/keelson"), Is.EqualTo("/usr/bin/keelson\n"));
-            machine.Run("dpkg --remove keelson", "! systemctl is-active keelson || false");
+            machine.Run("dpkg --purge keelson", "! systemctl is-active keelson || false");
             machine.Run(InstallCommand, "systemctl is-enabled keelson");
         }
 

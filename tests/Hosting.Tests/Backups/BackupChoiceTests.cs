@@ -1,4 +1,5 @@
 using Keelson.Hosting.Backups;
+using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Tests.Backups;
 
@@ -10,11 +11,11 @@ internal sealed class BackupChoiceTests
     private static readonly ClusterIdentity Theirs = new(Guid.NewGuid(), "their CA");
 
     [Test]
-    public void Own_AreTheEarlierStatesOfThisCluster_ByRevision()
+    public void Own_AreThoseOfThisCluster_ByRevision()
     {
         SavedBackup[] all =
         [
-            Of("ahead", days: 30, revision: 5), Of("behind", days: -9999, revision: 7), Of("lost writes", -1, 99),
+            Of("ahead", days: 30, revision: 5), Of("behind", days: -9999, revision: 7),
             Of("rotated", -3, 4, Ours with { Authority = "former CA" }), Of("theirs", 0, 6, Theirs),
             Of("copied keys", 0, 6, Theirs with { Authority = "our CA" }),
             Of("early", -5, 0, Ours with { Id = null }), Of("their early", -5, 0, Theirs with { Id = null }),
@@ -22,7 +23,7 @@ internal sealed class BackupChoiceTests
         ];
 
         Assert.That(
-            BackupChoice.Own(all, Ours, revision: 10, Now).Select(static each => each.Place),
+            BackupChoice.Own(all, Ours, Now).Select(static each => each.Place),
             Is.EqualTo(["behind", "ahead", "rotated", "early"]));
     }
 

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 using Keelson.Store;
 
 namespace Keelson.Hosting.Tests.Backups;
@@ -105,6 +106,17 @@ internal sealed class BackupFileTests : IDisposable
             () => Restore.RunAsync(Backup, Target, default),
             Throws.TypeOf<IOException>().With.Message.Contains($"is not empty (it has {folder})"));
         Assert.That(Directory.GetFiles(Target, "*", SearchOption.AllDirectories), Is.EqualTo([own]));
+    }
+
+    [Test]
+    public async Task Store_OnAnotherDisk_IsNotMovedOffItInSilence()
+    {
+        await File.WriteAllBytesAsync(Backup, ReadSample());
+        Directory.CreateDirectory(Target);
+        Directory.CreateSymbolicLink($"{Target}/store", Directory.CreateDirectory($"{_root}/disk").FullName);
+        Assert.That(
+            () => Restore.RunAsync(Backup, Target, default),
+            Throws.TypeOf<IOException>().With.Message.Contains("is a mount point or a link"));
     }
 
     [Test]

@@ -17,7 +17,7 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
     private BackupFolder Folder => new(Path.Combine(Root, "backups"), "m1");
 
-    private DateTimeOffset[] Saved => [.. SavedBackup.In(Folder).Select(static each => each.Time).OrderDescending()];
+    private DateTimeOffset[] Saved => [.. BackupHead.ListIn(Folder).Select(static each => each.Time).OrderDescending()];
 
     private string? Error => BackupResult.Find(Root)?.Error;
 
@@ -47,7 +47,7 @@ internal sealed class ScheduledBackupsTests : HostFixture
         await using ControlPlaneHost copy = await StartAsync(Options with { DataDirectory = restored });
         Assert.That(await copy.Admin.FindAsync<ConfigMap>("default", "late"), Is.Not.Null);
         using BackupOrigin source = await BackupOrigin.OpenAsync(restored);
-        Assert.That(source.Cluster.Id, Is.Not.Null.And.EqualTo(SavedBackup.In(Folder).First().Cluster.Id));
+        Assert.That(source.Cluster.Id, Is.Not.Null.And.EqualTo(BackupHead.ListIn(Folder).First().Cluster.Id));
     }
 
     [Test]
@@ -101,6 +101,34 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
         Assert.That(Saved, Has.Length.EqualTo(2));
         Assert.That(BackupResult.Find(Root)?.Newest, Is.EqualTo(Saved[0]));
+    }
+
+    [Test]
+    public async Task Backup_WithWritesThatTheClusterHasLost_StaysAndIsNamed_AlsoOnceTheClusterIsAhead()
+    {
+        string snapshot = Directory.CreateDirectory($"{Root}/snapshot").FullName;
+        await (await StartAsync(Options)).DisposeAsync();
+        foreach (FileInfo file in new DirectoryInfo($"{Root}/store").GetFiles())
+        {
+            file.CopyTo($"{snapshot}/{file.Name}");
+        }
+
+        await using (ControlPlaneHost before = await StartAsync(Options))
+        {
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(number => WriteAsync(before, $"lost-{number}")));
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 1);
+        }
+
+        DateTimeOffset precious = Saved[0];
+        Directory.Delete($"{Root}/store", recursive: true);
+        Directory.Move(snapshot, $"{Root}/store");
+        await using ControlPlaneHost after = await StartAsync(Options);
+        await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(after, $"new-{number}")));
+        await RunUntilAsync(freeBytesMin: 0, () => Saved[0] > precious + (2 * Interval));
+
+        Assert.That(Saved, Has.Length.EqualTo(3).And.Contain(precious));
+        Assert.That(Troubles.ReadAll(Root).Single().Text, Does.EndWith(Folder.PathOf(precious)));
     }
 
     private static Task<ConfigMap> WriteAsync(ControlPlaneHost plane, string name) =>
