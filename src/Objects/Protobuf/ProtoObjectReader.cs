@@ -25,6 +25,13 @@ internal ref struct ProtoObjectReader
 
     public void Skip() => _message.Skip();
 
+    /// <summary>Whether the current value is a message, text or list without content. It stays unread.</summary>
+    public readonly bool IsEmpty()
+    {
+        ProtoReader copy = _message;
+        return copy.WireType == WireType.Length && copy.ReadBytes().IsEmpty;
+    }
+
     public string Text() => RecentTexts.Of(_message.ReadBytes());
 
     /// <summary>The value as a slice of the message.</summary>

@@ -53,6 +53,46 @@ public sealed class TakeoverTests
             Is.EqualTo("spec.volumes.(protobuf field 99)"));
     }
 
+    /// <summary>The value is that of the last field on the way, and each before it is a message.</summary>
+    [TestCase("NetworkPolicy", "3", "", false)]
+    [TestCase("NetworkPolicy", "3.1.1", "Accepted", false)]
+    [TestCase("NetworkPolicy", "4", "", true)]
+    [TestCase("Service", "2.15", "IPv4", false)]
+    [TestCase("Service", "2.16", "*", false)]
+    [TestCase("PersistentVolumeClaim", "3.6", "", false)]
+    [TestCase("Pod", "1.16", "", false)]
+    [TestCase("Pod", "2.39.2.1", "claim", false)]
+    [TestCase("Deployment", "2.3.2.1.2.29.2", "", false)]
+    [TestCase("Event", "11.3", "", false)]
+    [TestCase("Node", "2.6.1", "", false)]
+    [TestCase("CSINode", "3", "", false)]
+    [TestCase("CSINode", "3.1", "data", true)]
+    public void UnknownProtobufField_IsNoLoss_IfRemovedOrNeverSet(string kind, string way, string value, bool isLost)
+    {
+        byte[] message = Encoding.UTF8.GetBytes(value);
+        foreach (string number in Enumerable.Reverse(way.Split('.')))
+        {
+            message = Field(int.Parse(number, System.Globalization.CultureInfo.InvariantCulture), message);
+        }
+
+        KindDescription description = StoredKinds.First(each => each.Name == kind);
+        Assert.That(LostFields.Find(description, message, isProtobuf: true, new(34)) is not null, Is.EqualTo(isLost));
+    }
+
+    [TestCase("NetworkPolicy", """{"status":{"conditions":[{}]},"metadata":{"clusterName":""}}""", "")]
+    [TestCase("NetworkPolicy", """{"later":null,"spec":{"status":{}}}""", "spec.status")]
+    [TestCase("Pod", """{"spec":{"resourceClaims":[{"source":{},"later":0}]}}""", "spec.resourceClaims[0].later")]
+    [TestCase("Pod", """{"spec":{"volumes":[{"ephemeral":{"readOnly":true}}]}}""", "")]
+    [TestCase("CSINode", """{"status":{}}""", "")]
+    [TestCase("CSINode", """{"status":{"a":1}}""", "status")]
+    public void UnknownJsonField_IsNoLoss_IfRemovedOrNeverSet(string kind, string json, string lost)
+    {
+        KindDescription description = StoredKinds.First(each => each.Name == kind);
+        Assert.That(
+            $"{LostFields.Find(description, Encoding.UTF8.GetBytes(json), isProtobuf: false, new(36))}",
+            Is.EqualTo(lost));
+    }
+
     [Test]
     public void Definition_InItsStoredVersion_LosesNothing() => Assert.That(
         Kinds.Find(Objects.ApiextensionsV1.CustomResourceDefinition.Definition).Codec.FindLostFields(

@@ -31,10 +31,7 @@ internal sealed record LostFields(IReadOnlyList<string> Paths, KubernetesVersion
         }
         else
         {
-            foreach (FieldProblem problem in problems.Where(static problem => !problem.IsDuplicate))
-            {
-                unknown.Add(FieldProblems.PathOf(content, problem.Offset));
-            }
+            UnknownJsonFields.Find(content, kind.Table, problems, unknown);
         }
 
         string[] paths = [.. unknown.Concat(FindDropped(value, served)).Distinct()];

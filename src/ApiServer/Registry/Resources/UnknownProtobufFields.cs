@@ -8,12 +8,6 @@ internal static class UnknownProtobufFields
 {
     private const int MapValue = 2;
 
-    /// <summary>
-    /// Kubernetes wrote ObjectMeta.clusterName into every object up to 1.24, and never gave it a value (apimachinery,
-    /// meta/v1/types.go).
-    /// </summary>
-    private const int ClusterName = 15;
-
     /// <summary>Adds the path of each, such as <c>spec.containers.(protobuf field 99)</c>.</summary>
     /// <param name="message">Known to decode as its type.</param>
     public static void Find(ReadOnlySpan<byte> message, TypeTable type, ICollection<string> found) =>
@@ -28,7 +22,7 @@ internal static class UnknownProtobufFields
             FieldRow? row = FindRow(type, around, message.Field);
             if (row is null)
             {
-                if (message.Field != ClusterName || type.Name != "ObjectMeta")
+                if (around.Length > 0 || !IgnorableFields.Contains(type, message.Field, message.IsEmpty()))
                 {
                     found.Add($"{path}(protobuf field {message.Field})");
                 }
