@@ -3,11 +3,14 @@ namespace Keelson.Etcd.Mirroring;
 /// <summary>Compares the keys of both sides in one pass, without keeping them in memory.</summary>
 internal static class KeyDifference
 {
-    /// <summary>Returns what to change at the target for each key that either side has; null for equal ones.</summary>
+    /// <summary>
+    /// Returns for each key that either side has what to change at the target, which is null for equal ones, and the
+    /// value that the target has now.
+    /// </summary>
     /// <param name="source">In order of their keys.</param>
     /// <param name="target">Likewise, under the names that the target uses.</param>
     /// <param name="keys">The names at the target.</param>
-    public static async IAsyncEnumerable<TxnOperation?> FindAsync(
+    public static async IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> FindAsync(
         IAsyncEnumerable<StoredValue> source, IAsyncEnumerable<StoredValue> target, MirrorKeys keys)
     {
         await using IAsyncEnumerator<StoredValue> wanted = source.GetAsyncEnumerator();
@@ -17,9 +20,10 @@ internal static class KeyDifference
         while (next is not null || old is not null)
         {
             int order = Compare(next is null ? null : (ReadOnlyMemory<byte>?)keys.ToTarget(next.Key), old?.Key);
-            yield return order > 0 ? ChangePlan.Delete(old!.Key)
+            TxnOperation? change = order > 0 ? ChangePlan.Delete(old!.Key)
                 : order == 0 && IsSame(next!, old!) ? null
                 : ChangePlan.Put(next!, keys);
+            yield return (change, order >= 0 ? old : null);
             next = order <= 0 ? await NextAsync(wanted) : next;
             old = order >= 0 ? await NextAsync(present) : old;
         }

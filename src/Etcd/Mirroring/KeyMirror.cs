@@ -9,6 +9,8 @@ namespace Keelson.Etcd.Mirroring;
 /// </summary>
 public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
+    private const int NamedKeysMax = 5;
+
     /// <summary>How long to wait for changes before checking the leases and whether to finish.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -109,17 +111,24 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
 
     private async Task CopyAsync(CancellationToken cancellationToken)
     {
+        if (_target.Position is not null && !options.Replaces)
+        {
+            await RequireOnlyOwnAsync(cancellationToken);
+        }
+
         using RangeReply now = await QuerySourceAsync(cancellationToken);
         _reached = now.Header.Revision;
         await _target.WriteAsync([], new MirrorPosition(_reached, IsCopied: false), cancellationToken);
         await RequireDistinctAsync(cancellationToken);
         var batch = new ChangeBatch(options.OperationsMax);
         long compared = 0;
-        await foreach (TxnOperation? change in KeyDifference.FindAsync(
-            KeyPages.ReadAsync(source, options.Keys.Source, _reached, "source", cancellationToken),
-            KeyPages.ReadAsync(target, options.Keys.Target, default, "target", cancellationToken),
-            options.Keys))
+        await foreach ((TxnOperation? change, StoredValue? old) in CompareAsync(_reached, cancellationToken))
         {
+            if (await IsForeignAsync(change, old, cancellationToken))
+            {
+                throw RefusalOf([old!], count: 1);
+            }
+
             compared++;
             // A large copy takes longer than many leases live.
             await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
@@ -137,6 +146,47 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
 
         await WriteAsync(batch.Take(), _reached, cancellationToken);
         options.Progress?.Report(Progress() with { Compared = compared, Total = now.Count });
+    }
+
+    /// <summary>Looks before anything is changed: clients may have moved to the target in the meantime.</summary>
+    private async Task RequireOnlyOwnAsync(CancellationToken cancellationToken)
+    {
+        List<StoredValue> named = [];
+        long count = 0;
+        await foreach ((TxnOperation? change, StoredValue? old) in CompareAsync(default, cancellationToken))
+        {
+            if (await IsForeignAsync(change, old, cancellationToken) && ++count <= NamedKeysMax)
+            {
+                named.Add(old!);
+            }
+        }
+
+        if (count > 0)
+        {
+            throw RefusalOf(named, count);
+        }
+    }
+
+    private IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> CompareAsync(
+        Revision revision, CancellationToken cancellationToken) => KeyDifference.FindAsync(
+            KeyPages.ReadAsync(source, options.Keys.Source, revision, "source", cancellationToken),
+            KeyPages.ReadAsync(target, options.Keys.Target, default, "target", cancellationToken),
+            options.Keys);
+
+    /// <summary>Whether the change would destroy, without permission, a value that may be somebody else's.</summary>
+    private async ValueTask<bool> IsForeignAsync(
+        TxnOperation? change, StoredValue? old, CancellationToken cancellationToken) =>
+        !options.Replaces && change is not null && old is not null
+        && !await _target.Authorship.IsOwnAsync(old, cancellationToken);
+
+    private static MirrorException RefusalOf(List<StoredValue> named, long count)
+    {
+        string keys = string.Join(", ", named.Select(static value => Encoding.UTF8.GetString(value.Key.Span)));
+        string rest = count > named.Count ? $" and {count - named.Count} more" : "";
+        return new MirrorException(
+            "the target has keys that differ from the source, and that this mirror is not known to have written: "
+            + $"{keys}{rest}; with --replace its keys become those of the source, and what the source lacks is "
+            + "deleted");
     }
 
     private async Task FollowAsync(Task finish, CancellationToken cancellationToken)
@@ -200,16 +250,6 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
             throw MirrorException.Of("source", end);
         }
 
-        // The comparison deletes what the source lacks. Clients may have moved to the target in the meantime.
-        if (!options.Replaces && !HasSameRevisions
-            && await _target.FindNewerAsync(options.Keys.Target, cancellationToken) is { } newer)
-        {
-            throw new MirrorException(
-                $"source: what happened after revision {_reached} is compacted, and the target has newer writes, such "
-                + $"as {Encoding.UTF8.GetString(newer.Key.Span)}; with --replace its keys become those of the source, "
-                + "and what the source lacks is deleted");
-        }
-
         await _target.WriteAsync([], new MirrorPosition(_reached, IsCopied: false), cancellationToken);
         throw new MirrorException(
             $"source: what happened after revision {_reached} is compacted; comparing all keys instead")
@@ -245,7 +285,9 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         MirrorPosition? position = reached is { } revision ? new MirrorPosition(revision, IsCopied: true) : null;
         if (changes.Count > 0 || position is not null)
         {
-            await _target.WriteAsync(changes, position, cancellationToken);
+            // A mirror that was given its first revision has stored no position yet.
+            await _target.WriteAsync(
+                changes, position ?? _target.Position ?? new MirrorPosition(_reached, true), cancellationToken);
         }
 
         if (position is not null)
@@ -262,7 +304,7 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
         {
             // The source may be a mirror's target itself and have such a position, but then it does not see this new
             // write.
-            await _target.WriteAsync([], _target.Position, cancellationToken);
+            await _target.WriteAsync([], _target.Position!, cancellationToken);
             if (await _target.IsAtAsync(source, cancellationToken))
             {
                 throw new MirrorException(

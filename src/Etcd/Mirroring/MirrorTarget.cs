@@ -21,6 +21,8 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
 
     public long Written { get; private set; }
 
+    public MirrorAuthorship Authorship { get; } = new(store, positionKey);
+
     public async ValueTask LoadAsync(CancellationToken cancellationToken)
     {
         using RangeReply reply = await RangeAsync(new RangeCommand(KeyBounds.Single(positionKey)), cancellationToken);
@@ -47,34 +49,17 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         return reply.Count - reply.Values.Count(static value => MirrorPosition.IsKey(value.Key));
     }
 
-    /// <summary>A key that was written after the position, and so not by this mirror; null if there is none.</summary>
-    public async ValueTask<StoredValue?> FindNewerAsync(KeyBounds keys, CancellationToken cancellationToken)
-    {
-        using RangeReply reply = await RangeAsync(new RangeCommand(KeyBounds.Single(positionKey)), cancellationToken);
-        Revision last = reply.Values is [var position] ? position.ModRevision : default;
-        await foreach (StoredValue value in KeyPages.ReadAsync(store, keys, default, Name, cancellationToken))
-        {
-            if (value.ModRevision > last && !MirrorPosition.IsKey(value.Key))
-            {
-                return value;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Makes the changes and, unless it is null, stores the position, in one transaction.</summary>
+    /// <summary>Makes the changes and stores the position, in one transaction.</summary>
+    /// <param name="position">Is written even if it has not moved, for <see cref="Authorship"/>.</param>
     public async ValueTask WriteAsync(
-        IReadOnlyList<TxnOperation> changes, MirrorPosition? position, CancellationToken cancellationToken)
+        IReadOnlyList<TxnOperation> changes, MirrorPosition position, CancellationToken cancellationToken)
     {
-        byte[]? text = position?.ToBytes();
+        byte[] text = position.ToBytes();
         RpcResult<TxnReply> result = await store.TxnAsync(
             new TxnCommand
             {
                 Compares = [Unchanged()],
-                Success = text is null
-                    ? changes
-                    : [.. changes, new TxnOperation.Put(new PutCommand(positionKey, text))],
+                Success = [.. changes, new TxnOperation.Put(new PutCommand(positionKey, text))],
             },
             cancellationToken);
         TxnReply reply = result.Value ?? throw MirrorException.Of(Name, result.Status);
@@ -89,7 +74,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
 
         Revision = reply.Header.Revision;
         Written += changes.Count;
-        (_stored, Position) = text is null ? (_stored, Position) : (text, position);
+        (_stored, Position) = (text, position);
     }
 
     /// <summary>Whether a store has the last position that was written here, at the same revision.</summary>

@@ -96,20 +96,79 @@ public sealed class KeyMirrorTests
     }
 
     [Test]
-    public async Task Mirror_BehindACompaction_DeletesNoNewerKeyOfTheTarget()
+    public async Task Mirror_BehindACompaction_ChangesNoKeyOfAnotherClient([Values] bool isTargetCompacted)
     {
-        await PutAsync(_source, "moved/a", "1");
-        await RunAsync("moved/");
-        await PutAsync(_target, "moved/mine", "1");
-        await PutAsync(_source, "moved/a", "2");
-        await _source.CompactAsync(await PutAsync(_source, "moved/a", "3"), CancellationToken.None);
-        for (int attempt = 0; attempt < 2; attempt++)
+        string prefix = $"moved-{isTargetCompacted}/";
+        await PutAsync(_source, $"{prefix}a", "1");
+        await PutAsync(_source, $"{prefix}edited", "1");
+        await RunAsync(prefix);
+        await PutAsync(_target, $"{prefix}earlier", "1");
+        await PutAsync(_target, $"{prefix}edited", "2");
+        await PutAsync(_source, $"{prefix}a", "2");
+        await RunAsync(prefix);
+        Revision last = await PutAsync(_target, $"{prefix}later", "1");
+        if (isTargetCompacted)
         {
-            MirrorException? refused = await Assert.ThrowsAsync<MirrorException>(() => RunAsync("moved/"));
-            Assert.That(refused!.Message, Does.Contain("moved/mine; with --replace"));
+            await _target.CompactAsync(last, CancellationToken.None);
         }
 
-        Assert.That(await ReadAsync(_target, "moved/"), Is.EqualTo("moved/a=1 moved/mine=1"));
+        string before = await ReadAsync(_target, prefix);
+        await PutAsync(_source, $"{prefix}a", "3");
+        await CompactSourceAsync(prefix);
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            MirrorException? refused = await Assert.ThrowsAsync<MirrorException>(() => RunAsync(prefix));
+            Assert.That(refused!.IsTransient, Is.False);
+            Assert.That(
+                refused.Message, Does.Contain($": {prefix}earlier, {prefix}edited, {prefix}later; with --replace"));
+        }
+
+        Assert.That(await ReadAsync(_target, prefix), Is.EqualTo(before));
+        await RunAsync(prefix, static options => options with { Replaces = true });
+        Assert.That(await ReadAsync(_target, prefix), Is.EqualTo(await ReadAsync(_source, prefix)));
+    }
+
+    /// <summary>The copy takes several transactions, and others write elsewhere on the target.</summary>
+    [Test]
+    public async Task Mirror_BehindACompaction_DeletesItsOwnKeys([Values] bool isTargetCompacted)
+    {
+        string prefix = $"own-{isTargetCompacted}/";
+        for (int index = 0; index < 50; index++)
+        {
+            await PutAsync(_source, $"{prefix}{index:00}", "1");
+        }
+
+        await RunAsync(prefix);
+        Revision last = await PutAsync(_target, "elsewhere", "1");
+        if (isTargetCompacted)
+        {
+            await _target.CompactAsync(last, CancellationToken.None);
+        }
+
+        await _source.DeleteRangeAsync(
+            new DeleteRangeCommand(KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix))), CancellationToken.None);
+        await CompactSourceAsync(prefix);
+        await RunAsync(prefix);
+        Assert.That(await ReadAsync(_target, prefix), Is.Empty);
+    }
+
+    [Test]
+    public async Task FirstCopy_RunningOrInterrupted_DeletesNoKeyOfAnotherClient()
+    {
+        await PutAsync(_source, "first/a", "1");
+        IKeyValueStore source = SlowPages.Create(_source, () => PutAsync(_target, "first/mine", "1"));
+        byte[] prefix = "first/"u8.ToArray();
+        var options = new MirrorOptions { Keys = new MirrorKeys(prefix, prefix), Follows = false };
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            MirrorException? refused = await Assert.ThrowsAsync<MirrorException>(
+                () => new KeyMirror(source, _target, options).RunAsync(Task.CompletedTask, CancellationToken.None));
+            Assert.That(refused!.Message, Does.Contain("first/mine; with --replace"));
+        }
+
+        await DeleteAsync(_target, "first/mine");
+        await RunAsync("first/");
+        Assert.That(await ReadAsync(_target, "first/"), Is.EqualTo("first/a=1"));
     }
 
     [Test]
@@ -275,6 +334,14 @@ public sealed class KeyMirrorTests
         });
         Assert.That(await ReadAsync(_target, "there/"), Is.EqualTo("there/a=1"));
         Assert.That(await ReadAsync(_target, "here/"), Is.Empty);
+    }
+
+    /// <summary>Also lets the mirror find out, so that its next run compares all keys.</summary>
+    private async Task CompactSourceAsync(string prefix)
+    {
+        await _source.CompactAsync(await PutAsync(_source, "unmirrored", "1"), CancellationToken.None);
+        MirrorException? lost = await Assert.ThrowsAsync<MirrorException>(() => RunAsync(prefix));
+        Assert.That(lost!.IsTransient);
     }
 
     /// <summary>Runs a mirror until the target has everything.</summary>
