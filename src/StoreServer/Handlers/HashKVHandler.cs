@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 
@@ -10,15 +11,10 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>The hash of the history through a revision, byte for byte as etcd computes it.</summary>
 /// <remarks>
 /// After a compaction, etcd answers for its revision with a hash that it took while it compacted, and so as it did
-/// before (mvcc/hash.go: HashByRev). Compactions read nothing here, so the handler remembers its own recent answers.
+/// before (mvcc/hash.go: HashByRev). Compactions read nothing here, so members remember their recent answers.
 /// </remarks>
 internal sealed class HashKVHandler(ServedStore store, ReadGates gates)
 {
-    private const int RememberedMax = 64;
-
-    private readonly Lock _lock = new();
-    private readonly List<HistoryHash> _recent = [];
-
     public async ValueTask<RpcResult<HashKVResponse>> RespondAsync(RpcCall call, HashKVRequest request)
     {
         using IDisposable? turn = await gates.EnterWholeAsync(call.CancellationToken);
@@ -37,7 +33,17 @@ internal sealed class HashKVHandler(ServedStore store, ReadGates gates)
                 return ErrorStatus.Of(error);
             }
 
-            hash = Remember(hash, isNamed: request.Revision > 0);
+            HistoryComparison history = store.Cluster.History;
+            if (hash.HashRevision != hash.CompactRevision)
+            {
+                history.Recent.Add(hash);
+            }
+            else if (request.Revision > 0)
+            {
+                // A request for the newest revision is always computed, as in etcd.
+                hash = await history.RecallAsync(hash.HashRevision, call.CancellationToken) ?? hash;
+            }
+
             return new HashKVResponse
             {
                 Header = store.MessageHeader(),
@@ -49,29 +55,6 @@ internal sealed class HashKVHandler(ServedStore store, ReadGates gates)
         catch (StoreException exception)
         {
             return ErrorStatus.Of(exception.Error);
-        }
-    }
-
-    /// <summary>Returns the hash from before the compaction if that was at the hashed revision.</summary>
-    /// <param name="isNamed">False for a request for the newest revision, which etcd always computes.</param>
-    private HistoryHash Remember(HistoryHash hash, bool isNamed)
-    {
-        lock (_lock)
-        {
-            HistoryHash? earlier = _recent.Find(each => each.HashRevision == hash.HashRevision);
-            if (hash.HashRevision == hash.CompactRevision)
-            {
-                return isNamed ? earlier ?? hash : hash;
-            }
-
-            _recent.RemoveAll(each => each.HashRevision == hash.HashRevision);
-            _recent.Add(hash);
-            if (_recent.Count > RememberedMax)
-            {
-                _recent.RemoveAt(0);
-            }
-
-            return hash;
         }
     }
 }

@@ -16,6 +16,11 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network, MemberId self)
 {
+    /// <summary>A silent member must not hold up an answer for longer than clients wait.</summary>
+    private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(2);
+
+    public RecentHashes Recent { get; } = new();
+
     /// <summary>The reports of this member and of all others that respond, this one's first.</summary>
     /// <param name="revision">0 for this member's newest.</param>
     /// <param name="cancellationToken">Ends the wait for the others.</param>
@@ -56,6 +61,41 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         }
 
         var response = new HashKVResponse { Hash = hash, CompactRevision = own.CompactRevision.Value };
+        return new PeerResponse(RpcStatus.OK, default, response.ToByteArray());
+    }
+
+    /// <summary>
+    /// This member's earlier hash of a revision, if every voter remembers one over the same compaction. Otherwise null,
+    /// so that all of them hash what is left, and none differs only because of who was asked before.
+    /// </summary>
+    public async Task<HistoryHash?> RecallAsync(Revision revision, CancellationToken cancellationToken)
+    {
+        if (Recent.Find(revision) is not { } own)
+        {
+            return null;
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RecallTimeout);
+        var request = new PeerRequest(
+            PeerRequestKind.RecentHash, new HashKVRequest { Revision = revision.Value }.ToByteArray());
+        HistoryReport?[] responses = await Task.WhenAll(
+            from other in MemberRoster.Read(member.Engine).Members
+            where !other.IsLearner && other.ID != self.Value
+            select RequestReportAsync(new MemberId(other.ID), request, timeout.Token));
+        // The hashes themselves are not compared: a member with a damaged history has to show it.
+        return Array.TrueForAll(responses, report => report?.CompactRevision == own.CompactRevision) ? own : null;
+    }
+
+    /// <summary>Answers the <see cref="RecallAsync"/> of another member.</summary>
+    public PeerResponse RespondWithRecent(PeerRequest request)
+    {
+        if (Recent.Find(new Revision(HashKVRequest.Parser.ParseFrom(request.Message.Span).Revision)) is not { } own)
+        {
+            return PeerResponse.Of(EtcdErrors.Compacted);
+        }
+
+        var response = new HashKVResponse { Hash = own.Hash, CompactRevision = own.CompactRevision.Value };
         return new PeerResponse(RpcStatus.OK, default, response.ToByteArray());
     }
 

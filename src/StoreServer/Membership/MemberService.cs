@@ -78,6 +78,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             return request.Kind == PeerRequestKind.MemberList ? ListMembers()
                 : hello.Cluster != Identity.Cluster ? PeerResponse.Of(EtcdErrors.ClusterIdMismatch)
                 : request.Kind == PeerRequestKind.HistoryHash ? await History.RespondAsync(request, timeout.Token)
+                : request.Kind == PeerRequestKind.RecentHash ? History.RespondWithRecent(request)
                 : await MakeAsync(request, timeout.Token);
         }
         catch (InvalidProtocolBufferException)

@@ -22,4 +22,7 @@ internal enum PeerRequestKind
 
     /// <summary>For a member that waits to take over etcd's files: where the log in them ends.</summary>
     EtcdPosition = 7,
+
+    /// <summary>For any member: the hash that it remembers of a revision, in the messages of etcd's HashKV.</summary>
+    RecentHash = 8,
 }
