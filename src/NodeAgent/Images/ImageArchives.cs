@@ -21,11 +21,14 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
     /// <summary>Receives the path and the reason. The other archives are still imported.</summary>
     public Action<string, string> Failed { get; init; } = static (_, _) => { };
 
+    /// <summary>Has the name NAME@DIGEST of each image that was ever imported, which looks like a pulled one.</summary>
+    private string DigestRecord => $"{record}-digests";
+
     /// <summary>Skips an archive that has not changed, unless one of its images is gone.</summary>
-    /// <returns>The names of the images.</returns>
+    /// <returns>The names of the images, also of those whose archives are gone or have changed.</returns>
     public async Task<IReadOnlyList<string>> ImportAsync(string folder, CancellationToken cancellation)
     {
-        string[] before = File.Exists(record) ? await File.ReadAllLinesAsync(record, cancellation) : [];
+        string[] before = await ReadLinesAsync(record, cancellation);
         (List<string> names, List<string> imported) = ([], []);
         Dictionary<string, string>? digests = null;
         foreach (FileInfo file in List(folder))
@@ -59,8 +62,11 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
             Record(imported);
         }
 
-        return names;
+        return [.. names.Union(await ReadLinesAsync(DigestRecord, cancellation))];
     }
+
+    private static async Task<string[]> ReadLinesAsync(string path, CancellationToken cancellation) =>
+        File.Exists(path) ? await File.ReadAllLinesAsync(path, cancellation) : [];
 
     /// <summary>Reads the index of the OCI layout, and the manifest of <c>docker save</c>.</summary>
     /// <returns>The images' names, and a hash of those lists, which name all other content by its digest.</returns>
@@ -134,10 +140,28 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
             // The names of `docker save` are short, and are completed by the import.
             string repository = RegistryLogins.RepositoryOf(name);
             string stored = digests.ContainsKey(name) ? name : $"{repository}:{name.Split(':')[^1]}";
-            if (digests.TryGetValue(stored, out string? digest) && digests.TryAdd($"{repository}@{digest}", digest))
+            if (!digests.TryGetValue(stored, out string? digest))
             {
-                await RunAsync(["tag", stored, $"{repository}@{digest}"], cancellation);
+                continue;
             }
+
+            // The record comes first, because an image with this name and no record would be collected.
+            string pinned = $"{repository}@{digest}";
+            await RecordDigestAsync(pinned, cancellation);
+            if (digests.TryAdd(pinned, digest))
+            {
+                await RunAsync(["tag", stored, pinned], cancellation);
+            }
+        }
+    }
+
+    private async Task RecordDigestAsync(string name, CancellationToken cancellation)
+    {
+        string[] known = await ReadLinesAsync(DigestRecord, cancellation);
+        if (!known.Contains(name))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(DigestRecord)!);
+            Rpc.Certificates.PrivateFiles.Write(DigestRecord, $"{string.Join('\n', known.Append(name))}\n");
         }
     }
 

@@ -34,14 +34,24 @@ internal static class ImagePlan
         IReadOnlyDictionary<string, ImageAge> ages,
         TimeSpan ageMin,
         DateTimeOffset now) => images
-            .Where(image => !image.IsPinned && !IsOnlyHere(image) && ages[image.Id] is var age
+            .Where(image => !image.IsPinned && CanBePulled(image) && ages[image.Id] is var age
                 && age.LastUsed < now && now - age.FirstSeen >= ageMin)
             .OrderBy(image => ages[image.Id].LastUsed).ThenBy(image => ages[image.Id].FirstSeen);
 
     /// <summary>
-    /// A pull leaves the name NAME@DIGEST. An image that has only tags was built or imported here by somebody, and no
-    /// registry may have it.
+    /// A pull leaves the name REPOSITORY@DIGEST. An image without one, or with a tag in a repository without one, was
+    /// built, imported or tagged here by somebody, and no registry may have it.
     /// </summary>
-    private static bool IsOnlyHere(RuntimeImage image) =>
-        image.Names.Count > 0 && !image.Names.Any(static name => name.Contains('@', StringComparison.Ordinal));
+    private static bool CanBePulled(RuntimeImage image)
+    {
+        string[] pulled = [.. image.Names.Where(IsOfPull).Select(RegistryLogins.RepositoryOf)];
+        return pulled.Length > 0 && image.Names.Select(RegistryLogins.RepositoryOf).All(pulled.Contains);
+    }
+
+    /// <summary>
+    /// An import with <c>--digests</c> makes up the name import-DATE@DIGEST (containerd,
+    /// cmd/ctr/commands/images/import.go).
+    /// </summary>
+    private static bool IsOfPull(string name) => name.Contains('@', StringComparison.Ordinal)
+        && !RegistryLogins.RepositoryOf(name).Split('/')[^1].StartsWith("import-20", StringComparison.Ordinal);
 }

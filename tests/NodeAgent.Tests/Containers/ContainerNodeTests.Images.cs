@@ -28,6 +28,12 @@ public sealed partial class ContainerNodeTests
             RuntimeImage? image = await _runtime.ImageStatusAsync(pinned, default);
             Assert.That(ids.Add(image!.Id));
         }
+
+        // The cleanup keeps the images that these names stand for.
+        File.Delete($"{folder}/box.tar");
+        RuntimeImage?[] kept = await Task.WhenAll(
+            (await archives.ImportAsync(folder, default)).Select(name => _runtime.ImageStatusAsync(name, default)));
+        Assert.That(kept.Select(static image => image?.Id), Is.EquivalentTo(ids));
     }
 
     [Test]

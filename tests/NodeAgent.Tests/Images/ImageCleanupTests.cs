@@ -10,7 +10,11 @@ public sealed class ImageCleanupTests
     [Test]
     public async Task RemoveUnused_WhenOneIsRefused_FreesTheOthers()
     {
-        RuntimeImage[] images = [new("refused") { Size = 1 }, new("other") { Size = 20 }];
+        RuntimeImage[] images =
+        [
+            new("refused") { Size = 1, Names = ["refused@sha256:1"] },
+            new("other") { Size = 20, Names = ["other@sha256:2"] },
+        ];
         IContainerRuntime runtime = ScriptedRuntime.Of((call, arguments) => call switch
         {
             nameof(runtime.ListImagesAsync) => Task.FromResult<IReadOnlyList<RuntimeImage>>(images),
@@ -33,6 +37,9 @@ public sealed class ImageCleanupTests
             new("volume") { Names = ["volume@sha256:2"] },
             new("archive") { Names = ["archive@sha256:3"] },
             new("built") { Names = ["built:1"] },
+            new("nameless"),
+            new("retagged") { Names = ["base@sha256:4", "base:1", "mine:1"] },
+            new("by hand") { Names = ["docker.io/library/import-2026-01-01@sha256:5"] },
         ];
         List<object?> removed = [];
         IContainerRuntime runtime = ScriptedRuntime.Of((call, arguments) =>

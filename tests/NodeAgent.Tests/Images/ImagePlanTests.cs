@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Tests.Images;
 public sealed class ImagePlanTests
 {
     private static readonly RuntimeImage[] Images =
-        [new("old"), new("used"), new("new"), new("never"), new("pause") { IsPinned = true }];
+        [Pulled("old"), Pulled("used"), Pulled("new"), Pulled("never"), Pulled("pause") with { IsPinned = true }];
 
     [Test]
     public void LongestUnused_GoesFirst_AndYoungOnesStay()
@@ -25,6 +25,8 @@ public sealed class ImagePlanTests
         ages = ImagePlan.Observe(ages, Images, Set(), start.AddMinutes(3));
         Assert.That(Choose(ages, start.AddMinutes(3)), Is.EqualTo("never,new,old,used"));
     }
+
+    private static RuntimeImage Pulled(string name) => new(name) { Names = [$"{name}@sha256:1"] };
 
     private static HashSet<string> Set(params string[] names) => [.. names];
 
