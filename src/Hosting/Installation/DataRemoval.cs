@@ -17,7 +17,7 @@ internal sealed class DataRemoval(string directory)
     private static readonly string[] NodeEntries =
     [
         "volumes", "plugins", "plugins_registry", "device-plugins", "device-resources", "pod-resources", "addresses",
-        "cni", "imported", "importing", "logs", "masters", "pods",
+        "cni", "hosts-folder", "imported", "imported-digests", "importing", "logs", "masters", "pods",
     ];
 
     /// <returns>The names of the entries that stay.</returns>

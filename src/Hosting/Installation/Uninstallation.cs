@@ -42,6 +42,11 @@ internal sealed class Uninstallation(string directory, HostContext context)
         var pods = new NodeRemoval(MachineNode.SettingsOf(_node, nameServer: null), context.Time);
         string? runtime = await FindRuntimeAsync(ofUnit);
         CniFolders plugins = runtime is null ? CniFolders.Default : await ClearRuntimeAsync(runtime, pods);
+        if (HasData)
+        {
+            new HostsFolder(directory).RemoveFiles();
+        }
+
         await _systemd.StopAsync(OwnContainerd.Unit);
         await context.Output.WriteLineAsync("removing mounts, control groups, rules and links");
         await pods.ReleaseAsync();

@@ -80,6 +80,8 @@ internal sealed class NodeImages(MachineNodeOptions node, CriRuntime runtime, Ho
         {
             if (settings.HostsFolder is { } folder)
             {
+                bool isOutside = hosts.NeedsFiles && Socket != OwnContainerd.Socket;
+                new HostsFolder(node.DataDirectory).MoveTo(isOutside ? folder : null, context.Warnings.WriteLine);
                 hosts.Write(folder);
             }
         }
