@@ -180,9 +180,11 @@ internal sealed class BrowserTests
         await _tab.SeeAsync(".badge.busy", "No endpoints");
         await _tab.GoAsync("#/?ns=side");
         await _tab.SeeAsync("a.problem", "misspelt.*No endpoints.*a=slepeing");
+        await _tab.SeeAsync("a.problem", "outdated.*No endpoints");
         await _tab.SeeAsync("a.problem", "orphan.*Unbound");
         await _tab.SeeAsync("a.problem", "wanted.*Unbound");
-        await _tab.MissAsync("a.problem", "^(young|outside|manual|sleeping|unused)");
+        await _tab.MissAsync("a.problem", "^(young|outside|manual|sleeping|unused|bare)");
+        await _cluster.Client.DeleteAsync<Deployment>("side", "renamed");
         await _cluster.Client.DeleteAsync<Deployment>("side", "sleeping");
     }
 
@@ -273,6 +275,7 @@ internal sealed class BrowserTests
              "template":{"metadata":{"labels":{"a":"z"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
             """);
         await CreateServiceAsync("sleeping", """ "selector":{"a":"z"} """);
+        await CreateIdleSetsAsync();
         await CreateServiceAsync("outside", """ "type":"ExternalName","externalName":"a.test","selector":{"a":"b"} """);
         await CreateServiceAsync("manual", """ "selector":{} """);
         await CreateServiceAsync("misspelt", """ "selector":{"a":"slepeing"} """);
@@ -294,6 +297,34 @@ internal sealed class BrowserTests
              "containers":[{"name":"c","image":"i"}],
              "volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"wanted"}}]}}
             """);
+    }
+
+    private async Task CreateIdleSetsAsync()
+    {
+        static string SetOf(string name, string selector, string metadata = "") => $$"""
+            {"metadata":{"name":"{{name}}","namespace":"side"{{metadata}} },"spec":{"replicas":0,{{selector}}
+             "template":{"metadata":{"labels":{"a":"{{name}}"} },"spec":{"containers":[{"name":"c","image":"i"}]} } } }
+            """;
+
+        await _cluster.CreateAsync<ReplicaSet>(SetOf("bare-set", """ "selector":{"matchLabels":{"a":"bare-set"}},"""));
+        await _cluster.CreateAsync<ReplicationController>(SetOf("bare-controller", ""));
+        // This Deployment has changed its labels, and still has the ReplicaSet with the old ones.
+        Deployment owner = await _cluster.CreateAsync<Deployment>("""
+            {"metadata":{"name":"renamed","namespace":"side"},"spec":{"replicas":0,"paused":true,
+             "selector":{"matchExpressions":[{"key":"a","operator":"In","values":["outdated","renamed"]}]},
+             "template":{"metadata":{"labels":{"a":"renamed"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
+            """);
+        await _cluster.CreateAsync<ReplicaSet>(SetOf(
+            "outdated",
+            """ "selector":{"matchLabels":{"a":"outdated"}},""",
+            $$"""
+            ,"ownerReferences":[{"apiVersion":"apps/v1","kind":"Deployment","name":"renamed","controller":true,
+             "uid":"{{owner.Metadata.Uid}}"}],"labels":{"a":"outdated"}
+            """));
+        foreach (string name in (string[])["bare-set", "bare-controller", "outdated"])
+        {
+            await CreateServiceAsync(name, $$""" "selector":{"a":"{{name}}"} """);
+        }
     }
 
     /// <summary>Gives the Deployment "api" a crashed pod, on a node that serves its log.</summary>

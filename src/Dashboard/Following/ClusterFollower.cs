@@ -34,6 +34,8 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
                 FollowAsync<Pod>(PodRows.Of),
                 FollowAsync<Deployment>(WorkloadRows.Of),
                 FollowAsync<StatefulSet>(WorkloadRows.Of),
+                FollowAsync<ReplicaSet>(WorkloadRows.Of),
+                FollowAsync<ReplicationController>(WorkloadRows.Of),
                 FollowAsync<DaemonSet>(WorkloadRows.Of),
                 FollowAsync<Job>(WorkloadRows.Of),
                 FollowAsync<CronJob>(WorkloadRows.Of),

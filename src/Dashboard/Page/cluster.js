@@ -8,6 +8,9 @@ const RETRY_MS = 1000;
 /** The server sends a message every five seconds at least. */
 const SILENCE_MS = 20000;
 
+/** These kinds only refine a verdict, so nobody is told who may not read them. */
+const REFINING = ['StorageClass', 'ReplicaSet', 'ReplicationController'];
+
 export const cluster = {
   /** @type {'connecting' | 'open' | 'lost' | 'refused'} */
   link: 'connecting',
@@ -57,9 +60,9 @@ export const inNamespace = (namespace) => current().byNamespace.get(namespace) ?
 /** Whether all objects of these kinds are known. @param {string[]} kinds */
 export const canSee = (...kinds) => kinds.every((kind) => cluster.state.kinds[kind] === '');
 
-/** The kinds that cannot be read, and why. StorageClasses only refine a verdict, and few users may read them. */
+/** The kinds that cannot be read, and why. */
 export const unreadable = () =>
-  Object.entries(cluster.state.kinds).filter(([kind, error]) => error && kind !== 'StorageClass');
+  Object.entries(cluster.state.kinds).filter(([kind, error]) => error && !REFINING.includes(kind));
 
 export const namespaces = () => current().namespaces;
 

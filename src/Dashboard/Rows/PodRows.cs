@@ -103,7 +103,7 @@ internal static class PodRows
             $"The container {status.Name} {how}. {end.Message}".TrimEnd());
     }
 
-    /// <summary>A Deployment names its ReplicaSets after itself and the hash, so they need not be watched.</summary>
+    /// <summary>A Deployment names its ReplicaSets after itself and the hash, so a pod tells its Deployment.</summary>
     private static string? FindDeployment(Pod pod, string? owner) =>
         pod.Metadata.Labels?.GetValueOrDefault("pod-template-hash") is { } hash
         && owner?.Split('/') is ["ReplicaSet", var space, var name]

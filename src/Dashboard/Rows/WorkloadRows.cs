@@ -36,6 +36,31 @@ internal static class WorkloadRows
         return Of(value, Judge(counts, isRolling), value.Spec.Template) with { Replicas = counts };
     }
 
+    /// <summary>
+    /// A Deployment speaks for its ReplicaSets. Their templates are left out, or an old one would make a Service with
+    /// an outdated selector look scaled to zero.
+    /// </summary>
+    public static ObjectRow Of(ReplicaSet value)
+    {
+        ReplicaSetStatus status = value.Status;
+        var counts = new RolloutCounts(
+            value.Spec.Replicas ?? 1, status.ReadyReplicas, status.Replicas, status.Replicas);
+        Verdict state = Judge(counts, isRolling: false);
+        bool hasDeployment =
+            value.Metadata.OwnerReferences?.Exists(static owner => owner is { Controller: true, Kind: "Deployment" })
+            == true;
+        ObjectRow row = hasDeployment ? ObjectRow.Of(value, state) : Of(value, state, value.Spec.Template);
+        return row with { Replicas = counts };
+    }
+
+    public static ObjectRow Of(ReplicationController value)
+    {
+        ReplicationControllerStatus status = value.Status;
+        var counts = new RolloutCounts(
+            value.Spec.Replicas ?? 1, status.ReadyReplicas, status.Replicas, status.Replicas);
+        return Of(value, Judge(counts, isRolling: false), value.Spec.Template ?? new()) with { Replicas = counts };
+    }
+
     public static ObjectRow Of(DaemonSet value)
     {
         DaemonSetStatus status = value.Status;
