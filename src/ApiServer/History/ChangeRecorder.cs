@@ -50,9 +50,11 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
             Subresource = request.Path?.Subresource ?? "",
         };
         states = states is not null && written.Value is Secret ? HiddenValues.Of(states) : states;
+        states = states is not null && AssignedField.IsIn(written.Value) ? Mark(states, written) : states;
         var changed = new ChangedObject(
             ChangedObject.ResourceOf(kind), written.Value.Metadata.Namespace, written.Value.Metadata.Name);
-        return Fit(record, states is null ? record : WithStates(record, states, write.Key.Span), changed);
+        ChangeRecord whole = states is null ? record : WithStates(record, states, write.Key.Span);
+        return Fit(record, whole, changed, ChangeRules.IndexOf(written, removes));
     }
 
     /// <summary>Commits a write together with its record.</summary>
@@ -108,6 +110,15 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
         }
     }
 
+    private static ObjectStates Mark(ObjectStates states, in ObjectWritten written)
+    {
+        KubernetesObject before = states.Before.IsEmpty || states.After.IsEmpty
+            ? written.Value
+            : written.Request.Kind.Codec.Decode(written.Stored.Span, default);
+        return new ObjectStates(
+            AssignedField.Mark(states.Before, before), AssignedField.Mark(states.After, written.Value));
+    }
+
     /// <summary>A built-in object may be stored as protobuf, or without today's defaults.</summary>
     private static byte[] ContentOf(ServedKind kind, ReadOnlySpan<byte> stored)
     {
@@ -132,18 +143,18 @@ internal sealed class ChangeRecorder(IKeyValueStore store, ObjectStorage storage
     }
 
     /// <summary>Takes the whole record if the budget has room for it, or else the one without states.</summary>
-    private PendingChange Fit(ChangeRecord bare, ChangeRecord whole, ChangedObject changed)
+    private PendingChange Fit(ChangeRecord bare, ChangeRecord whole, ChangedObject changed, ChangeSource index)
     {
         long keyBytes = OverheadBytes
             + (2 * (changed.Resource.Length + changed.Namespace.Length + changed.Name.Length));
         byte[] value = whole.Encode();
-        if (!trimmer.TryReserve(bare.Source, keyBytes + value.Length, mayUseLast: false)
-            && !trimmer.TryReserve(bare.Source, keyBytes + (value = bare.Encode()).Length, mayUseLast: true))
+        if (!trimmer.TryReserve(index, keyBytes + value.Length, mayUseLast: false)
+            && !trimmer.TryReserve(index, keyBytes + (value = bare.Encode()).Length, mayUseLast: true))
         {
-            return new PendingChange(new ChangeKey(bare.Source, NextTime(), 0, changed), []);
+            return new PendingChange(new ChangeKey(index, NextTime(), 0, changed), []);
         }
 
-        var key = new ChangeKey(bare.Source, NextTime(), keyBytes + value.Length, changed);
+        var key = new ChangeKey(index, NextTime(), keyBytes + value.Length, changed);
         bool joins = value.Length <= JoinedBytesMax;
         return new PendingChange(key, [new(key.OfRecord, joins ? value : bare.Encode()), new(key.InIndex, default)])
         {

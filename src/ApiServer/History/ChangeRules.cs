@@ -9,13 +9,24 @@ namespace Keelson.ApiServer.History;
 /// <summary>Decides which writes are recorded, and whose they are.</summary>
 internal static class ChangeRules
 {
+    private const string SystemAccounts = "system:serviceaccount:kube-system:";
+
     public static ChangeSource SourceOf(WriteRequest request) =>
         request.User.Name is "system:kube-scheduler" or "system:kube-controller-manager"
         || request.User.Name == UserInfo.Server.Name
         || request.User.Name.StartsWith("system:node:", StringComparison.Ordinal)
-        || request.User.Name.StartsWith("system:serviceaccount:kube-system:", StringComparison.Ordinal)
+        || request.User.Name.StartsWith(SystemAccounts, StringComparison.Ordinal)
             ? ChangeSource.Controllers
             : ChangeSource.People;
+
+    /// <summary>
+    /// The index that keeps a change. A deletion may be the only record of an object that is older than the history,
+    /// so it is kept with people's changes when a component of the cluster deletes what people made.
+    /// </summary>
+    public static ChangeSource IndexOf(in ObjectWritten written, bool removes) =>
+        (removes || written.IsDelete) && CleansUp(written.Request.User.Name) && Authors.IsMadeByPeople(written.Value)
+            ? ChangeSource.People
+            : SourceOf(written.Request);
 
     /// <summary>
     /// Most of a cluster's writes only report a state, and would use up the budget within minutes. Endpoints that
@@ -53,4 +64,10 @@ internal static class ChangeRules
         : written.IsDelete ? ChangeAction.Deleting
         : written.Stored.IsEmpty ? ChangeAction.Created
         : ChangeAction.Updated;
+
+    /// <summary>The other accounts of kube-system may delete their own objects at any rate.</summary>
+    private static bool CleansUp(string user) => !user.StartsWith(SystemAccounts, StringComparison.Ordinal)
+        || user[SystemAccounts.Length..] is "namespace-controller" or "generic-garbage-collector"
+            or "pod-garbage-collector" or "node-controller" or "ttl-after-finished-controller"
+            or "persistent-volume-binder" or "pv-protection-controller" or "pvc-protection-controller";
 }

@@ -46,7 +46,25 @@ internal sealed class HistoryBudgetTests
         await using TestApiServer server = await StartAsync(new() { BytesMax = Budget }, new FixedRoom());
         using HttpClient controller = server.CreateUser("system:kube-controller-manager", "system:masters");
         await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("kept", "x"));
+        await using TestApiServer unaware = await TestApiServer.StartAsync(store: server.Store);
+        string[] deleters = ["namespace-controller", "generic-garbage-collector", "tool"];
+        foreach (string name in deleters)
+        {
+            await unaware.ExpectAsync(201, HttpMethod.Post, Maps, MapOf(name, "older than the history"));
+        }
+
+        await controller.SendAsync(HttpMethod.Post, $"{Maps}?fieldManager=kube-controller-manager", MapOf("own", "x"));
+        await server.ExpectAsync(201, HttpMethod.Post, Maps, MapOf("again", "first"));
         string start = Now();
+        await controller.SendAsync(HttpMethod.Delete, $"{Maps}/own");
+        await server.ExpectAsync(200, HttpMethod.Delete, $"{Maps}/again");
+        await controller.SendAsync(HttpMethod.Post, Maps, MapOf("again", "second"));
+        foreach (string name in deleters)
+        {
+            using HttpClient deleter = server.CreateUser($"system:serviceaccount:kube-system:{name}", "system:masters");
+            Assert.That((await deleter.SendAsync(HttpMethod.Delete, $"{Maps}/{name}")).Code, Is.EqualTo(200));
+        }
+
         for (int index = 0; index < 150; index++)
         {
             Assert.That(
@@ -60,6 +78,20 @@ internal sealed class HistoryBudgetTests
         Assert.That((DateTimeOffset)page["completeSince"]!, Is.GreaterThan(
             DateTimeOffset.Parse(start, CultureInfo.InvariantCulture)));
         Assert.That((await server.ListChangesAsync(OfMaps)).Texts("name"), Does.Contain("kept").And.Contain("m149"));
+        foreach (string name in deleters[..2])
+        {
+            Assert.That($"{await server.GetAsync($"{OfMaps}&name={name}&at={start}")}", Does.Contain("older than"));
+        }
+
+        foreach (string name in (string[])["tool", "own"])
+        {
+            Assert.That(
+                $"{await server.ExpectAsync(404, HttpMethod.Get, $"{OfMaps}&name={name}&at={start}")}",
+                Does.Contain("cannot tell").And.Not.Contain("did not exist"));
+        }
+
+        string later = Now(new WrongDate(1));
+        Assert.That($"{await server.GetAsync($"{OfMaps}&name=again&at={later}")}", Does.Contain("second"));
     }
 
     [Test]

@@ -132,6 +132,79 @@ internal sealed class PastNamespaceTests
         Assert.That(remarks, Does.Contain("bring back customresourcedefinition/widgets.lost.test"));
     }
 
+    [TestCase("services", """ "ports":[{"port":80}],"clusterIP":"10.96.0.53" """, "10.96.0.53")]
+    [TestCase("services", """ "ports":[{"port":80,"nodePort":30053}],"type":"NodePort" """, "30053")]
+    [TestCase("pods", """ "containers":[{"name":"c","image":"i"}],"nodeName":"chosen" """, "chosen")]
+    public async Task Field_ThatTheClusterUsuallyAssigns_StaysIfAPersonWroteIt(string plural, string spec, string text)
+    {
+        string space = $"n{text.Replace('.', '-')}";
+        string path = $"{Namespaces}/{space}/{plural}";
+        await _server.ExpectAsync(201, HttpMethod.Post, Namespaces, $$"""{"metadata":{"name":"{{space}}"} }""");
+        await _server.ExpectAsync(
+            201, HttpMethod.Post, $"{Namespaces}/{space}/serviceaccounts", """{"metadata":{"name":"default"}}""");
+        await _unaware.ExpectAsync(201, HttpMethod.Post, path, $$"""{"metadata":{"name":"a"},"spec":{ {{spec}} } }""");
+        string query = $"{ChangesIn(space)}?at={Now()}&resource={plural}";
+        async Task CheckAsync()
+        {
+            Assert.That($"{(await _server.GetAsync($"{query}&name=a"))["spec"]}", Does.Contain(text));
+            Assert.That($"{(await _server.GetAsync(query))["warnings"]}", Is.EqualTo("[]"));
+        }
+
+        await CheckAsync();
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{path}/a?gracePeriodSeconds=0");
+        await CheckAsync();
+    }
+
+    [Test]
+    public async Task Fields_ThatPeopleMayHaveWritten_AreNamedWhenLeftOut()
+    {
+        const string Services = $"{Namespaces}/named/services";
+        await _server.ExpectAsync(201, HttpMethod.Post, Namespaces, """{"metadata":{"name":"named"}}""");
+        await _unaware.ExpectAsync(201, HttpMethod.Post, Services, """
+            {"metadata":{"name":"a","finalizers":["a.test/b"]},"spec":{"ports":[{"port":80}]}}
+            """);
+        await _unaware.ExpectAsync(200, HttpMethod.Patch, $"{Services}/a", """{"metadata":{"managedFields":[{}]}}""");
+
+        Assert.That(
+            (await ReadAsync("named", $"at={Now()}")).Remarks,
+            Does.StartWith("services/a is printed without the finalizer a.test/b, clusterIP 10."));
+    }
+
+    // Without a recorded binding, the volume is found by the claim that it names.
+    [TestCase("Retain", true, "kubectl patch pv kept-bound ")]
+    [TestCase("Retain", false, "kubectl patch pv kept-bare ")]
+    [TestCase("Delete", true, "without its data")]
+    public async Task Claim_OfAStatefulSet_WaitsForItsRetainedVolume(string policy, bool isRecorded, string warning)
+    {
+        const string Modes = """ "accessModes":["ReadWriteOnce"] """;
+        string name = $"{(policy == "Retain" ? "kept" : "lost")}-{(isRecorded ? "bound" : "bare")}";
+        string claims = $"{Namespaces}/{name}/persistentvolumeclaims";
+        using HttpClient controller = _server.CreateUser("system:kube-controller-manager", "system:masters");
+        await _server.ExpectAsync(201, HttpMethod.Post, Namespaces, $$"""{"metadata":{"name":"{{name}}"} }""");
+        (_, JsonNode claim) = await controller.SendAsync(HttpMethod.Post, claims + Component, $$"""
+            {"metadata":{"name":"db","annotations":{"pv.kubernetes.io/bound-by-controller":"yes"} },
+             "spec":{ {{Modes}},"resources":{"requests":{"storage":"1"} },"volumeName":"{{(isRecorded ? name : "")}}"} }
+            """);
+        await _server.ExpectAsync(201, HttpMethod.Post, "/api/v1/persistentvolumes", $$"""
+            {"metadata":{"name":"{{name}}"},"spec":{ {{Modes}},"capacity":{"storage":"1"},"hostPath":{"path":"/tmp/a"},
+             "persistentVolumeReclaimPolicy":"{{policy}}",
+             "claimRef":{"namespace":"{{name}}","name":"db","uid":"{{claim["metadata"]!["uid"]}}"} } }
+            """);
+        string query = $"at={Now()}&resource=pvc";
+        Assert.That((await ReadAsync(name, query)).Remarks, Is.Empty);
+        await _server.ExpectAsync(200, HttpMethod.Delete, $"{claims}/db");
+
+        (List<string> names, string remarks) = await ReadAsync(name, query);
+        Assert.That(remarks, Does.Contain(warning));
+        Assert.That(names, Has.Count.EqualTo(policy == "Retain" ? 1 : 0));
+        using HttpResponseMessage one =
+            await _server.Admin.GetAsync(new Uri($"{ChangesIn(name)}?{query}&name=db", UriKind.Relative));
+        Assert.That($"{one.Headers.Warning}", Does.Contain(warning));
+        Assert.That(
+            (string?)(await TestApiServer.ReadAsync(one))["spec"]!["volumeName"],
+            Is.EqualTo(policy == "Retain" ? name : null));
+    }
+
     private async Task<(List<string> Names, string Remarks)> ReadAsync(string space, string query, string? token = "")
     {
         (List<string> names, List<string> remarks) = ([], []);

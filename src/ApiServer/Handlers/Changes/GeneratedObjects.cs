@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.History;
-using Keelson.ApiServer.Registry.ManagedFields;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
@@ -33,10 +32,6 @@ internal static class GeneratedObjects
         };
     }
 
-    public static bool HasOnlyComponents(KubernetesObject present) =>
-        present.Metadata.ManagedFields is { Count: > 0 } managers
-        && managers.TrueForAll(static entry => IsComponent(entry.Manager));
-
     /// <param name="changes">An object's, the newest first.</param>
     public static bool HasOnlyComponents(IEnumerable<StoredChange> changes) =>
         changes.TakeWhile(IsByComponent).Any(static change => change.Record.Action == ChangeAction.Created);
@@ -44,8 +39,5 @@ internal static class GeneratedObjects
     /// <summary>Not every service account of kube-system is a controller: people's tools run there too.</summary>
     public static bool IsByComponent(StoredChange change) =>
         change.Record is { Source: ChangeSource.Controllers, Manager: var manager }
-        && (manager.Length == 0 || IsComponent(manager));
-
-    private static bool IsComponent(string manager) =>
-        manager is FieldManager.Server or "kube-controller-manager" or "kube-scheduler" or "kubelet";
+        && (manager.Length == 0 || Authors.IsComponent(manager));
 }

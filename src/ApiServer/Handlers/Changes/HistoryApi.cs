@@ -79,7 +79,7 @@ internal sealed class HistoryApi(ObjectStorage storage, KindCatalog kinds, Histo
 
         return query.Object is null
             ? await new PastNamespace(storage, call, query, rights, served).ReadAsync(states)
-            : await new PastObject(call, query, rights, served).ReadAsync(states);
+            : await new PastObject(storage, call, query, rights, served).ReadAsync(states);
     }
 
     private async ValueTask<Response> WatchAsync(ApiCall call, ChangeQuery query)

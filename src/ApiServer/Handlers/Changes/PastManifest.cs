@@ -40,9 +40,8 @@ internal static class PastManifest
     }
 
     /// <summary>Both formats escape all characters that a terminal would act on, or hide.</summary>
-    public static ApiResult<string> Write(JsonObject value, string resource, bool isYaml)
+    public static ApiResult<string> Write(JsonObject value, bool isYaml)
     {
-        ServerFields.Remove(value, resource);
         (PooledBuffer json, PooledBuffer yaml) = (new(), new());
         try
         {

@@ -30,6 +30,7 @@ internal sealed class PastNamespace(
     private readonly List<string> _documents = [];
     private readonly List<string> _omitted = [];
     private readonly HashSet<string> _warnings = [];
+    private readonly PastVolumes _volumes = new(storage, kinds, query, call.Cancellation);
     private PastPosition? _next;
     private long _length;
     private int _visited;
@@ -159,7 +160,16 @@ internal sealed class PastNamespace(
             return state.Error?.Code == 404 ? null : Omit(name, value.Error);
         }
 
-        ApiResult<bool> isGenerated = await IsGeneratedAsync(changed, state.Value!, value.Value);
+        ApiResult<PastVolumes.ClaimAdvice> volume = await _volumes.BindAsync(changed, value.Value);
+        if (!volume.IsOK)
+        {
+            return Omit(name, volume.Error);
+        }
+
+        Warn(volume.Value.Warning);
+        // A StatefulSet would make its claim again, but with a new volume.
+        ApiResult<bool> isGenerated =
+            volume.Value.NamesVolume ? false : await IsGeneratedAsync(changed, state.Value!, value.Value);
         if (isGenerated is not { IsOK: true, Value: false })
         {
             return isGenerated.Error;
@@ -171,7 +181,8 @@ internal sealed class PastNamespace(
         }
 
         using FlowTurn turn = await call.Turns.TakeAsync();
-        ApiResult<string> text = PastManifest.Write(value.Value, changed.Resource, query.IsYaml);
+        Warn(ServerFields.Remove(value.Value, changed, state.Value!));
+        ApiResult<string> text = PastManifest.Write(value.Value, query.IsYaml);
         if (!text.IsOK)
         {
             return Omit(name, text.Error);
@@ -224,12 +235,20 @@ internal sealed class PastNamespace(
 
         if (state.Last is not { } last || !GeneratedObjects.IsByComponent(last))
         {
-            return state is { Last: null, Present: { } present } && GeneratedObjects.HasOnlyComponents(present);
+            return state is { Last: null, Present: { } present } && Authors.HasOnlyComponents(present);
         }
 
         ApiResult<ChangePage> read = await new ChangeReader(storage)
             .ReadObjectAsync(changed, ChangeKey.StampOf(last.Time), since: 0, ChangesMax, call.Cancellation);
         return read.IsOK ? GeneratedObjects.HasOnlyComponents(read.Value.Changes) : read.Error;
+    }
+
+    private void Warn(string? warning)
+    {
+        if (warning is not null && _warnings.Add(warning))
+        {
+            _length += warning.Length;
+        }
     }
 
     /// <summary>Null if the request goes on.</summary>

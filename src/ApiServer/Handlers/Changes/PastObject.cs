@@ -4,11 +4,13 @@ using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
+using Keelson.ApiServer.Storage;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>Responds with one object as it was at a time.</summary>
-internal sealed class PastObject(ApiCall call, ChangeQuery query, HistoryRights rights, ServedKinds kinds)
+internal sealed class PastObject(
+    ObjectStorage storage, ApiCall call, ChangeQuery query, HistoryRights rights, ServedKinds kinds)
 {
     public async ValueTask<Response> ReadAsync(PastStates states)
     {
@@ -37,6 +39,20 @@ internal sealed class PastObject(ApiCall call, ChangeQuery query, HistoryRights 
             first.IsOK ? await states.FindAsync(changed, query.Kind, query.FirstOf(first.Value)) : first.Error;
         ApiResult<JsonObject> value =
             state.IsOK ? await PastManifest.ReadAsync(state.Value, query.Kind, kinds, call.Cancellation) : state.Error;
-        return value.IsOK ? PastManifest.Write(value.Value, changed.Resource, query.IsYaml) : value.Error;
+        if (!value.IsOK)
+        {
+            return value.Error;
+        }
+
+        ApiResult<PastVolumes.ClaimAdvice> volume =
+            await new PastVolumes(storage, kinds, query, call.Cancellation).BindAsync(changed, value.Value);
+        if (!volume.IsOK)
+        {
+            return volume.Error;
+        }
+
+        Warnings.Add(call.Http, volume.Value.Warning ?? "");
+        Warnings.Add(call.Http, ServerFields.Remove(value.Value, changed, state.Value!) ?? "");
+        return PastManifest.Write(value.Value, query.IsYaml);
     }
 }

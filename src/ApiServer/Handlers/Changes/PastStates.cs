@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>
 /// Finds objects as they were at a time: after their last change until then, or else before their next one, or else as
-/// they are now. The error for one that did not exist has the code 404, and for one that is lost 410.
+/// they are now. The error for one that is not found has the code 404, and for one whose content is lost 410.
 /// </summary>
 internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, CancellationToken cancellation)
 {
@@ -71,7 +71,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
 
         if (last?.Record.Action == ChangeAction.Deleted)
         {
-            return NotFound(changed, $"{last.Record.User} deleted it at {Format(last.Date)}; choose an earlier time");
+            return await FindAfterDeletionAsync(last, kind, first);
         }
 
         _reliedOn = last?.Date < _reliedOn ? last.Date : _reliedOn;
@@ -80,14 +80,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
             return new PastState(states.After) { Last = last };
         }
 
-        ApiResult<long> next = await _reader.FindNextAsync(changed, ChangeKey.TimeOf(at), first, cancellation);
-        if (!next.IsOK)
-        {
-            return next.Error;
-        }
-
-        ApiResult<PastState> found =
-            next.Value > 0 ? await ReadBeforeAsync(changed, next.Value) : await ReadPresentAsync(changed, kind);
+        ApiResult<PastState> found = await FindLaterAsync(changed, kind, first);
         return found.IsOK ? found.Value with { Last = last } : found;
     }
 
@@ -95,6 +88,31 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
 
     private ValueTask<ApiResult<ChangePage>> ReadAsync(ChangedObject changed, long until) =>
         _reader.ReadObjectAsync(changed, ChangeKey.StampOf(until), since: 0, limit: 1, cancellation);
+
+    /// <summary>If changes after the deletion are missing, the object may have been made again among them.</summary>
+    private async ValueTask<ApiResult<PastState>> FindAfterDeletionAsync(
+        StoredChange last, ServedKind? kind, Revision first)
+    {
+        if (last.Date < _horizon && at >= _horizon
+            && await FindLaterAsync(last.Object, kind, first) is { Error: not { Code: 404 } } again)
+        {
+            return again;
+        }
+
+        return NotFound(last.Object, $"{last.Record.User} deleted it at {Format(last.Date)}; choose an earlier time");
+    }
+
+    private async ValueTask<ApiResult<PastState>> FindLaterAsync(
+        ChangedObject changed, ServedKind? kind, Revision first)
+    {
+        ApiResult<long> next = await _reader.FindNextAsync(changed, ChangeKey.TimeOf(at), first, cancellation);
+        if (!next.IsOK)
+        {
+            return next.Error;
+        }
+
+        return next.Value > 0 ? await ReadBeforeAsync(changed, next.Value) : await ReadPresentAsync(changed, kind);
+    }
 
     private async ValueTask<ApiResult<PastState>> ReadBeforeAsync(ChangedObject changed, long time)
     {
@@ -151,9 +169,17 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
             return NotFound(changed, $"it was created at {Format(created)}");
         }
 
-        return new PastState(RecordedContent.Of(StorageCodec.Encode(present).Span, present.Kind)) { Present = present };
+        byte[] content = RecordedContent.Of(StorageCodec.Encode(present).Span, present.Kind);
+        return new PastState(AssignedField.Mark(content, present)) { Present = present };
     }
 
-    private StatusError NotFound(ChangedObject changed, string why) =>
-        new(404, "NotFound", $"{changed.Resource} \"{changed.Name}\" did not exist at {Format(at)}: {why}");
+    private StatusError NotFound(ChangedObject changed, string why)
+    {
+        string what = $"{changed.Resource} \"{changed.Name}\"";
+        string message = at < _horizon
+            ? $"the history cannot tell whether {what} existed at {Format(at)}, because changes before "
+                + $"{Format(_horizon)} may be missing: {why}"
+            : $"{what} did not exist at {Format(at)}: {why}";
+        return new StatusError(404, "NotFound", message);
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Keelson.ApiServer.History;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
@@ -7,6 +8,8 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// </summary>
 internal static class ServerFields
 {
+    public const string BoundByController = "pv.kubernetes.io/bound-by-controller";
+
     /// <summary>
     /// An owner that is gone would have the new object collected at once, and a finalizer whose controller is gone
     /// would keep it for ever.
@@ -19,23 +22,44 @@ internal static class ServerFields
 
     private static readonly string[] ClaimAnnotations =
     [
-        "pv.kubernetes.io/bind-completed", BoundByController, "volume.kubernetes.io/selected-node",
-        "volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner",
+        "pv.kubernetes.io/bind-completed", BoundByController, "volume.kubernetes.io/storage-provisioner",
+        "volume.beta.kubernetes.io/storage-provisioner",
     ];
 
-    private const string BoundByController = "pv.kubernetes.io/bound-by-controller";
-
-    public static void Remove(JsonObject value, string resource)
+    /// <summary>Returns a warning that names what people may have written of it; null if there is nothing.</summary>
+    public static string? Remove(JsonObject value, ChangedObject changed, PastState state)
     {
         (JsonNode? metadata, JsonNode? spec) = (value["metadata"], value["spec"]);
+        JsonArray owners = metadata?["ownerReferences"] as JsonArray ?? [];
+        bool hasController = owners.Any(static owner => owner?["controller"]?.ToString() == "true");
+        List<string> lost =
+        [
+            .. owners.Select(static owner => $"the owner {owner?["kind"]}/{owner?["name"]}"),
+            .. (metadata?["finalizers"] as JsonArray ?? []).Select(static name => $"{name}")
+                .Where(static name => !IsOfKubernetes(name)).Select(static name => $"the finalizer {name}"),
+        ];
+        void RemoveAssigned(JsonNode? parent, params string[] names)
+        {
+            bool? isWritten = AssignedField.IsWritten(state.Json.Span);
+            if (isWritten is null && parent?[names[0]] is { } field)
+            {
+                lost.Add($"{names[0]} {field} (the history does not know who set it)");
+            }
+
+            Remove(isWritten == true ? null : parent, names);
+        }
+
         Remove(metadata, OfMetadata);
-        switch (resource)
+        switch (changed.Resource)
         {
             case "services" when (spec?["clusterIP"]?.ToString() != "None"):
-                Remove(spec, "clusterIP", "clusterIPs");
+                RemoveAssigned(spec, "clusterIP", "clusterIPs");
                 break;
             case "pods":
-                Remove(spec, "nodeName", "ephemeralContainers");
+                RemoveAssigned(spec, "nodeName");
+                lost.AddRange((spec?["ephemeralContainers"] as JsonArray ?? [])
+                    .Select(static container => $"the ephemeral container {container?["name"]}"));
+                Remove(spec, "ephemeralContainers");
                 break;
             case "jobs.batch" when (spec?["manualSelector"]?.ToString() != "true"):
                 Remove(spec, "selector");
@@ -44,13 +68,24 @@ internal static class ServerFields
                 break;
             case "persistentvolumeclaims":
                 Remove(metadata?["annotations"]?[BoundByController] is null ? null : spec, "volumeName");
+                RemoveAssigned(metadata?["annotations"], AssignedField.SelectedNode);
                 Remove(metadata?["annotations"], ClaimAnnotations);
                 break;
             case "persistentvolumes":
                 Remove(spec?["claimRef"], "uid", "resourceVersion");
                 break;
         }
+
+        // What has a controlling owner was written by that owner's controller.
+        return lost.Count == 0 || hasController
+            ? null
+            : $"{changed.Resource}/{changed.Name} is printed without {string.Join(", ", lost)}";
     }
+
+    /// <summary>The cluster adds these finalizers again where they are needed.</summary>
+    private static bool IsOfKubernetes(string finalizer) => finalizer is "orphan" or "foregroundDeletion"
+        || finalizer.Split('/')[0] is "kubernetes.io" or "batch.kubernetes.io" or "service.kubernetes.io"
+            or "customresourcecleanup.apiextensions.k8s.io";
 
     private static void Remove(JsonNode? parent, params string[] names) =>
         Array.ForEach(names, name => (parent as JsonObject)?.Remove(name));
