@@ -39,7 +39,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {
-            MachineDirectory.Forget(_node.DataDirectory);
+            MachineDirectory.Forget(_node.DataDirectory, isDrained: true);
         }
 
         await context.Output.WriteLineAsync("this node has left its cluster");

@@ -35,8 +35,8 @@ internal static class RotateCommand
             (flags.GetValue(restarts) ? RotationChoices.RestartPods : RotationChoices.None)
             | (flags.GetValue(force) ? RotationChoices.Force : RotationChoices.None))
             .WithExamples("""
-                # Make the credentials of a removed machine useless. It begins only if all masters run, and then
-                # cannot be cancelled: the cluster works at every step, and repeating the command goes on from there
+                # Make the credentials of a removed machine useless. It begins only if all masters run.
+                # Then it cannot be cancelled: the cluster works at every step, and a repetition goes on
                 keelson rotate cas --restart-pods
                 """);
     }

@@ -46,7 +46,8 @@ internal static class MachineDirectory
     /// Removes keys, certificates and the member's data. The folder <c>node</c> has volumes, and stays. So does the
     /// record of the runtime, if pods may still run in it.
     /// </summary>
-    public static void Forget(string directory)
+    /// <param name="isDrained">Whether the machine's pods are known to have ended.</param>
+    public static void Forget(string directory, bool isDrained = false)
     {
         OwnFiles.DeleteMembership(directory);
         SetKeysAside(directory);
@@ -57,7 +58,7 @@ internal static class MachineDirectory
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
-        if (!PodFolder.All(Path.Combine(directory, "node")).Any())
+        if (isDrained || !PodFolder.All(Path.Combine(directory, "node")).Any())
         {
             File.Delete(HintFile.Runtime.PathIn(directory));
         }
