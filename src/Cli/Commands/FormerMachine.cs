@@ -1,5 +1,6 @@
 using Keelson.Cli.Flags;
 using Keelson.Cli.Units;
+using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
@@ -18,9 +19,13 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     /// <summary>These are found anew at each setup, or were for one start.</summary>
     private static readonly string[] NotKept = ["--data-dir", RuntimeFlag, "--without", NodePodFlags.TakeOver];
 
-    public static FormerMachine In(string directory) => new(
-        directory,
-        DataDirectories.FindInstalled() == directory ? InstalledUnit.Find(new UnitFolder(UnitFolder.Default)) : null);
+    /// <summary>These suit a machine in any role and cluster.</summary>
+    private static readonly string[] KeptAfterLeaving = [JoinCommand.NameFlag, ConfigFile.Flag];
+
+    private static readonly UnitFolder Folder = new(UnitFolder.Default);
+
+    public static FormerMachine In(string directory) =>
+        new(directory, DataDirectories.FindInstalled() == directory ? InstalledUnit.Find(Folder) : null);
 
     /// <summary>The socket of its container runtime; null if it has none, or that is not recorded.</summary>
     public string? FindRuntime()
@@ -42,8 +47,13 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     /// The flags with which the machine has run, each with its values. Without them it could get another name, other
     /// ranges or an empty store, or lose the keys of its Secrets.
     /// </summary>
-    public string[][] FindKeptFlags() =>
-        Keepable(HintFile.KeptFlags.IsIn(Directory) ? HintFile.KeptFlags.Read(Directory) : FindWords());
+    public string[][] FindKeptFlags()
+    {
+        // People change the flags in either file, or with `keelson install`.
+        var kept = new FileInfo(HintFile.KeptFlags.PathIn(Directory));
+        bool isUnitLater = Unit is not null && File.GetLastWriteTimeUtc(Folder.PathOf("up")) > kept.LastWriteTimeUtc;
+        return Keepable(kept.Exists && !isUnitLater ? HintFile.KeptFlags.Read(Directory) : FindWords());
+    }
 
     /// <summary>Saves what would be lost with the unit.</summary>
     public void Record()
@@ -60,6 +70,24 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     public void Keep(IEnumerable<string> words) =>
         HintFile.KeptFlags.Write(Directory, Keepable(words).SelectMany(static flag => flag));
 
+    /// <summary>
+    /// After a restore, the machine keeps its own flags, and the backup decides those of the cluster.
+    /// </summary>
+    /// <param name="before">Those from before the restore.</param>
+    public void KeepAfterRestore(string[][] before, BackupManifest manifest)
+    {
+        if (before.Length == 0 && Unit is null)
+        {
+            return;
+        }
+
+        IEnumerable<string[]> flags = before.Where(static flag => UpFlags.Shared.Find(flag[0]) is null)
+            .Concat(FlagLine.Group(manifest.Flags));
+        // The file must be later than the unit, also if its lines stay the same.
+        File.Delete(HintFile.KeptFlags.PathIn(Directory));
+        Keep(flags.Where(static flag => RestorePlan.Keeps(UpFlags.Shared, flag[0])).SelectMany(static flag => flag));
+    }
+
     private static string[][] Keepable(IEnumerable<string> words) =>
         Array.FindAll(FlagLine.Group(words), static flag => !NotKept.Contains(FlagLine.NameOf(flag[0])));
 
@@ -69,6 +97,19 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
         if (machine is { HasJoined: true })
         {
             return Unit?.Flags ?? [.. HintFile.Command.Read(Directory).Skip(1)];
+        }
+
+        if (File.Exists(Path.Combine(Directory, MachineDirectory.LockFile))
+            && !Path.Exists(Path.Combine(Directory, "pki")))
+        {
+            // The machine has left its cluster, whose users and ranges must not follow it into the next.
+            return
+            [
+                .. from flag in FlagLine.Group(Unit?.Flags ?? [])
+                   where KeptAfterLeaving.Contains(FlagLine.NameOf(flag[0]))
+                   from word in flag
+                   select word,
+            ];
         }
 
         if (!File.Exists(Path.Combine(Directory, "admin.kubeconfig")))

@@ -3,7 +3,6 @@ using Keelson.Cli.Flags;
 using Keelson.Cli.Help;
 using Keelson.Cli.Output;
 using Keelson.Cli.Units;
-using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Commands;
 
@@ -95,12 +94,6 @@ internal static class InstallCommand
         if (code != ExitCode.Success)
         {
             return code;
-        }
-
-        if (role is "up" or "join" && folder.PathOf(role) == new UnitFolder(UnitFolder.Default).PathOf(role))
-        {
-            // The new unit has all flags, and a later setup takes them from there.
-            File.Delete(HintFile.KeptFlags.PathIn(plan.Directory!));
         }
 
         string name = UnitPlan.NameOf(role);

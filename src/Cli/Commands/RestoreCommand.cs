@@ -105,11 +105,7 @@ internal static class RestoreCommand
         (string? name, string[][] kept) = FindOwnFlags(former);
         (BackupManifest manifest, RestoreResult store, string? replaced) =
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
-        if (kept.Length > 0)
-        {
-            former.Keep(kept.Where(static flag => RestorePlan.Keeps(UpFlags.Shared, flag[0])).SelectMany(flag => flag));
-        }
-
+        former.KeepAfterRestore(kept, manifest);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}

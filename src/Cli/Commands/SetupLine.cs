@@ -7,6 +7,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Commands;
 
@@ -120,11 +121,16 @@ internal sealed record SetupLine(string Role, string[] Words, string[] Configure
     /// <param name="flags">Null for a node.</param>
     private static int[] PortsOf(IReadOnlyList<string>? flags)
     {
+        if (flags is null)
+        {
+            return [KubeletEndpoint.DefaultPort];
+        }
+
         int Port(string flag, int usual) => int.TryParse(FlagLine.Find(flags, flag), out int port) ? port : usual;
-        return flags is null ? [KubeletEndpoint.DefaultPort] :
-        [
-            Port("--api-port", ApiFlags.DefaultPort), Port("--peer-port", ControlPlaneOptions.DefaultPeerPort),
-            KubeletEndpoint.DefaultPort,
-        ];
+        // An external store on this machine has the peer port itself.
+        int[] peer = StoreConnection.FindEndpoints(flags) is null
+            ? [Port("--peer-port", ControlPlaneOptions.DefaultPeerPort)]
+            : [];
+        return [Port("--api-port", ApiFlags.DefaultPort), .. peer, KubeletEndpoint.DefaultPort];
     }
 }

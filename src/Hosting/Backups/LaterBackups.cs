@@ -34,6 +34,19 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
         return _known.Contains(name);
     }
 
+    /// <summary>
+    /// Once one of them is restored, the cluster has its writes again, and those of the ones before it.
+    /// </summary>
+    public static void Forget(string directory, long restoredRevision)
+    {
+        static long RevisionOf(string name) => long.TryParse(name.Split(' ')[^1], out long revision) ? revision : 0;
+        string[] known = HintFile.LaterBackups.Read(directory);
+        if (Array.Exists(known, name => RevisionOf(name) == restoredRevision))
+        {
+            HintFile.LaterBackups.Write(directory, known.Where(name => RevisionOf(name) > restoredRevision));
+        }
+    }
+
     /// <summary>Shows those in <c>keelson status</c> that were seen since the last call.</summary>
     public void Report()
     {
@@ -48,7 +61,7 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
             new Trouble(
                 "backups",
                 $"these have writes that the cluster has lost, and are kept: {string.Join(", ", _seen)}",
-                "restore the last of them, or move them away"));
+                "restore the first, which is the newest, or move them away"));
         _seen.Clear();
     }
 }

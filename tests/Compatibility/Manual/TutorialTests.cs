@@ -128,6 +128,10 @@ internal sealed partial class TutorialTests : PageFixture
         Assert.That(node.Run(commands[2]), Does.Contain("`keelson setup join` goes on from it"));
         node.Run("keelson setup join");
         master.Run("kubectl wait pod/db --for condition=Ready --timeout 50s");
+
+        // As a node, the former master could not even parse the flags that it had.
+        master.Run("systemctl stop keelson", "keelson leave --force");
+        Assert.That(master.Try("keelson setup join").Errors, Does.Contain("the address of a master is missing"));
         Array.ForEach([node, master], machine => machine.Run(commands[2]));
     }
 
@@ -181,6 +185,15 @@ internal sealed partial class TutorialTests : PageFixture
             machine.Run("dpkg --purge keelson", "! systemctl is-active keelson || false");
             machine.Run(InstallCommand, "systemctl is-enabled keelson");
         }
+
+        machine.Run(
+            "keelson backup cluster.tar; systemctl stop keelson",
+            "sed -i 's/^ExecStart=.*/& --cluster-domain=other.test --max-pods=79/; s/--max-pods=77//' "
+                + "/etc/systemd/system/keelson.service",
+            "keelson restore cluster.tar");
+        Assert.That(
+            machine.Run($"cat '{Earlier}/kept-flags'"),
+            Does.Contain("--hostname-override=earlier").And.Contain("=79").And.Not.Contain("other.test"));
 
         machine.Run("keelson uninstall");
         Assert.That(machine.Try("keelson uninstall --delete-data --data-dir /var/lib").Errors, Does.Contain("nothing"));

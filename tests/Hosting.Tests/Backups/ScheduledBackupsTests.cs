@@ -129,6 +129,9 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
         Assert.That(Saved, Has.Length.EqualTo(3).And.Contain(precious));
         Assert.That(Troubles.ReadAll(Root).Single().Text, Does.EndWith(Folder.PathOf(precious)));
+        await after.DisposeAsync();
+        await new ClusterRestore(Clock).RunAsync(Folder.PathOf(precious), Root, default);
+        Assert.That(HintFile.LaterBackups.Read(Root), Is.Empty);
     }
 
     private static Task<ConfigMap> WriteAsync(ControlPlaneHost plane, string name) =>
