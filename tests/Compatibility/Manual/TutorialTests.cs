@@ -183,7 +183,7 @@ internal sealed partial class TutorialTests : PageFixture
         {
             Assert.That(machine.Run("readlink /usr/local/bin/keelson"), Is.EqualTo("/usr/bin/keelson\n"));
             machine.Run("dpkg --purge keelson", "! systemctl is-active keelson || false");
-            machine.Run(InstallCommand, "systemctl is-enabled keelson");
+            machine.Run(InstallCommand, "systemctl is-enabled keelson", "systemctl start keelson");
         }
 
         machine.Run(
