@@ -5,7 +5,7 @@ using Keelson.Compare.Cases;
 namespace Keelson.Compare.Generators;
 
 /// <summary>
-/// Inputs that Keelson treats differently on purpose (docs/operations/compatibility.md). They would leave the servers
+/// Inputs that Keelson treats differently on purpose (see tests/Compare/README.md). They would leave the servers
 /// with different field managers, so that nothing after them could be compared.
 /// </summary>
 internal static partial class AvoidedInputs

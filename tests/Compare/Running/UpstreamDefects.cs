@@ -6,7 +6,7 @@ namespace Keelson.Compare.Running;
 
 /// <summary>
 /// Defects of kube-apiserver that Keelson does not copy, and that explain a whole response. All are listed in
-/// docs/operations/compatibility.md.
+/// tests/Compare/README.md.
 /// </summary>
 internal static partial class UpstreamDefects
 {
