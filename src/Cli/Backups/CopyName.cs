@@ -14,7 +14,7 @@ internal sealed partial record CopyName(string Master, DateTimeOffset Time, Back
 {
     public const string Suffix = ".enc";
 
-    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+    private const string TimeFormat = BackupFolder.TimeFormat;
 
     /// <summary>Null if no master would have written it.</summary>
     public static CopyName? Parse(string name)

@@ -14,8 +14,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     /// <exception cref="IOException">The store does not respond, or the file cannot be written.</exception>
     public async Task RunAsync(string directory, string file, CancellationToken stop)
     {
-        MachineFile? machine = MachineDirectory.Read(directory);
-        if (machine is { IsMaster: false })
+        if (MachineDirectory.Read(directory) is { IsMaster: false } machine)
         {
             throw new IOException(
                 $"{directory} belongs to the node {machine.Name}: run this on a master, such as {machine.Servers[0]}");
@@ -23,6 +22,13 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
 
         RequireUsableTarget(file);
         using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
+        await RunAsync(source, directory, file, stop);
+    }
+
+    /// <summary>The backup gets the revision of <paramref name="source"/>.</summary>
+    /// <exception cref="IOException">The store does not respond, or the file cannot be written.</exception>
+    public async Task RunAsync(BackupOrigin source, string directory, string file, CancellationToken stop)
+    {
         RequireReplaceable(file, source);
         if (!source.HasMajority)
         {
@@ -38,7 +44,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
             Created = context.Time.GetUtcNow(),
             Cluster = source.Cluster.Id,
             Revision = source.Revision,
-            AcceptsMachines = machine is not null,
+            AcceptsMachines = MachineDirectory.Read(directory) is not null,
             SimulatedNodes = (int)source.SimulatedNodes,
             Flags = MachineDirectory.ReadFlags(directory),
         };

@@ -42,7 +42,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             var replaced = new ReplacedState(directory, time.GetUtcNow());
             replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
             Remove(work);
-            LaterBackups.Forget(directory, manifest.Revision);
+            LaterBackups.Forget(directory, manifest);
             Array.ForEach(
                 [directory, .. made.Select(static path => Path.GetDirectoryName(path)!)], SnapshotRestore.Sync);
             return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);

@@ -20,10 +20,8 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     private readonly BackupFolder _folder = new(schedule.Folder, master);
     private readonly LaterBackups _later = new(directory, context.Warnings.WriteLine);
 
-    /// <summary>The store's at the first look. No copy from before the start should have a higher one.</summary>
-    private long? _firstRevision;
-
-    private bool _hasSeenCopies;
+    /// <summary>Null until a majority of the store has responded for the first time.</summary>
+    private BackupLineage? _lineage = BackupLineage.Find(directory);
 
     /// <summary>The cluster's backups at the last look, the newest first.</summary>
     private SavedBackup[] _own = [];
@@ -69,65 +67,115 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     {
         try
         {
-            await LookAsync();
+            using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
+            Look(source);
         }
         catch (IOException)
         {
-            // A store that is not ready is reported by the first check. Until then, the CA tells the cluster.
-            _own = FindOwn(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, id: null), long.MaxValue);
+            // A store that is not ready is reported by the first check. Until then, the records tell the cluster.
+            _own = SortOut(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, _lineage?.Cluster));
         }
     }
 
     private async Task CheckAsync(CancellationToken stop)
     {
-        await LookAsync();
-        // A backup from the future was made while the clock was wrong, so its age is not known.
-        if (_own is not [var newest, ..] || newest.Time > Now || Now - newest.Time >= schedule.Interval)
-        {
-            await SaveAsync(stop);
-            await LookAsync();
-        }
-
-        Delete(_own.Skip(schedule.Keep));
-        if (schedule.Copies is { } copies && _own is [var last, ..])
-        {
-            await copies.CopyAsync(last.Place, others => ChooseOldCopies(others, last), stop);
-        }
-    }
-
-    private async Task LookAsync()
-    {
         using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
-        // A member without a majority may only be behind, so its revision proves no loss.
-        long revision = source.HasMajority ? source.Revision : long.MaxValue;
-        _firstRevision ??= revision;
-        _own = FindOwn(BackupHead.ListIn(_folder), source.Cluster, revision);
+        Look(source);
+        if (IsDue(source))
+        {
+            await SaveAsync(source, stop);
+            Look(source);
+        }
+
+        // Only a majority can show that the cluster still has a backup's writes, so nothing is removed without one.
+        int keep = source.HasMajority ? schedule.Keep : int.MaxValue;
+        Delete(_own.Skip(keep));
+        if (schedule.Copies is { } copies && _own is [var newest, ..])
+        {
+            IEnumerable<SavedBackup> ChooseOld(SavedBackup[] others) =>
+                SortOut(others, source.Cluster).Where(each => each.Revision <= newest.Revision).Skip(keep - 1);
+            await copies.CopyAsync(newest.Place, ChooseOld, stop);
+        }
     }
 
-    private IEnumerable<SavedBackup> ChooseOldCopies(SavedBackup[] others, SavedBackup copied)
+    private bool IsDue(BackupOrigin source)
     {
-        long revision = _hasSeenCopies ? long.MaxValue : _firstRevision!.Value;
-        _hasSeenCopies = true;
-        return FindOwn(others, copied.Cluster, revision).Where(each => each.Revision <= copied.Revision)
-            .Skip(schedule.Keep - 1);
+        if (_own is not [var newest, ..])
+        {
+            return true;
+        }
+
+        // Without a majority nothing is pruned, so backups of the same state would pile up.
+        if (!source.HasMajority && source.Revision <= newest.Revision)
+        {
+            return false;
+        }
+
+        // A backup from the future was made while the clock was wrong, so its age is not known.
+        return newest.Time > Now || Now - newest.Time >= schedule.Interval;
     }
 
-    private SavedBackup[] FindOwn(IEnumerable<SavedBackup> all, ClusterIdentity cluster, long revision) =>
-        Array.FindAll(BackupChoice.Own(all, cluster, Now), backup => !_later.Has(backup, revision));
+    private void Look(BackupOrigin source)
+    {
+        // A member without a majority may only be behind, so its revision proves no loss.
+        if (source.HasMajority)
+        {
+            Record(FindLineage(source.Cluster)?.UpTo(source.Revision)
+                ?? new BackupLineage(source.Cluster.Id, source.Revision, Made: []));
+        }
+
+        _own = SortOut(BackupHead.ListIn(_folder), source.Cluster);
+    }
+
+    private BackupLineage? FindLineage(ClusterIdentity cluster) => _lineage?.Cluster == cluster.Id ? _lineage : null;
+
+    private void Record(BackupLineage? lineage)
+    {
+        if (lineage is not null)
+        {
+            _lineage = lineage;
+            HintFile.BackupLineage.TryWrite(directory, lineage.ToLines(), context.Warnings.WriteLine);
+        }
+    }
+
+    /// <summary>Sets the cluster's later backups aside, and returns its others, the newest first.</summary>
+    private SavedBackup[] SortOut(IEnumerable<SavedBackup> all, ClusterIdentity cluster)
+    {
+        SavedBackup[] own = BackupChoice.Own(all, cluster, Now);
+        _later.Examine(own, FindLineage(cluster));
+        return Array.FindAll(own, backup => !_later.Has(backup));
+    }
+
+    private async Task SaveAsync(BackupOrigin source, CancellationToken stop)
+    {
+        // The record comes first: a backup that a crash leaves without one would look like a later one.
+        string file = _folder.PathOf(Now);
+        BackupLineage? before = FindLineage(source.Cluster);
+        Record(before?.WithBackup(source.Revision));
+        try
+        {
+            await WriteAsync(source, file, stop);
+        }
+        catch when (!File.Exists(file))
+        {
+            Record(before);
+            throw;
+        }
+    }
 
     /// <summary>
     /// For lack of room, older backups go if that makes enough. The newest stays until there is a newer.
     /// </summary>
-    private async Task SaveAsync(CancellationToken stop)
+    private async Task WriteAsync(BackupOrigin source, string file, CancellationToken stop)
     {
         PrivateFiles.CreateDirectory(schedule.Folder);
         BackupWork.RemoveKilled(_folder);
         var room = new BackupRoom(schedule.Folder, schedule.FreeBytesMin);
         try
         {
-            await new ClusterBackup(context, room).RunAsync(directory, _folder.PathOf(Now), stop);
+            await new ClusterBackup(context, room).RunAsync(source, directory, file, stop);
         }
-        catch (IOException) when (room.LackingBytes > 0)
+        catch (IOException) when (room.LackingBytes > 0 && source.HasMajority)
         {
             SavedBackup[] oldest =
                 BackupChoice.ToMakeRoom(_own, room.LackingBytes, static backup => new FileInfo(backup.Place).Length);
@@ -138,7 +186,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
             Delete(oldest);
             _own = _own[..^oldest.Length];
-            await SaveAsync(stop);
+            await WriteAsync(source, file, stop);
         }
     }
 }

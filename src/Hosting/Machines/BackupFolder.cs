@@ -5,19 +5,20 @@ namespace Keelson.Hosting.Machines;
 /// <summary>The names of one master's scheduled backups. Masters and clusters may share a folder.</summary>
 internal sealed record BackupFolder(string Folder, string Master)
 {
-    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z.tar'";
+    public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     public string PathOf(DateTimeOffset time) =>
-        Path.Combine(Folder, $"{Master}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}");
+        Path.Combine(Folder, $"{Master}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.tar");
 
     /// <summary>The times of the entries whose names are those of backups with a suffix.</summary>
     public IEnumerable<DateTimeOffset> FindTimes(string suffix)
     {
-        string pattern = $"{Master}-*{suffix}";
+        string end = $".tar{suffix}";
+        string pattern = $"{Master}-*{end}";
         foreach (string path in Directory.Exists(Folder) ? Directory.GetFileSystemEntries(Folder, pattern) : [])
         {
             if (DateTimeOffset.TryParseExact(
-                Path.GetFileName(path)[(Master.Length + 1)..^suffix.Length],
+                Path.GetFileName(path)[(Master.Length + 1)..^end.Length],
                 TimeFormat,
                 CultureInfo.InvariantCulture,
                 DateTimeStyles.AssumeUniversal,

@@ -28,7 +28,10 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="BackupResult"/>.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
-    /// <summary>The time and revision of each backup that has writes which the cluster has lost.</summary>
+    /// <summary>The cluster's ID, and the revisions of the backups from which this master's data descends.</summary>
+    public static HintFile BackupLineage { get; } = new("backup-lineage");
+
+    /// <summary>The time and revision of each backup that may have writes which the cluster has lost.</summary>
     public static HintFile LaterBackups { get; } = new("later-backups");
 
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
@@ -40,13 +43,19 @@ internal sealed record HintFile(string Name)
     /// <summary>The flags that the next <c>keelson setup</c> keeps, a word on each line.</summary>
     public static HintFile KeptFlags { get; } = new("kept-flags");
 
+    /// <summary>The flags that the unit had when <see cref="KeptFlags"/> was written.</summary>
+    public static HintFile UnitFlags { get; } = new("unit-flags");
+
     /// <summary>While a rotation is under way: the private key with which this master gets the new keys.</summary>
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>Of those in the data directory itself.</summary>
-    public static IEnumerable<string> Names =>
-        ((HintFile[])[Runtime, Command, Contacts, Flags, Applied, Backups, LaterBackups, ImageErrors, SetUp, KeptFlags])
-            .Select(file => file.Name);
+    public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
+        [
+            Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
+            KeptFlags, UnitFlags,
+        ],
+        static file => file.Name);
 
     public bool IsIn(string directory) => File.Exists(PathIn(directory));
 

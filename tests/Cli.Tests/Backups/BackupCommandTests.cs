@@ -8,7 +8,7 @@ namespace Keelson.Cli.Tests.Backups;
 
 /// <summary>Goal: a cluster that is lost comes back on another machine, and nothing of the old one gets in.</summary>
 [Parallelizable(ParallelScope.All)]
-[Category("Long")]
+[Category("Native")]
 internal sealed class BackupCommandTests
 {
     [Test]
@@ -49,6 +49,35 @@ internal sealed class BackupCommandTests
         await machines.JoinAsync(2, await machines.CreateLineAsync(3, "--master"));
         Assert.That(await ReadAsync(machines.ClientOf(2)), Is.EqualTo(["new", "saved"]));
         Assert.That(MachineFile.Find(machines.DirectoryOf(2))!.Flags, Does.Contain("--cluster-cidr=10.77.0.0/16"));
+    }
+
+    [Test]
+    public async Task Master_WithoutAMajority_NeitherPrunesNorPilesUpBackups()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes", "0", "--backup-interval", "1s", "--backup-keep", "1");
+        await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
+        await machines[2].KillAsync();
+        await AwaitCheckAsync();
+        await AwaitCheckAsync();
+        string folder = Path.Combine(machines.DirectoryOf(1), "backups");
+        File.Copy(Directory.GetFiles(folder)[0], $"{folder}/m1-20260101T000000Z.tar");
+        string[] before = Directory.GetFiles(folder);
+
+        await AwaitCheckAsync();
+
+        Assert.That(Directory.GetFiles(folder), Is.EquivalentTo(before));
+
+        async Task AwaitCheckAsync()
+        {
+            using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            string result = Path.Combine(machines.DirectoryOf(1), "backed-up");
+            File.Delete(result);
+            while (!File.Exists(result))
+            {
+                await Task.Delay(50, deadline.Token);
+            }
+        }
     }
 
     [Test]

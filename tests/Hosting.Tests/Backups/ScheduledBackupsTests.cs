@@ -7,6 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Keelson.Hosting.Tests.Backups;
 
 /// <summary>Goal: a master always has a recent backup that restores, and its backups never fill the disk.</summary>
+[Category("Long")]
 internal sealed class ScheduledBackupsTests : HostFixture
 {
     private static readonly TimeSpan Interval = TimeSpan.FromHours(12);
@@ -14,6 +15,8 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
     /// <summary>Of the schedule alone: a control plane would have much to do in days.</summary>
     private readonly FakeTimeProvider _days = new(new DateTimeOffset(2030, 6, 1, 0, 0, 0, TimeSpan.Zero));
+
+    private FolderCopies? _copies;
 
     private BackupFolder Folder => new(Path.Combine(Root, "backups"), "m1");
 
@@ -106,13 +109,8 @@ internal sealed class ScheduledBackupsTests : HostFixture
     [Test]
     public async Task Backup_WithWritesThatTheClusterHasLost_StaysAndIsNamed_AlsoOnceTheClusterIsAhead()
     {
-        string snapshot = Directory.CreateDirectory($"{Root}/snapshot").FullName;
         await (await StartAsync(Options)).DisposeAsync();
-        foreach (FileInfo file in new DirectoryInfo($"{Root}/store").GetFiles())
-        {
-            file.CopyTo($"{snapshot}/{file.Name}");
-        }
-
+        Action setBack = TakeSnapshot("store");
         await using (ControlPlaneHost before = await StartAsync(Options))
         {
             await Task.WhenAll(Enumerable.Range(0, 100).Select(number => WriteAsync(before, $"lost-{number}")));
@@ -120,8 +118,7 @@ internal sealed class ScheduledBackupsTests : HostFixture
         }
 
         DateTimeOffset precious = Saved[0];
-        Directory.Delete($"{Root}/store", recursive: true);
-        Directory.Move(snapshot, $"{Root}/store");
+        setBack();
         await using ControlPlaneHost after = await StartAsync(Options);
         await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
         await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(after, $"new-{number}")));
@@ -134,6 +131,66 @@ internal sealed class ScheduledBackupsTests : HostFixture
         Assert.That(HintFile.LaterBackups.Read(Root), Is.Empty);
     }
 
+    /// <summary>Other masters may run for long before this one sees a majority, or reaches its copies.</summary>
+    [Test]
+    public async Task Copy_WithLostWrites_StaysAndIsNamed_AlsoIfTheClusterIsAheadAtTheFirstLook()
+    {
+        _copies = new FolderCopies(new BackupFolder(Directory.CreateDirectory($"{Root}/copies").FullName, "m1"));
+        await using (await StartAsync(Options))
+        {
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 1);
+        }
+
+        Action setBack = TakeSnapshot(".", "store", "backups");
+        await using (ControlPlaneHost before = await StartAsync(Options))
+        {
+            await WriteAsync(before, "lost");
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
+        }
+
+        DateTimeOffset precious = Saved[0];
+        setBack();
+        await using ControlPlaneHost after = await StartAsync(Options);
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(after, $"new-{number}")));
+        await RunUntilAsync(freeBytesMin: 0, () => Saved[0] > precious + (2 * Interval));
+
+        Assert.That(_copies.Folder.FindTimes(""), Is.EquivalentTo([precious, .. Saved]));
+        Assert.That(Troubles.ReadAll(Root).Single().Text, Does.EndWith($": {_copies.Folder.PathOf(precious)}"));
+    }
+
+    [Test]
+    public void Lineage_OfManyBackups_StaysBounded_AndIncludesThemAll()
+    {
+        var cluster = new ClusterIdentity(Guid.NewGuid(), Authority: null);
+        SavedBackup At(long revision) => new("", default, cluster, revision);
+        long[] made = [.. Enumerable.Range(1, 3000).Select(static number => 10L * number)];
+        BackupLineage written = made.Aggregate(
+            new BackupLineage(cluster.Id, Start: 5, Made: []), static (before, next) => before.WithBackup(next));
+        HintFile.BackupLineage.Write(Root, written.ToLines());
+
+        BackupLineage lineage = BackupLineage.Find(Root)!;
+
+        Assert.That(lineage.Made, Has.Length.EqualTo(1000));
+        Assert.That(made.Select(At).Select(lineage.Includes), Is.All.True);
+        Assert.That(lineage.Includes(At(29_995)), Is.False);
+        Assert.That(lineage.UpTo(15).Includes(At(20)), Is.False);
+    }
+
+    /// <summary>Returns the action that sets the files of these folders back.</summary>
+    private Action TakeSnapshot(params string[] folders)
+    {
+        string[] List() => [.. folders.SelectMany(folder => Directory.GetFiles(Path.Combine(Root, folder)))];
+        Dictionary<string, byte[]> files = List().ToDictionary(static path => path, File.ReadAllBytes);
+        return () =>
+        {
+            Array.ForEach(List(), File.Delete);
+            foreach ((string path, byte[] content) in files)
+            {
+                File.WriteAllBytes(path, content);
+            }
+        };
+    }
+
     private static Task<ConfigMap> WriteAsync(ControlPlaneHost plane, string name) =>
         plane.Admin.CreateAsync(new ConfigMap { Metadata = { Namespace = "default", Name = name } });
 
@@ -142,7 +199,11 @@ internal sealed class ScheduledBackupsTests : HostFixture
     {
         var time = new WaitingClock(_days);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var schedule = new BackupSchedule(Folder.Folder, Interval, Keep: 2) { FreeBytesMin = freeBytesMin };
+        var schedule = new BackupSchedule(Folder.Folder, Interval, Keep: 2)
+        {
+            FreeBytesMin = freeBytesMin,
+            Copies = _copies,
+        };
         Task running = new ScheduledBackups(schedule, Root, "m1", new HostContext(time)).RunAsync(stop.Token);
         await time.Waits.WaitAsync(stop.Token);
         while (!isDone())
@@ -153,6 +214,19 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
         await stop.CancelAsync();
         await Assert.ThatAsync(() => running, Throws.InstanceOf<OperationCanceledException>());
+    }
+
+    private sealed record FolderCopies(BackupFolder Folder) : IBackupCopies
+    {
+        public Task CopyAsync(
+            string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
+        {
+            string copy = Path.Combine(Folder.Folder, Path.GetFileName(file));
+            SavedBackup[] old = [.. chooseOld([.. BackupHead.ListIn(Folder).Where(each => each.Place != copy)])];
+            File.Copy(file, copy, overwrite: true);
+            Array.ForEach(old, static each => File.Delete(each.Place));
+            return Task.CompletedTask;
+        }
     }
 
     private sealed class WaitingClock(TimeProvider inner) : TimeProvider
