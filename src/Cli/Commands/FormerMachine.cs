@@ -49,10 +49,11 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     /// </summary>
     public string[][] FindKeptFlags()
     {
-        // People change the flags in either file, or with `keelson install`.
-        var kept = new FileInfo(HintFile.KeptFlags.PathIn(Directory));
-        bool isUnitLater = Unit is not null && File.GetLastWriteTimeUtc(Folder.PathOf("up")) > kept.LastWriteTimeUtc;
-        return Keepable(kept.Exists && !isUnitLater ? HintFile.KeptFlags.Read(Directory) : FindWords());
+        // People change the flags in either file, or with `keelson install`. The files' times cannot say which changed
+        // last, because clocks are set.
+        bool hasUnitChanged = Unit is not null && !Unit.Flags.SequenceEqual(HintFile.UnitFlags.Read(Directory));
+        bool usesFile = HintFile.KeptFlags.IsIn(Directory) && !hasUnitChanged;
+        return Keepable(usesFile ? HintFile.KeptFlags.Read(Directory) : FindWords());
     }
 
     /// <summary>Saves what would be lost with the unit.</summary>
@@ -67,8 +68,11 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     }
 
     /// <summary>Makes these the flags that the next setup keeps.</summary>
-    public void Keep(IEnumerable<string> words) =>
+    public void Keep(IEnumerable<string> words)
+    {
         HintFile.KeptFlags.Write(Directory, Keepable(words).SelectMany(static flag => flag));
+        HintFile.UnitFlags.Write(Directory, Unit?.Flags ?? []);
+    }
 
     /// <summary>
     /// After a restore, the machine keeps its own flags, and the backup decides those of the cluster.
@@ -83,8 +87,6 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
 
         IEnumerable<string[]> flags = before.Where(static flag => UpFlags.Shared.Find(flag[0]) is null)
             .Concat(FlagLine.Group(manifest.Flags));
-        // The file must be later than the unit, also if its lines stay the same.
-        File.Delete(HintFile.KeptFlags.PathIn(Directory));
         Keep(flags.Where(static flag => RestorePlan.Keeps(UpFlags.Shared, flag[0])).SelectMany(static flag => flag));
     }
 

@@ -78,7 +78,8 @@ internal static class SetupCommand
         int code = await InstallAsync(line, new UnitPlanner(root), new UnitInstaller(folder, run));
         if (code == ExitCode.Success)
         {
-            line.Former.Keep(InstalledUnit.Find(folder)!.Flags);
+            InstalledUnit installed = InstalledUnit.Find(folder)!;
+            (line.Former with { Unit = installed }).Keep(installed.Flags);
             HintFile.SetUp.Write(line.Directory, []);
             DataDirectories.Forget(line.Former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
@@ -102,7 +103,7 @@ internal static class SetupCommand
         await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n");
         if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
         {
-            throw new IOException($"nothing was changed. Fix the faults above, or add {IgnoresFaults.Name}");
+            throw new IOException($"nothing was installed. Fix the faults above, or add {IgnoresFaults.Name}");
         }
     }
 

@@ -54,7 +54,7 @@ internal static class MachineDirectory
         string[] files =
         [
             HintFile.Masters.PathIn(directory), HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
-            HintFile.KeptFlags.PathIn(directory),
+            HintFile.KeptFlags.PathIn(directory), HintFile.UnitFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
