@@ -1,15 +1,14 @@
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Machines;
-using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Files;
 
 namespace Keelson.Hosting.Installation;
 
 /// <summary>
-/// Deletes what a stopped master or node has written into its data directory, and the manifests and image archives
-/// that it took from there. All else stays. What proves a thing to be ours goes after that thing, so a removal that is
-/// cut short can be repeated.
+/// Deletes what a stopped master or node has written into its data directory. All else stays, also the manifests and
+/// image archives that people have put there. What proves a thing to be ours goes after that thing, so a removal that
+/// is cut short can be repeated.
 /// </summary>
 internal sealed class DataRemoval(string directory)
 {
@@ -29,8 +28,8 @@ internal sealed class DataRemoval(string directory)
         }
 
         DeleteIn("backups", FindBackups);
-        DeleteIn("manifests", FindManifests);
-        DeleteIn("images", FindImages);
+        OwnFiles.DeleteIfEmpty(Path.Combine(directory, "manifests"));
+        OwnFiles.DeleteIfEmpty(Path.Combine(directory, "images"));
         DeleteIn("node", FindNodeEntries);
         DeleteIn("containerd", FindRuntimeEntries);
         foreach (string replaced in Directory.GetDirectories(directory).Where(ReplacedState.IsFolder))
@@ -68,16 +67,15 @@ internal sealed class DataRemoval(string directory)
         foreach (string path in findOwn(folder).Where(Path.Exists).ToList())
         {
             MountPoints.RemoveTree(path);
-            for (string above = Path.GetDirectoryName(path)!; above != folder; above = Path.GetDirectoryName(above)!)
-            {
-                OwnFiles.DeleteIfEmpty(above);
-            }
         }
 
         OwnFiles.DeleteIfEmpty(folder);
     }
 
-    /// <summary>The scheduled ones of this cluster. The newest gives its ID, and so goes last.</summary>
+    /// <summary>
+    /// This cluster's scheduled backups, but for those with writes that it has lost. The newest gives the cluster's ID,
+    /// and so goes last.
+    /// </summary>
     private IEnumerable<string> FindBackups(string folder)
     {
         if (BackupResult.Find(directory) is not { } last)
@@ -89,33 +87,11 @@ internal sealed class DataRemoval(string directory)
         BackupWork.RemoveKilled(backups);
         SavedBackup[] all = [.. BackupHead.ListIn(backups)];
         var cluster = ClusterIdentity.Of(directory, all.FirstOrDefault(each => each.Time == last.Newest)?.Cluster.Id);
+        var later = new LaterBackups(directory, static warning => throw new IOException(warning));
         return from backup in all
-               where backup.Cluster.IsSameAs(cluster)
+               where backup.Cluster.IsSameAs(cluster) && !later.Has(backup)
                orderby backup.Time == last.Newest
                select backup.Place;
-    }
-
-    /// <summary>Those that the master has applied, unless they are reached through a link.</summary>
-    private IEnumerable<string> FindManifests(string folder) =>
-        from result in ManifestResult.ReadAll(directory)
-        where result.Error.Length == 0 && File.Exists(result.File) && IsDirectlyBelow(folder, result.File)
-        select result.File;
-
-    private static bool IsDirectlyBelow(string folder, string path)
-    {
-        string? parent = Path.GetDirectoryName(path);
-        return parent == folder
-            || (parent is not null && !OwnFiles.IsElsewhere(parent) && IsDirectlyBelow(folder, parent));
-    }
-
-    /// <summary>Those that the node has imported. A link goes, and its target stays.</summary>
-    private IEnumerable<string> FindImages(string folder)
-    {
-        string[] imported = new HintFile(Path.Combine("node", "imported")).Read(directory);
-        return from file in new DirectoryInfo(folder).GetFiles()
-               let name = (file.ResolveLinkTarget(returnFinalTarget: true) ?? file).Name
-               where Array.Exists(imported, line => line.EndsWith($" {name}", StringComparison.Ordinal))
-               select file.FullName;
     }
 
     private IEnumerable<string> FindRuntimeEntries(string folder)

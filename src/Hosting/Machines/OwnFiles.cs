@@ -2,6 +2,8 @@ using System.Text.RegularExpressions;
 using Keelson.ApiServer.Certificates;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
+using Keelson.Store.Checkpoint;
+using Keelson.Store.Host.Disk;
 
 namespace Keelson.Hosting.Machines;
 
@@ -72,8 +74,10 @@ internal static partial class OwnFiles
     public static bool IsElsewhere(string folder) =>
         new DirectoryInfo(folder).LinkTarget is not null || MountPoints.IsListed(folder);
 
-    private static string[] StoreFilesIn(string directory) =>
-        FilesIn(Path.Combine(directory, "store"), StoreFile().IsMatch);
+    private static string[] StoreFilesIn(string directory) => FilesIn(Path.Combine(directory, "store"), IsStoreFile);
+
+    private static bool IsStoreFile(string name) =>
+        RootSlots.IsFileName(name) || RootRecord.MayName(name) || SplitDisk.IsOfLog(name) || MemberFile().IsMatch(name);
 
     private static bool IsKeyFile(string name) => CertificateFiles.SharedFiles.Contains(name)
         || name == SecretsKeyFile.Name || KeyFile().IsMatch(name);
@@ -89,10 +93,8 @@ internal static partial class OwnFiles
         return Directory.Exists(folder) ? Array.FindAll(Directory.GetFiles(folder), HasOwnName) : [];
     }
 
-    [GeneratedRegex(
-        @"^((identity|peers|initial-cluster|wal-dir)(\.new)?|lock|log-end|root-[01]"
-        + @"|(log|prewrite|history|tree)-[0-9a-f]{16})\z")]
-    private static partial Regex StoreFile();
+    [GeneratedRegex(@"^((identity|peers|initial-cluster|wal-dir)(\.new)?|lock)\z")]
+    private static partial Regex MemberFile();
 
     /// <summary>
     /// What a master signs for itself, the key of a rotation, and the copied files of an external store.

@@ -8,6 +8,7 @@ namespace Keelson.Compatibility.Manual;
 /// Goal: the tutorial works as it is written, from the package, with real containers and a real Traefik. The machines
 /// have no internet, so their images come from the images folder.
 /// </summary>
+[Category("Native")]
 internal sealed partial class TutorialTests : PageFixture
 {
     private const string Tutorial = "docs/tutorial.md";
@@ -92,7 +93,7 @@ internal sealed partial class TutorialTests : PageFixture
         Follow(first, page, "Clean up");
         Assert.That(first.Run(Survey), Is.EqualTo(before[0]));
         Assert.That(machines[1].Run(Survey), Is.EqualTo(before[1]));
-        first.Run($"test ! -e {Data}");
+        Assert.That(first.Run($"ls -A {Data}"), Is.EqualTo("images\n"), "only the archives that the test put there");
     }
 
     [Test]
@@ -190,6 +191,7 @@ internal sealed partial class TutorialTests : PageFixture
             "keelson backup cluster.tar; systemctl stop keelson",
             "sed -i 's/^ExecStart=.*/& --cluster-domain=other.test --max-pods=79/; s/--max-pods=77//' "
                 + "/etc/systemd/system/keelson.service",
+            "touch -d 2020-01-01 /etc/systemd/system/keelson.service",
             "keelson restore cluster.tar");
         Assert.That(
             machine.Run($"cat '{Earlier}/kept-flags'"),

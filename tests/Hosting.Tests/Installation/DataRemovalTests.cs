@@ -7,6 +7,7 @@ using Keelson.Hosting.Nodes;
 namespace Keelson.Hosting.Tests.Installation;
 
 /// <summary>Goal: leaving and uninstalling delete all that a machine has written, and nothing else.</summary>
+[Category("Long")]
 internal sealed class DataRemovalTests : HostFixture
 {
     private static readonly string[] Strangers =
@@ -16,12 +17,16 @@ internal sealed class DataRemovalTests : HostFixture
         "replaced-parts/list", "store/notes", "mine.kubeconfig", "admin.kubeconfig.copy", "troubles/mine",
     ];
 
+    /// <summary>The machine has used these, and people may have no other copy.</summary>
+    private static readonly string[] Inputs = ["images/web.tar", "manifests/shop.yaml"];
+
     private string Data => Path.Combine(Root, "data");
 
     [Test]
     public async Task DataDirectory_IsDeletedWhole()
     {
         await UseAsync();
+        Array.ForEach(Inputs, name => File.Delete(Path.Combine(Data, name)));
         Assert.That(new DataRemoval(Data).Run(), Is.Empty);
         Assert.That(Data, Does.Not.Exist);
     }
@@ -40,7 +45,18 @@ internal sealed class DataRemovalTests : HostFixture
         Array.ForEach(Strangers, name => Write(name));
 
         Assert.That(new DataRemoval(Data).Run(), Does.Contain("pki").And.Not.Contain("machine.lock"));
-        Assert.That(ListFiles(), Is.EquivalentTo([.. Strangers, OtherBackup]));
+        Assert.That(ListFiles(), Is.EquivalentTo([.. Strangers, .. Inputs, OtherBackup]));
+    }
+
+    [Test]
+    public async Task Backup_WithWritesThatTheClusterHasLost_Stays()
+    {
+        await UseAsync();
+        SavedBackup later = BackupHead.ListIn(new BackupFolder($"{Data}/backups", "m1")).Single();
+        new LaterBackups(Data, Assert.Fail).Examine([later], new BackupLineage(later.Cluster.Id, Start: 1, Made: []));
+
+        Assert.That(new DataRemoval(Data).Run(), Does.Contain("backups"));
+        Assert.That(later.Place, Does.Exist);
     }
 
     [Test]
@@ -72,7 +88,7 @@ internal sealed class DataRemovalTests : HostFixture
     private async Task UseAsync()
     {
         var backups = new BackupFolder($"{Data}/backups", "m1");
-        Write("manifests/apps/shop.yaml", "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+        Write("manifests/shop.yaml", "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
         Directory.CreateDirectory(backups.Folder);
         var options = Options with { DataDirectory = Data, ManifestDirectory = $"{Data}/manifests" };
         await using (await StartAsync(options with { RotatesKeys = true, EncryptsSecrets = true }))
