@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Packs the program for machines: a tarball, a Debian package, and their checksums.
+# Packs the program for machines: a tarball and a Debian package.
 # usage: eng/archives.sh PROGRAM VERSION FOLDER
 source "$(dirname "$0")/environment.sh"
 
 program=$1 version=$2 folder=$3
-[ "$(runtime_identifier)" = linux-x64 ] && architecture=amd64 || architecture=arm64
+architecture=$(architecture)
 # The project has no mailbox, so whoever distributes the package names theirs, as for Debian's own tools.
 maintainer="${DEBFULLNAME:-The Keelson authors} <${DEBEMAIL:-nobody@keelson.invalid}>"
 work=$(mktemp -d)
@@ -61,4 +61,3 @@ if command -v dpkg-deb >/dev/null; then
 else
     warn "dpkg-deb is not installed, so there is no Debian package"
 fi
-(cd "$folder" && sha256sum keelson[-_]"$version"[-_]* >SHA256SUMS)

@@ -1,6 +1,8 @@
 # Read by eng/run.sh: starts a containerd of its own, with its socket, images and network plugin apart from others on the
 # machine. Sets runtime to its socket and containerd to its process, or runtime to "none" after saying why.
 
+source eng/oci.sh
+
 home=$data/containerd
 socket=$home/containerd.sock
 
@@ -21,9 +23,9 @@ obstacle() {
 
 # What a pod's network lives in: a program that waits. Built here, so that no registry is needed for it.
 import_pause() {
-    local work=$home/pause layer config manifest
+    local work=$home/pause
     ctr -a "$socket" -n k8s.io images ls -q | grep -qx localhost/pause:1 && return
-    rm -rf "$work" && mkdir -p "$work/root" "$work/blobs/sha256"
+    rm -rf "$work" && mkdir -p "$work/root"
     gcc -Os -s -static -x c -o "$work/root/pause" - <<'C'
 #include <signal.h>
 #include <stdlib.h>
@@ -39,34 +41,8 @@ int main(void) {
 }
 C
     tar -C "$work/root" --owner=0 --group=0 --mtime=@0 -cf "$work/layer" pause
-    layer=$(add_blob layer)
-    printf '{"architecture":"%s","os":"linux","config":{"Entrypoint":["/pause"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
-        "$(dpkg --print-architecture 2>/dev/null || echo amd64)" "$layer" >"$work/config"
-    config=$(add_blob config)
-    printf '{"schemaVersion":2,"mediaType":"%s","config":%s,"layers":[%s]}' "$oci.manifest.v1+json" \
-        "$(reference config.v1+json "$config")" "$(reference layer.v1.tar "$layer")" >"$work/manifest"
-    manifest=$(add_blob manifest)
-    printf '{"schemaVersion":2,"manifests":[%s,"annotations":{"io.containerd.image.name":"localhost/pause:1"}}]}' \
-        "$(reference manifest.v1+json "$manifest" | sed 's/}$//')" >"$work/index.json"
-    printf '{"imageLayoutVersion":"1.0.0"}' >"$work/oci-layout"
-    tar -C "$work" -cf "$home/pause.tar" oci-layout index.json blobs
+    write_image "$work/layer" localhost/pause:1 '{"Entrypoint":["/pause"]}' "$home/pause.tar"
     ctr -a "$socket" -n k8s.io images import "$home/pause.tar" >/dev/null
-}
-
-oci=application/vnd.oci.image
-
-# $1: a file in the working folder. Moves it to its place by content, and prints its digest.
-add_blob() {
-    local digest
-    digest=$(sha256sum "$work/$1" | cut -d ' ' -f 1)
-    mv "$work/$1" "$work/blobs/sha256/$digest"
-    echo "$digest"
-}
-
-# $1: media type, $2: digest
-reference() {
-    printf '{"mediaType":"%s.%s","digest":"sha256:%s","size":%s}' \
-        "$oci" "$1" "$2" "$(stat -c %s "$work/blobs/sha256/$2")"
 }
 
 configure() {

@@ -16,6 +16,13 @@ fail() {
     exit 1
 }
 
+require_sdk() {
+    dotnet --version >/dev/null 2>&1 ||
+        fail "expected the .NET 10 SDK, but \`dotnet --version\` fails: see https://dotnet.microsoft.com/download"
+    # The launcher of a program that is built for the runtime does not search PATH for it.
+    export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
+}
+
 # Runs a command that is silent for long, and says how far it is: each project that is compiled, and every
 # PROGRESS_SECONDS (15) that it still works.
 with_progress() {
@@ -77,17 +84,18 @@ source_hash() {
         xargs -0 sha256sum | sha256sum
 }
 
+is_program_current() { [ -x out/keelson/keelson ] && [ "$(cat out/keelson.sources 2>/dev/null)" = "$(source_hash)" ]; }
+
 # Sets program: the native executable if it was built from these sources, otherwise a build for the .NET runtime.
 # $1: a folder for that build, so that later builds do not replace the files of a running program.
 prepare_program() {
     program=out/keelson/keelson
-    if [ ! -x "$program" ] || [ "$(cat out/keelson.sources 2>/dev/null)" != "$(source_hash)" ]; then
+    if ! is_program_current; then
+        require_sdk
         build_without_analyzers src/Cli
         mkdir -p "$1"
         cp -a --remove-destination "$(output_folder Keelson.Cli)/." "$1"
         program=$1/keelson
-        # The launcher does not search PATH for .NET.
-        export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
         say "running $program on the .NET runtime; \`make build\` builds the native executable"
     fi
 }
@@ -116,6 +124,16 @@ runtime_identifier() {
     esac
 }
 
+# The same, as Debian and container images name it.
+architecture() {
+    case "$(runtime_identifier)" in
+        linux-x64) echo amd64 ;;
+        linux-arm64) echo arm64 ;;
+    esac
+}
+
+product_version() { sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props; }
+
 # Where eng/build.sh puts the program.
 program_folder() {
     if [ "$(runtime_identifier)" = "$(PLATFORM='' runtime_identifier)" ]; then
@@ -123,9 +141,4 @@ program_folder() {
     else
         echo "out/$(runtime_identifier)"
     fi
-}
-
-# Projects of the solution, one path a line.
-solution_projects() {
-    dotnet sln Store.sln list | tr -d '\r' | grep '\.csproj$'
 }

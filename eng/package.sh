@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# NuGet packages of the libraries that are for other people, and the program, which needs no .NET, in archives.
+# NuGet packages of the libraries that are for other people, and the program, which needs no .NET, in archives and as
+# a container image.
 source "$(dirname "$0")/environment.sh"
 
 rid=$(runtime_identifier)
@@ -7,13 +8,11 @@ rm -rf out/package
 say "compiling the store ahead of time"
 PLATFORM=linux-x64 eng/ready-to-run.sh out/ready/linux-x64
 PLATFORM=linux-arm64 eng/ready-to-run.sh out/ready/linux-arm64
-# NuGet keeps what it has once unpacked under a version, so each build has its own: the minute as the last number.
-series=$(sed -n 's|.*<Version>\(.*\)\.[0-9]*</Version>.*|\1|p' Directory.Build.props)
-version=$series.$((($(date +%s) - $(date -d 2026-01-01 +%s)) / 60))
+version=$(product_version)
 say "packing NuGet packages $version"
 # Paths of this machine are left out of them, which tests need in their own builds.
 packages=(eng/package/packages.slnf -c "$configuration" --artifacts-path out/artifacts/packages
-    -p:PackageVersion="$version" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false
+    -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=false
     -p:KeelsonReadyFolder="$PWD/out/ready")
 # One package includes projects that depend on it. Building them while it is packed is a cycle for MSBuild.
 dotnet_with_progress build "${packages[@]}"
@@ -30,5 +29,13 @@ else
     cp "$(program_folder)/keelson" "out/package/$rid/"
 fi
 eng/archives.sh "out/package/$rid/keelson" "$version" out/package
-ls -l out/package out/package/"$rid"/keelson
+# The script has said why if this system cannot make the image.
+eng/image.sh "out/package/$rid/keelson" "$version" out/package || [ $? -eq 3 ]
+(cd out/package && sha256sum keelson[-_]"$version"[-_]* [Kk]eelson*.nupkg >SHA256SUMS && du -h [Kk]eelson*)
+
+# NuGet never unpacks a version a second time, so projects would go on with an earlier build of these packages.
+cache=$(dotnet nuget locals global-packages --list | sed 's/^[^/]*//; s|/$||')
+if compgen -G "$cache/keelson*/$version" >/dev/null; then
+    warn "NuGet has cached an earlier build of $version. To use this one: rm -r '$cache'/keelson*/$version"
+fi
 say "packages are in out/package, with their dependencies"

@@ -1,0 +1,74 @@
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Goal: the shipped image and manifest give a store of three members, on Keelson with containerd.</summary>
+[Category("Native")]
+internal sealed class ImagePageTests : PageFixture
+{
+    private const string Store = "docs/operations/store.md";
+    private const string Heading = "In Kubernetes";
+
+    [Test]
+    [Follows(Store, Heading)]
+    public void Members_RunWithoutRoot_KeepTheirDataAcrossRestarts_AndOneIsReplaced()
+    {
+        PageMachine machine = BootCluster();
+        string[] commands = [.. ManualPage.Read(Store).Section(Heading).Commands];
+        machine.Run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
+        machine.Run(commands[..4]);
+        string service = machine.Run("kubectl get service keelson-store -o jsonpath={.spec.clusterIP}");
+        machine.Profile = [.. machine.Profile, $"export ETCDCTL_ENDPOINTS={service}:2379"];
+        machine.Await("etcdctl put ship beagle");
+        Assert.That(
+            machine.Run("ps -C keelson -o uid=,args= | awk '$3 == \"store\" { print $1 }'"),
+            Is.EqualTo("65532\n65532\n65532\n"));
+        Assert.That(machine.Run("kubectl exec keelson-store-0 -- etcd --version"), Does.StartWith("etcd Version"));
+
+        // All members come back at other addresses.
+        machine.Run("kubectl delete pods --all");
+        Array.ForEach([0, 1, 2], member => RequireData(machine, member));
+
+        const string ThirdId = "etcdctl member list | awk -F ', ' '$3 == \"keelson-store-2\" { printf $1 }'";
+        machine.Profile = [machine.Profile[0], $"export ETCDCTL_ENDPOINTS={AddressOf(0)}"];
+        string former = machine.Replacements["MEMBER_ID"] = machine.Run(ThirdId);
+        // As in etcd, members must have been connected for some seconds before their set may change.
+        Array.ForEach(commands[4..6], machine.Await);
+        machine.History.AddRange(commands[4..6]);
+        machine.Run(commands[6..]);
+        RequireData(machine, 2);
+        Assert.That(machine.Run(ThirdId), Is.Not.Empty.And.Not.EqualTo(former));
+        machine.Run("keelson uninstall");
+    }
+
+    private static string AddressOf(int member) =>
+        $"$(kubectl get pod keelson-store-{member} -o jsonpath={{.status.podIP}}):2379";
+
+    private static void RequireData(PageMachine machine, int member)
+    {
+        machine.Await($"kubectl wait pod/keelson-store-{member} --for condition=Ready --timeout 2s");
+        Assert.That(
+            machine.Run($"ETCDCTL_ENDPOINTS={AddressOf(member)} etcdctl get ship --print-value-only"),
+            Is.EqualTo("beagle\n"));
+    }
+
+    /// <summary>A cluster of one machine, with the image and the manifest in its home directory.</summary>
+    private PageMachine BootCluster()
+    {
+        Assume.That(PeerPrograms.Keelson(), Has.Length.EqualTo(1), "the image needs the native program");
+        if (!File.Exists("/usr/bin/busybox") || !File.Exists("/usr/bin/containerd"))
+        {
+            Assert.Ignore("needs containerd and busybox-static");
+        }
+
+        PageMachine machine = Boot(runsPods: true);
+        RunningCommand.Run(
+            $"{PeerPrograms.Root}/eng/image.sh",
+            [PeerPrograms.Keelson()[0], "0.0.0", machine.PathOf("")],
+            deadline: TimeSpan.FromMinutes(5)).RequireSuccess();
+        TestImage.Write(machine.PathOf("pause.tar"), "registry.k8s.io/pause:3.10", "/bin/sleep", "1000000");
+        machine.Run("mkdir -p /var/lib/keelson/images", "mv pause.tar /var/lib/keelson/images", "keelson setup");
+        machine.Profile = ["export KUBECONFIG=/var/lib/keelson/admin.kubeconfig"];
+        return machine;
+    }
+}
