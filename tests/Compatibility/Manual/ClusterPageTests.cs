@@ -44,9 +44,20 @@ internal sealed partial class ClusterPageTests : PageFixture
         Assert.That(machine.Try("touch src/New.cs", IsCurrent).ExitCode, Is.EqualTo(1));
         machine.Run("rm src/New.cs");
         machine.Replacements["make run"] = "make run RUNTIME=none";
-        ManualPage readme = ManualPage.Read(Readme).Section("Run it");
-        string output = machine.Start(readme.Commands.First(), Ready).Output + machine.Run(readme.Commands.Skip(1));
-        Assert.That(output.Split('\n'), Is.SupersetOf(readme.Output.Except(["…"])));
+        // This test would otherwise start all the others.
+        machine.Replacements["make test"] = "make --dry-run test";
+        ManualPage readme = ManualPage.Read(Readme);
+        Assert.That(
+            machine.Start(readme.Commands.First(), Ready).Output, Does.Contain("API server  https://127.0.0.1:6443"));
+        machine.Run(readme.Commands.ElementAt(1));
+        machine.Follow(readme.Section("Run Kubernetes"));
+        Assert.That(
+            machine.Run("etcdctl --endpoints unix://$PWD/data/store.sock get --prefix --keys-only /registry/deploy"),
+            Does.Contain("/registry/deployments/default/web\n"));
+        ManualPage store = readme.Section("Replace etcd");
+        machine.Start(store.Commands.First());
+        machine.Await("etcdctl endpoint health");
+        machine.Follow(store, store.Commands.Skip(1));
 
         ManualPage operators = ManualPage.Read(Operators);
         string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
@@ -55,13 +66,14 @@ internal sealed partial class ClusterPageTests : PageFixture
         machine.Run([InClone, .. account, .. MountAccount]);
         machine.Replacements["dotnet run --project samples/Operator data/admin.kubeconfig"] =
             $"{AsInAPod} dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
-        output = machine.Run([InClone, .. operators.Commands.Except(account)]);
+        string output = machine.Run([InClone, .. operators.Commands.Except(account)]);
         Assert.That(WithoutNumbers(output.Split('\n')), Is.SupersetOf(WithoutNumbers(operators.Output)));
     }
 
     [Test]
     [Follows(Security, "Add a user", "Encryption at rest", "Audit log")]
     [Follows(Networking)]
+    [Category("Native")]
     public void Cluster_IsEncrypted_Audited_AndBalancesLoad()
     {
         PageMachine machine = Boot();
@@ -96,6 +108,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Running, "Everything in one process", "As a systemd service", "From another machine", "Shell completion")]
     [Follows(Backups, "A Kubernetes cluster")]
+    [Category("Native")]
     public void Machine_RunsByHand_ThenAsAService_AndIsBackedUp()
     {
         PageMachine machine = BootWithRuntime();
@@ -118,6 +131,7 @@ internal sealed partial class ClusterPageTests : PageFixture
 
     [Test]
     [Follows(Upgrading, "Convert a hostPath volume")]
+    [Category("Native")]
     public void HostPathVolume_BecomesLocal_AndKeepsItsClaimAndData()
     {
         PageMachine machine = BootWithRuntime();
@@ -164,6 +178,7 @@ internal sealed partial class ClusterPageTests : PageFixture
 
     [Test]
     [Follows(Running, "As separate processes")]
+    [Category("Native")]
     public void Processes_ScheduleAPod_OnTheirNode()
     {
         PageMachine machine = BootWithRuntime();
@@ -184,6 +199,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Follows(Machines)]
     [Follows(Monitoring)]
     [Follows(Recovery)]
+    [Category("Native")]
     public void Machines_Join_AndAreMonitored()
     {
         PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
