@@ -3,7 +3,7 @@
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile
+.PHONY: bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
 
 ##@ Build and run
 
@@ -22,9 +22,12 @@ build: ## Build the native executable in out/keelson
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/build.sh
 
-package: ## Build NuGet packages, a .deb and a tarball in out/package
+package: ## Build NuGet packages, a .deb, a tarball and an image in out/package
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/package.sh
+
+docs: ## Write the libraries' API reference into out/docs
+	@eng/docs.sh
 
 ##@ Develop
 
@@ -32,14 +35,18 @@ unit: ## Build and run one test suite, or its tests whose names contain a word
 ## SUITE=Controllers ONLY=word
 	@eng/unit.sh "$(SUITE)" "$(ONLY)"
 
-check: ## Run the unit and architecture tests, without analyzers
+test: ## Run the tests that need only the .NET SDK (under ten minutes)
+	@eng/test.sh
+
+test-all: ## Run all tests and the linters (needs Debian and root)
+## PART=basic,lint,system,simulation,native,packages
+	@eng/test.sh "$(or $(PART),all)"
+
+check: ## Check the formatting of uncommitted files, then run `make test`
 	@eng/check.sh
 
 lint: ## Check the formatting and run the analyzers
 	@eng/lint.sh
-
-test: ## Run the lint checks and all tests, as CI does
-	@eng/test.sh
 
 format: ## Format the sources
 	@eng/format.sh

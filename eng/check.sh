@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The quick check: formatting of uncommitted files, then the unit and architecture tests, built without analyzers.
+# The quick check: formatting of uncommitted files, then the tests of `make test`.
 source "$(dirname "$0")/environment.sh"
 
 say "checking the formatting of uncommitted files"
@@ -8,4 +8,4 @@ mapfile -t changed < <({ git diff --name-only --diff-filter=d HEAD; git ls-files
 if [ "${#changed[@]}" -gt 0 ]; then
     format_whitespace --verify-no-changes --include "${changed[@]}" || fail "run: make format"
 fi
-eng/test.sh --quick
+exec eng/test.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the dashboard's page: its types, its lint and format rules, and that its copy of Preact is the pinned release.
-# usage: eng/page.sh [--write]     --write: formats the page, and copies Preact
+# usage: eng/page.sh [--write | --install]     --write: formats the page, and copies Preact; --install: only the tools
 source "$(dirname "$0")/environment.sh"
 
 page=src/Dashboard/Page
@@ -11,6 +11,7 @@ if ! cmp -s eng/page/package-lock.json "$tools/.installed"; then
     (cd eng/page && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
     cp eng/page/package-lock.json "$tools/.installed"
 fi
+[ "${1:-}" != --install ] || exit 0
 
 # The map of the sources is not shipped.
 preact() { grep -v '^//# sourceMappingURL' "$tools/preact/dist/preact.mjs"; }

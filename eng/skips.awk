@@ -1,5 +1,5 @@
-# Lists skipped tests by suite and reason; the cases of one test share a line. Exits with 1 if a reason is unexpected.
-# usage: awk -f eng/skips.awk EXPECTED Keelson.SUITE.trx...
+# Prints a line for each reason for which tests were skipped. With strict=1, exits with 1 if a reason is not expected.
+# usage: awk [-v strict=1] -f eng/skips.awk EXPECTED Keelson.SUITE.trx...
 
 function unescape(text) {
     gsub(/&quot;/, "\"", text)
@@ -9,12 +9,14 @@ function unescape(text) {
     return text
 }
 
-function record(    suite, group) {
+function record(    suite) {
     suite = FILENAME
     gsub(/^(.*\/)?Keelson\.|\.trx$/, "", suite)
-    group = suite ": " unescape(reason)
-    if (!(group in sizes)) groups[++group_count] = group
-    if (!cases[group, name]++) names[group, ++sizes[group]] = name
+    reason = unescape(reason)
+    if (!counts[reason]++) {
+        reasons[++reason_count] = reason
+        examples[reason] = name " in " suite
+    }
     name = ""
 }
 
@@ -38,14 +40,14 @@ name != "" && /<Message>/ {
 name != "" && /<\/UnitTestResult>/ { record() }
 
 END {
-    for (g = 1; g <= group_count; g++) {
-        group = groups[g]
-        if (!(group in expected)) status = 1
-        print (group in expected ? "" : "UNEXPECTED ") group
-        for (n = 1; n <= sizes[group]; n++) {
-            count = cases[group, names[group, n]]
-            print "    " names[group, n] (count > 1 ? " (" count " cases)" : "")
+    for (r = 1; r <= reason_count; r++) {
+        reason = reasons[r]
+        remark = ""
+        if (strict == 1 && !(reason in expected)) {
+            remark = " (UNEXPECTED, as " examples[reason] ")"
+            status = 1
         }
+        print "skipped " counts[reason] ": " reason remark
     }
     exit status
 }

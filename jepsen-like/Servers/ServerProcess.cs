@@ -99,7 +99,8 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
     private void Signal(string signal)
     {
         RequireRunning();
-        Tool.Run("kill", signal, $"{Id}");
+        // Every shell has kill built in, but a minimal system has no program of that name.
+        Tool.Run("sh", "-c", $"kill {signal} {Id}");
     }
 
     private void ReadOutput(string? line)

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -21,13 +20,6 @@ namespace Keelson.ApiServer.Tests;
 /// </summary>
 internal sealed class TestApiServer : IAsyncDisposable
 {
-    /// <summary>Servers make a key of their own if they find none, which takes longer than their start.</summary>
-    public static readonly Lazy<string> TokenKey = new(static () =>
-    {
-        using var key = RSA.Create(2048);
-        return key.ExportPkcs8PrivateKeyPem();
-    });
-
     private readonly string _directory;
     private readonly StoreNode? _embedded;
     private readonly ApiServerNode _node;
@@ -79,7 +71,7 @@ internal sealed class TestApiServer : IAsyncDisposable
             DataDirectory = directory,
             ChecksPolicyTypes = false,
         };
-        await File.WriteAllTextAsync(Path.Combine(directory, "pki", "service-accounts.key"), TokenKey.Value);
+        SharedTokenKey.WriteTo(directory);
         ApiServerNode node = await ApiServerNode.StartAsync(
             change is null ? options : change(options), store, logger ?? NullLogger.Instance);
         return new TestApiServer(directory, embedded, store, node, options.Certificates);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Keelson.Architecture;
 
-/// <summary>Goal: eng/skips.awk lists every skipped test of a TRX file, and fails if one is not expected.</summary>
+/// <summary>Goal: eng/skips.awk has a line for each reason to skip, and in CI fails if one is not expected.</summary>
 public sealed class SkipReportTests
 {
     private const string Failure = """
@@ -17,21 +17,25 @@ public sealed class SkipReportTests
     [Test]
     public void Report_OfExpectedSkips_GroupsThem() => Assert.That(
         Report(
-            "A.Tests: no <disk>", Skip("Put(&quot;a&quot;)", "no &lt;disk&gt;"), Failure,
+            "no <disk>", Skip("Put(&quot;a&quot;)", "no &lt;disk&gt;"), Failure,
             Skip("Get", "OneTimeSetUp: no &lt;disk&gt;"), Skip("Put(2)", "  no &lt;disk&gt;\n  Expected: True\n")),
-        Is.EqualTo((0, "A.Tests: no <disk>\n    Put (2 cases)\n    Get\n")));
+        Is.EqualTo((0, "skipped 3: no <disk>\n")));
 
     [TestCase("")]
-    [TestCase("A.Tests: needs")]
-    [TestCase("B.Tests: needs root")]
-    [TestCase("# A.Tests: needs root")]
+    [TestCase("needs")]
+    [TestCase("# needs root")]
     public void Report_OfAnUnlistedReason_Fails(string expected) => Assert.That(
-        Report(expected, Skip("Put", "needs root")), Is.EqualTo((1, "UNEXPECTED A.Tests: needs root\n    Put\n")));
+        Report(expected, Skip("Put", "needs root")),
+        Is.EqualTo((1, "skipped 1: needs root (UNEXPECTED, as Put in A.Tests)\n")));
+
+    [Test]
+    public void Report_OutsideCI_AcceptsAnyReason() => Assert.That(
+        Report(expected: null, Skip("Put", "needs root")), Is.EqualTo((0, "skipped 1: needs root\n")));
 
     [Test]
     public void Report_OfASkipWithoutAReason_Fails() => Assert.That(
         Report("", """<UnitTestResult testName="Put" outcome="NotExecuted" />""", Failure),
-        Is.EqualTo((1, "UNEXPECTED A.Tests: no reason given\n    Put\n")));
+        Is.EqualTo((1, "skipped 1: no reason given (UNEXPECTED, as Put in A.Tests)\n")));
 
     private static string Skip(string name, string reason) => $"""
         <UnitTestResult testId="1" testName="{name}" outcome="NotExecuted" testListId="2">
@@ -43,7 +47,7 @@ public sealed class SkipReportTests
         </UnitTestResult>
         """;
 
-    private static (int ExitCode, string Output) Report(string expected, params string[] results)
+    private static (int ExitCode, string Output) Report(string? expected, params string[] results)
     {
         string folder = Directory.CreateTempSubdirectory("keelson-skips-").FullName;
         try
@@ -52,7 +56,8 @@ public sealed class SkipReportTests
             string trx = Path.Combine(folder, "Keelson.A.Tests.trx");
             File.WriteAllText(list, expected);
             File.WriteAllLines(trx, results);
-            string[] arguments = ["-f", Path.Combine(Repository.Root, "eng/skips.awk"), list, trx];
+            string strict = expected is null ? "strict=" : "strict=1";
+            string[] arguments = ["-v", strict, "-f", Path.Combine(Repository.Root, "eng/skips.awk"), list, trx];
             using var awk = Process.Start(new ProcessStartInfo("awk", arguments) { RedirectStandardOutput = true })!;
             string output = awk.StandardOutput.ReadToEnd();
             awk.WaitForExit();

@@ -3,7 +3,7 @@ using Keelson.Bench.Scale.Servers;
 
 namespace Keelson.Bench.Scale.Tests;
 
-[Category("Long")]
+[Category("Native")]
 [Parallelizable(ParallelScope.All)]
 public sealed class ScaleRunTests
 {

@@ -29,7 +29,17 @@ public sealed class ChaosRunTests
         Assert.That(await RunAsync(options), Is.Null);
     }
 
+    /// <summary>The test above cuts nothing where <c>make test</c> runs without root.</summary>
     [Test]
+    [Category("System")]
+    public async Task Run_WithCutLinksToo_KeepsAllPromises()
+    {
+        Assume.That(Environment.IsPrivilegedProcess, "network namespaces need Linux and root");
+        await Run_WithFaults_KeepsAllPromises();
+    }
+
+    [Test]
+    [Category("System")]
     public async Task Run_WithStaleReads_IsABrokenPromise()
     {
         if (Environment.UserName != "root")
@@ -48,6 +58,7 @@ public sealed class ChaosRunTests
 
     /// <summary>Longer with KEELSON_OVERLOAD_SECONDS, or by "make overload".</summary>
     [Test]
+    [Category("Long")]
     public async Task Overload_ByThousandsOfClients_LeavesOthersServed_AndLosesNothing()
     {
         string? seconds = Environment.GetEnvironmentVariable("KEELSON_OVERLOAD_SECONDS");

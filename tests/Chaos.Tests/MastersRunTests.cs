@@ -8,6 +8,7 @@ namespace Keelson.Chaos.Tests;
 
 /// <summary>Goal: three real masters keep all promises while they are killed, paused and cut off.</summary>
 [NonParallelizable]
+[Category("Native")]
 internal sealed class MastersRunTests
 {
     /// <summary>With this seed the first master, which leads, is killed, and then another one is cut off.</summary>

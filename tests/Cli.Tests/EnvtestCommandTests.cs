@@ -8,6 +8,7 @@ using Keelson.Wire;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: the programs of `keelson envtest` work with the flags and files of envtest and fabric8.</summary>
+[Category("Native")]
 internal sealed class EnvtestCommandTests
 {
     private const string Namespaces = "/api/v1/namespaces";

@@ -96,8 +96,8 @@ internal sealed class KeelsonProcess : IDisposable
     /// <param name="signal">A signal name, as for kill(1).</param>
     public async Task SignalAsync(string signal)
     {
-        using Process kill = Process.Start(
-            "kill", [$"-{signal}", _process.Id.ToString(CultureInfo.InvariantCulture)]);
+        // Every shell has kill built in, but a minimal system has no program of that name.
+        using Process kill = Process.Start("sh", ["-c", $"kill -{signal} {_process.Id}"]);
         await kill.WaitForExitAsync();
     }
 

@@ -5,6 +5,7 @@ namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: a wrong path gets one sentence that names its option and helps.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class PathMistakeTests : IDisposable
 {
     private const string Up = "up --api-port 0 --data-dir @/data";

@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: a single machine rotates its keys too, and brings its workloads and stored tokens along.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class RotateCommandTests
 {
     private string _directory = null!;

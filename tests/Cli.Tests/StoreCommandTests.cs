@@ -7,6 +7,7 @@ using Keelson.Wire;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: the program behaves as scripts and test suites expect.</summary>
+[Category("Long")]
 internal sealed class StoreCommandTests
 {
     /// <summary>For a shell that replaces itself by a program, whose every write to stderr fails.</summary>
@@ -27,6 +28,7 @@ internal sealed class StoreCommandTests
     public void TearDown() => Directory.Delete(_directory, recursive: true);
 
     [Test]
+    [Category("Basic")]
     public async Task Version_HasEtcdsForm_ExitsZero()
     {
         using KeelsonProcess process = KeelsonProcess.Start("store", "--version");
@@ -170,6 +172,7 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
+    [Category("Basic")]
     public async Task Store_Started_SaysReady_AndStopsOnSigterm()
     {
         using KeelsonProcess process = KeelsonProcess.Start(ServeArguments);
@@ -270,6 +273,7 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
+    [Category("Basic")]
     public async Task Snapshot_SavedAndRestored_HoldsWhatTheServerHeld()
     {
         string backup = Path.Combine(_directory, "backup.db");
@@ -297,6 +301,7 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
+    [Category("Basic")]
     public async Task Up_Started_TellsWhatToTry_AndStopsOnSigterm()
     {
         using KeelsonProcess process = KeelsonProcess.Start("up", "--data-dir", _directory, "--api-port", "0");

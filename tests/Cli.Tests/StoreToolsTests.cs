@@ -6,6 +6,7 @@ using Keelson.Store;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: output and exit codes of the tools.</summary>
+[Category("Long")]
 internal sealed class StoreToolsTests
 {
     private string _directory = null!;

@@ -12,6 +12,7 @@ namespace Keelson.Client.Tests;
 /// Goal: every supported type round-trips through a server, and whatever its schema admits can be decoded. Method:
 /// examples of each type, the examples of all other types, and seeded mutations of them.
 /// </summary>
+[Category("Long")]
 public sealed partial class CustomTypeTests
 {
     private const int Seed = 1;

@@ -54,8 +54,8 @@ public sealed partial class SecureStoreTests
     }
 
     // Goal: flags that etcd refuses are refused with its reason.
-    [TestCase("--listen-client-urls https://127.0.0.1:1 --advertise-client-urls https://127.0.0.1:1")]
-    [TestCase("--listen-peer-urls https://127.0.0.1:1")]
+    [TestCase("--listen-client-urls https://127.0.0.1:0 --advertise-client-urls https://127.0.0.1:1")]
+    [TestCase("--listen-peer-urls https://127.0.0.1:0")]
     [TestCase("--tls-min-version TLS1.1")]
     [TestCase("--tls-min-version TLS1.3 --tls-max-version TLS1.2")]
     [TestCase("--tls-min-version TLS1.3 --cipher-suites TLS_RSA_WITH_AES_128_CBC_SHA")]

@@ -8,7 +8,7 @@ namespace Keelson.Dashboard.Tests;
 
 /// <summary>Goal: in a real browser, the page tells the truth about a real cluster, to everybody.</summary>
 /// <remarks>The tests share a cluster, so that the first ones fill the wait for a node's death.</remarks>
-[Category("Long")]
+[Category("System")]
 internal sealed class BrowserTests
 {
     private const string Markup = "<img src=x onerror=alert(1)>";

@@ -13,6 +13,7 @@ public sealed class InvalidTextTests
     private const string Item = "'downwardAPI':{'items':[{'fieldRef':{'fieldPath':'metadata.name'},'path':";
 
     [Test]
+    [Category("System")]
     public async Task Pod_WithBadText_WaitsWithAnEvent_AndCanBeDeleted()
     {
         await using VolumeNode node = await VolumeNode.StartAsync();

@@ -5,6 +5,7 @@ using Keelson.Objects.Json;
 namespace Keelson.Objects.Tests;
 
 /// <summary>Goal: JSON and protobuf equal Kubernetes' byte for byte, for every kind.</summary>
+[Category("System")]
 public sealed class SampleTests
 {
     /// <summary>Upstream keeps no samples of metrics.</summary>

@@ -7,6 +7,7 @@ using System.Xml.Linq;
 namespace Keelson.Package.Tests;
 
 /// <summary>Goal: a stranger gets the packages, sees what they are, and runs the ten lines of the readme.</summary>
+[Category("Packages")]
 public sealed class PackageTests
 {
     // No other build has it, so that none of its packages is mistaken for one of these.

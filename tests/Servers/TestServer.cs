@@ -52,6 +52,7 @@ public sealed class TestServer : IAsyncDisposable
         StoreNode store = (await StoreNode.StartAsync(options, NullLogger.Instance))!;
         await (prepare?.Invoke(store.KeyValues!) ?? Task.CompletedTask);
         var certificates = new CertificateFiles(directory, TimeProvider.System);
+        SharedTokenKey.WriteTo(directory);
         ApiServerNode node = await ApiServerNode.StartAsync(
             new ApiServerOptions
             {

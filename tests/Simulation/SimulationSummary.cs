@@ -34,6 +34,10 @@ internal sealed class SimulationSummary(string kind, SeedLedger ledger, TimeSpan
 
     private ulong Last => ledger.Next - 1;
 
+    private ulong Total => ledger.Next - ledger.First;
+
+    private ulong Clean => Math.Min(Total, Last - ledger.LastFailed);
+
     private string Verdict => Failed.Count == 0
         ? "all promises kept"
         : $"FAILED: {string.Join(' ', Failed.Order())}; replay with make simulate KIND={kind} SEED=n";
@@ -71,7 +75,7 @@ internal sealed class SimulationSummary(string kind, SeedLedger ledger, TimeSpan
         {kind}: {_seeds} seeds from {_first}, {VirtualHours:F1} virtual hours in {_watch.Elapsed.TotalSeconds:F0} s
         {_events} events, {_calls} calls, {_watchItems} watch items, {_expired} leases expired, {_boots} starts
         faults: {SeedReport.Describe(_faults)}
-        in all {Last} seeds, {ledger.VirtualHours:F1} virtual hours; the last {Last - ledger.LastFailed} were clean
+        in all {Total} seeds, {ledger.VirtualHours:F1} virtual hours; the last {Clean} were clean
         {Verdict}
         """);
 

@@ -14,10 +14,10 @@ public sealed partial record ManualPage(string Name, string Text)
     /// <summary>The repository's folder.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>README.md, CONTRIBUTING.md and everything in docs.</summary>
+    /// <summary>The pages at the root, and everything in docs.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
-        Read("README.md"), Read("CONTRIBUTING.md"),
+        Read("README.md"), Read("CONTRIBUTING.md"), Read("SECURITY.md"),
         .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal).Select(static path => Read(Path.GetRelativePath(Root, path))),
     ];

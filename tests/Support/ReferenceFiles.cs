@@ -6,7 +6,7 @@ public static class ReferenceFiles
     private const string Variable = "KEELSON_REFERENCE";
 
     private static readonly string? Folder =
-        Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } folder ? folder : FindAboveRepository();
+        Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } folder ? folder : null;
 
     /// <summary>The path of a file or folder; null if it is missing.</summary>
     public static string? Find(string name) =>
@@ -14,21 +14,8 @@ public static class ReferenceFiles
 
     /// <summary>The path of a file or folder. Skips the test if it is missing.</summary>
     public static string Require(string name) =>
-        Find(name) ?? throw new IgnoreException($"{Variable} names no folder with {name}");
+        Find(name) ?? throw new IgnoreException(
+            Folder is null ? $"{Variable} is not set" : $"{Variable} names a folder without {name}");
 
     public static string Read(string name) => File.ReadAllText(Require(name));
-
-    private static string? FindAboveRepository()
-    {
-        for (DirectoryInfo? above = new(AppContext.BaseDirectory); above is not null; above = above.Parent)
-        {
-            string path = Path.Combine(above.FullName, "shared", "reference");
-            if (Directory.Exists(path))
-            {
-                return path;
-            }
-        }
-
-        return null;
-    }
 }

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: time passes for workloads and the code under test, and harms nothing else.</summary>
+[Category("Long")]
 public sealed class AdvanceTests : ClusterFixture
 {
     [Test]

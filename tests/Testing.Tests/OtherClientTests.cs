@@ -9,10 +9,11 @@ namespace Keelson.Testing.Tests;
 public sealed class OtherClientTests : ClusterFixture
 {
     [Test]
-    [Category("Long")]
+    [Category("System")]
     public async Task Kubectl_SeesARollout()
     {
-        Assume.That(Environment.GetEnvironmentVariable("KEELSON_WITHOUT_PEERS"), Is.Not.EqualTo("1"), "no kubectl");
+        const string WithoutPeers = "KEELSON_WITHOUT_PEERS";
+        Assume.That(Environment.GetEnvironmentVariable(WithoutPeers), Is.Not.EqualTo("1"), $"{WithoutPeers} is set");
         await Cluster.ApplyAsync(Web);
         string[] flags = ["--kubeconfig", Cluster.KubeconfigPath, "--cache-dir", $"{Cluster.KubeconfigPath}.cache"];
         var start = new ProcessStartInfo(

@@ -136,7 +136,7 @@ internal sealed class ServerProcess : IDisposable
     {
         long began = Stopwatch.GetTimestamp();
         Process process = Current();
-        using (Process signal = Process.Start("kill", ["-TERM", $"{process.Id}"]))
+        using (Process signal = Process.Start("sh", ["-c", $"kill -TERM {process.Id}"]))
         {
             signal.WaitForExit();
         }

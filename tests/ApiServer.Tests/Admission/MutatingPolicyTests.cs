@@ -5,6 +5,7 @@ using Keelson.ApiServer.Tests.Extensions;
 namespace Keelson.ApiServer.Tests.Admission;
 
 /// <summary>Goal: a bound mutating policy changes objects as upstream's does, from the next request on.</summary>
+[Category("Long")]
 public sealed class MutatingPolicyTests : AdmissionFixture
 {
     private const string Policies = $"{Registration}/mutatingadmissionpolicies";

@@ -12,7 +12,7 @@ internal static class LegacyTokens
     public static string Sign(string secret, string account, string uid)
     {
         using var key = RSA.Create();
-        key.ImportFromPem(TestApiServer.TokenKey.Value);
+        key.ImportFromPem(SharedTokenKey.Pem);
         var claims = new JsonObject
         {
             ["iss"] = TokenSecrets.Issuer,

@@ -18,6 +18,7 @@ public sealed class OpenApiDefinitionTests
         .AsObject();
 
     [Test]
+    [Category("System")]
     public void Definitions_OfEveryKind_AreUpstreams()
     {
         JsonObject theirs = JsonNode.Parse(ReferenceFiles.Read("kubernetes-1.34-types.json"))!.AsObject();

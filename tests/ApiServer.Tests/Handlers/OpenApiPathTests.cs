@@ -20,6 +20,7 @@ public sealed class OpenApiPathTests
 
     /// <summary>Each line of the file has a path, a kind and its operations. It omits discovery and /watch/.</summary>
     [Test]
+    [Category("System")]
     public void Paths_OfEveryKind_AreUpstreams()
     {
         HashSet<string> versions = [.. EveryKind.Recorded.Versions().Select(version => $"/{version.Path}/")];

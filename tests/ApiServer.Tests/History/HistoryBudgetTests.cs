@@ -14,6 +14,7 @@ using static Keelson.ApiServer.Tests.History.TestHistory;
 namespace Keelson.ApiServer.Tests.History;
 
 /// <summary>Goal: the history stays within its bytes and its time, and never costs a write.</summary>
+[Category("Long")]
 internal sealed class HistoryBudgetTests
 {
     private const int Budget = 1 << 20;

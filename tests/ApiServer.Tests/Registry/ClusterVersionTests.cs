@@ -7,6 +7,7 @@ namespace Keelson.ApiServer.Tests.Registry;
 /// <summary>
 /// Goal: a cluster's version changes only when its owner says so and all masters can follow; then all do.
 /// </summary>
+[Category("Long")]
 public sealed class ClusterVersionTests
 {
     private const string Policies = "/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies";

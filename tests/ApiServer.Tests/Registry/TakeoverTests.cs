@@ -108,6 +108,7 @@ public sealed class TakeoverTests
 
     /// <summary>A field that is wrongly taken for unknown would stop every takeover.</summary>
     [TestCaseSource(nameof(StoredKinds))]
+    [Category("System")]
     public void UpstreamSample_WithEveryField_HasNoUnknownOne(KindDescription kind)
     {
         List<string> unknown = [];

@@ -14,6 +14,7 @@ namespace Keelson.ApiServer.Tests.WatchCache;
 /// Goal: watches and lists by node, name and namespace get exactly their share, whether from the log, the history or
 /// the index. Method: random changes of pods, compared with a model.
 /// </summary>
+[Category("Long")]
 public sealed class ScopedWatchTests
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);

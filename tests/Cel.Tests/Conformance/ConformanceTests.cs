@@ -7,6 +7,7 @@ namespace Keelson.Cel.Tests.Conformance;
 /// Goal: CEL's public conformance cases pass, as far as Kubernetes has what they use. KEELSON_CEL_CASES names the
 /// folder tests/simple/testdata of github.com/google/cel-spec.
 /// </summary>
+[Category("System")]
 public sealed partial class ConformanceTests
 {
     private const string Variable = "KEELSON_CEL_CASES";

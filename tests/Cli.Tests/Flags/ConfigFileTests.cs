@@ -85,7 +85,7 @@ internal sealed class ConfigFileTests : IDisposable
         Assert.That(() => Added("up"), Throws.TypeOf<FormatException>().With.Message.Contains("cannot be read"));
 
     [Test]
-    [Category("Long")]
+    [Category("Native")]
     public async Task Masters_RunByTheirFile_ApplyManifests_AndBackUp()
     {
         using var machines = new LoopbackMachines();

@@ -6,7 +6,7 @@ namespace Keelson.Cli.Tests.Machines;
 
 /// <summary>Goal: a node joins, returns after restarts and rotations, and leaves within its budgets.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class JoinedNodeTests
 {
     [Test]

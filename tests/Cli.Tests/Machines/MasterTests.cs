@@ -6,7 +6,7 @@ namespace Keelson.Cli.Tests.Machines;
 
 /// <summary>Goal: masters join with one line, any of them may be lost, and they leave and come back.</summary>
 [Parallelizable(ParallelScope.All)]
-[Category("Long")]
+[Category("Native")]
 internal sealed class MasterTests
 {
     [Test]

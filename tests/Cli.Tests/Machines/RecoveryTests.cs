@@ -10,7 +10,7 @@ namespace Keelson.Cli.Tests.Machines;
 
 /// <summary>Goal: a master starts whatever is missing, and an outage ends with its cause.</summary>
 [Parallelizable(ParallelScope.All)]
-[Category("Long")]
+[Category("Native")]
 internal sealed class RecoveryTests
 {
     [Test]

@@ -2,7 +2,7 @@ namespace Keelson.Cli.Tests.Machines;
 
 /// <summary>Goal: <c>keelson status</c> finds out what is the matter with real processes, however they fail.</summary>
 [Parallelizable(ParallelScope.All)]
-[Category("Long")]
+[Category("Native")]
 internal sealed class StatusCommandTests
 {
     [Test]

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Keelson.Cli.Tests.Memory;
 
 /// <summary>Goal: every verb, in every encoding, needs memory for a page of a collection and not for all.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed partial class LargeCollectionTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";

@@ -4,7 +4,7 @@ namespace Keelson.Cli.Tests.Network;
 
 /// <summary>Goal: a machine on the nodes' link reaches the pool's addresses without a route, by one node.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class BalancerPacketTests
 {
     private static readonly string[] Spread = ["192.168.77.200", "fd77::200"];

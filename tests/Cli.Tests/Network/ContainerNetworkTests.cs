@@ -12,7 +12,7 @@ namespace Keelson.Cli.Tests.Network;
 /// Goal: a node with nothing but containerd and a node's credentials gives containers the whole network.
 /// </summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("System")]
 internal sealed class ContainerNetworkTests
 {
     private PacketCluster _cluster = null!;

@@ -5,7 +5,7 @@ namespace Keelson.Cli.Tests.Network;
 
 /// <summary>Goal: pods resolve names, as far as their policies allow, while any node's process runs.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class DnsFailoverTests
 {
     private const string SamePort = "-b0.0.0.0#5353";

@@ -7,7 +7,7 @@ namespace Keelson.Cli.Tests.Network;
 
 /// <summary>Goal: a node on the API server's machine works, and goes on when something is missing.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class OneMachineTests
 {
     private PacketCluster _cluster = null!;

@@ -12,7 +12,7 @@ namespace Keelson.Cli.Tests.Nodes;
 /// line to its data at each start.
 /// </summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class DatabaseTests
 {
     private const string Script = "set -e; mkdir -p $PGDATA; chmod 0700 $PGDATA; cd $PGDATA; "

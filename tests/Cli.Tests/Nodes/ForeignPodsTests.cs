@@ -6,7 +6,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: trying Keelson out on a machine that runs another cluster's pods does not destroy them.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class ForeignPodsTests
 {
     private const string Refusal = "such as default/cook, and two nodes cannot share a runtime";

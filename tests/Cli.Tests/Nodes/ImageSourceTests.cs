@@ -8,7 +8,7 @@ namespace Keelson.Cli.Tests.Nodes;
 /// Goal: a real containerd gets images from a private mirror and from archives, by the node's settings.
 /// </summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class ImageSourceTests
 {
     /// <summary>Nothing listens there, so only a mirror can have its images.</summary>

@@ -5,7 +5,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: nodes that only an earlier start ran get no pods.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class LeftoverNodesTests
 {
     private string _directory = null!;

@@ -2,7 +2,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>When a machine goes down, its container runtime may end first.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class LostRuntimeTests
 {
     [Test]

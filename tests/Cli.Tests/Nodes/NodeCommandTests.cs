@@ -9,7 +9,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: a node in a process of its own does what one in the API server's process does.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("System")]
 internal sealed class NodeCommandTests
 {
     private string _directory = null!;

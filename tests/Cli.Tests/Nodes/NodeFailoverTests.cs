@@ -4,7 +4,7 @@ using Keelson.Cli.Tests.Machines;
 namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: a node that joined by a token needs neither the token nor that master again.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class NodeFailoverTests
 {
     [Test]

@@ -8,7 +8,7 @@ namespace Keelson.Cli.Tests.Nodes;
 
 /// <summary>Goal: the node of <c>keelson up</c> takes a kubelet's flags, and answers collectors as one does.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("Native")]
 internal sealed class UpNodeTests
 {
     private string _directory = null!;

@@ -71,6 +71,7 @@ internal sealed class InstallCommandTests : IDisposable
             .And.Contain("""ConditionPathExists=/a b/100%%/$HOME/"x"\y;/pki"""));
 
     [Test]
+    [Category("System")]
     public async Task UnitsOfAllRoles_PassSystemdsOwnCheck()
     {
         if (!File.Exists(Analyzer))
@@ -95,7 +96,7 @@ internal sealed class InstallCommandTests : IDisposable
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Native")]
     public async Task Join_JoinsFirst_KeepsNoSecret_AndIsRemoved()
     {
         using var machines = new LoopbackMachines();

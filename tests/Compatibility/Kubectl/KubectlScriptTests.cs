@@ -6,6 +6,7 @@ namespace Keelson.Compatibility.Kubectl;
 /// concurrently, each in its own namespace, since kubectl mostly waits.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
+[Category("Native")]
 internal sealed class KubectlScriptTests
 {
     private ApiServerProcess _server = null!;

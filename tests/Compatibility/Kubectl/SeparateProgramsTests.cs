@@ -5,6 +5,7 @@ namespace Keelson.Compatibility.Kubectl;
 /// <summary>
 /// Goal: controllers and scheduler also work as programs of their own, and another takes over from each.
 /// </summary>
+[Category("Native")]
 public sealed class SeparateProgramsTests
 {
     [Test]

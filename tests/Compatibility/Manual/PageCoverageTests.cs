@@ -3,6 +3,7 @@ using System.Reflection;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: a command that is added to the manual needs a test that runs it.</summary>
+[Category("Basic")]
 public sealed class PageCoverageTests
 {
     [Test]

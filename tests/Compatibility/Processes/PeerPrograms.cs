@@ -87,14 +87,13 @@ internal static class PeerPrograms
         string path = Path.Combine(Root, ".peers", name);
         if (!Path.Exists(path))
         {
-            string reason = $"real peers are missing ({name} is not in .peers): run eng/peers.sh, "
-                + $"or set {WithoutPeers}=1 to ignore the tests that need them";
             if (Environment.GetEnvironmentVariable(WithoutPeers) == "1")
             {
-                Assert.Ignore(reason);
+                Assert.Ignore($"{WithoutPeers} is set");
             }
 
-            Assert.Fail(reason);
+            Assert.Fail($"real peers are missing ({name} is not in .peers): run eng/peers.sh, "
+                + $"or set {WithoutPeers}=1 to ignore the tests that need them");
         }
 
         return path;

@@ -8,6 +8,7 @@ using Keelson.Objects.StorageV1;
 namespace Keelson.Controllers.Tests.Attachments;
 
 /// <summary>Goal: with its own role at a real API server, the controller moves a volume between nodes.</summary>
+[Category("Long")]
 public sealed class AttachmentControllerTests
 {
     [Test]

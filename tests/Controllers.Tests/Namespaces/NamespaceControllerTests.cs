@@ -6,6 +6,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Controllers.Tests.Namespaces;
 
 /// <summary>Goal: a namespace is emptied as far as the server allows, and says what is in the way.</summary>
+[Category("Long")]
 public sealed class NamespaceControllerTests
 {
     private const string Space = "old";

@@ -9,6 +9,8 @@ namespace Keelson.NodeAgent.Tests.Configs;
 /// </summary>
 public sealed class PodFieldTests
 {
+    private const string Propagation = "VolumeMount.mountPropagation";
+
     private const string Plain = """
         {"subdomain":"quay","containers":[{"name":"main","image":"x","env":[{"name":"A"}],
         "volumeMounts":[{"name":"v","mountPath":"/v"}]}],"volumes":[{"name":"v"}]}
@@ -51,8 +53,20 @@ public sealed class PodFieldTests
         Assert.That(await _node.DescribeAsync(pod), Is.Not.EqualTo(_plain));
     }
 
+    [Test]
+    [Category("System")]
+    public async Task Field_ForWhichTheNodeMounts_IsHonouredOrRefused()
+    {
+        if (!Environment.IsPrivilegedProcess)
+        {
+            Assert.Ignore("mounts need root");
+        }
+
+        await Field_IsHonouredOrRefused(Propagation);
+    }
+
     private static IEnumerable<string> Values() =>
-        Lines.Where(static line => line.Value[0] == "=").Select(static line => line.Key);
+        Lines.Where(static line => line.Value[0] == "=").Select(static line => line.Key).Except([Propagation]);
 
     private static IEnumerable<(string Name, string[] Path)> Fields() =>
         FieldsOf(Pod.Definition.Table.Find("spec")!.Object!, []);

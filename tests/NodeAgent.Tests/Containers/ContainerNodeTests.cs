@@ -12,7 +12,7 @@ namespace Keelson.NodeAgent.Tests.Containers;
 [TestFixture("")]
 [TestFixture(TestContainerd.Forky)]
 [NonParallelizable]
-[Category("Long")]
+[Category("System")]
 public sealed partial class ContainerNodeTests(string peer)
 {
     private const string Node = "quay";

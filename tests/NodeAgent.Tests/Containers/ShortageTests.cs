@@ -2,7 +2,7 @@ namespace Keelson.NodeAgent.Tests.Containers;
 
 /// <summary>Goal: a node keeps pods within its limits, saves itself when it is short, and says what it did.</summary>
 [NonParallelizable]
-[Category("Long")]
+[Category("System")]
 internal sealed class ShortageTests : SettingsFixture
 {
     [Test]

@@ -11,6 +11,7 @@ namespace Keelson.NodeAgent.Tests.Devices;
 /// <summary>Goal: a pod gets devices that no other pod has, and gives them back, whatever restarts meanwhile.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [Parallelizable(ParallelScope.Children)]
+[Category("System")]
 public sealed class DeviceTests
 {
     private VolumeNode _node = null!;

@@ -30,6 +30,7 @@ public sealed class StuckPodTests
     }
 
     [Test]
+    [Category("System")]
     public async Task Eviction_GoesOn_AfterAPodThatCannotBeCleanedUp()
     {
         if (!Environment.IsPrivilegedProcess)

@@ -6,6 +6,7 @@ using Keelson.NodeAgent.Network.Cni;
 namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>Goal: every pod gets addresses of its own that work, and leaves nothing behind.</summary>
+[Category("System")]
 public sealed class CniPluginTests
 {
     private readonly List<NetworkNamespace> _networks = [];

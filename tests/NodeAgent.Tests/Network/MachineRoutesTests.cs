@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Network.Routes;
 namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>Goal: a machine gets routes to pods through the nodes beside it, and keeps the routes of others.</summary>
+[Category("System")]
 public sealed class MachineRoutesTests
 {
     [Test]

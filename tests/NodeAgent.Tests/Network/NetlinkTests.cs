@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Network.Netlink;
 
 namespace Keelson.NodeAgent.Tests.Network;
 
+[Category("System")]
 public sealed class NetlinkTests
 {
     // The local addresses are nearer to the router's than the machine's own: by prefix alone they would be chosen.

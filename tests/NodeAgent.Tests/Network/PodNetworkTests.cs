@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>Goal: pods of all nodes reach each other by their own addresses, and nothing else is harmed.</summary>
-[Category("Long")]
+[Category("System")]
 public sealed class PodNetworkTests
 {
     private const string OtherPlugin = """{"cniVersion":"1.0.0","name":"other","plugins":[{"type":"bridge"}]}""";

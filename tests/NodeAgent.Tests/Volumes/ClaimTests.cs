@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Volumes;
 namespace Keelson.NodeAgent.Tests.Volumes;
 
 /// <summary>Goal: a pod gets the volume behind its claim, whose files outlive whatever ends the pod.</summary>
+[Category("System")]
 public sealed class ClaimTests
 {
     private const string Local = "kubernetes.io~local-volume";

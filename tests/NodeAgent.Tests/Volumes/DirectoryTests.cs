@@ -6,6 +6,7 @@ using Keelson.Objects.Selection;
 namespace Keelson.NodeAgent.Tests.Volumes;
 
 /// <summary>Goal: a provisioned directory is open to containers, and goes on request when no pod has it.</summary>
+[Category("System")]
 public sealed class DirectoryTests
 {
     [Test]

@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Tests.Volumes;
 /// <summary>Goal: a node registers CSI drivers, and calls them as the kubelet does, whatever they answer.</summary>
 [Parallelizable(ParallelScope.Children)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-[Category("Long")]
+[Category("System")]
 public sealed class DriverTests
 {
     private const string Driver = "hold.example";

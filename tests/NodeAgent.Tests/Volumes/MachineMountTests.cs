@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Volumes;
 namespace Keelson.NodeAgent.Tests.Volumes;
 
 /// <summary>Goal: removing a pod's mounts leaves those of the machine, which are shared as under systemd.</summary>
+[Category("System")]
 public sealed class MachineMountTests
 {
     private string _root = "";

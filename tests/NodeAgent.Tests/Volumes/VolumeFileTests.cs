@@ -58,6 +58,7 @@ public sealed class VolumeFileTests
     }
 
     [Test]
+    [Category("System")]
     public async Task Group_IsGivenToEveryName_BesideFilesThatRefuseIt()
     {
         if (!Environment.IsPrivilegedProcess)

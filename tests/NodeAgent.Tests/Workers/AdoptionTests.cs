@@ -7,6 +7,7 @@ namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>Goal: an agent copes with pods whose files or containers are not as its predecessor left them.</summary>
 [Parallelizable(ParallelScope.Children)]
+[Category("System")]
 public sealed class AdoptionTests
 {
     [Test]

@@ -33,6 +33,7 @@ public sealed class KindRulesTests
 
     /// <summary>Errors are not compared here; other tests do that with the same objects.</summary>
     [TestCaseSource(typeof(Scheme), nameof(Scheme.Kinds))]
+    [Category("System")]
     public void Check_ObjectsWithNothingOrEverything_Ends(KindDescription kind)
     {
         if (ObjectJson.Read(kind, "{}"u8) is not KubernetesObject empty)

@@ -11,9 +11,11 @@ public sealed class ReleaseTests
     public void PublicApi_OfEachRelease_IsThere() => Compare("api.txt", PublicApi.Read(Today));
 
     [Test]
+    [Category("Long")]
     public async Task Flags_OfEachRelease_AreThere() => Compare("flags.txt", await HelpPages.ReadAsync(Today));
 
     [Test]
+    [Category("Long")]
     public async Task RoutesAndMetrics_OfEachRelease_AreServed()
     {
         IEnumerable<string> known = ReadLines("routes.txt").Select(static each => each.Line);

@@ -67,8 +67,8 @@ public sealed class WatchChecksTests
     [Test]
     public void Filtered_PutsThatWereNotWanted_Fails()
     {
-        WatchLog log = _log with { NoPut = true };
-        Fails(WatchChecks.Filtered(log));
+        _log = _log with { NoPut = true };
+        Fails(WatchChecks.Filtered(_log));
     }
 
     [Test]
@@ -166,6 +166,6 @@ public sealed class WatchChecksTests
     private void Fails(string? error)
     {
         Assert.That(error, Is.Not.Null);
-        Assert.That(WatchChecks.Check(_log, _truth, _all) is not null || error is not null);
+        Assert.That(WatchChecks.Check(_log, _truth, _all), Is.Not.Null, "the whole check includes each part");
     }
 }

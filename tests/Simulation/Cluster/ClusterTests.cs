@@ -8,8 +8,8 @@ public sealed class ClusterTests
     private static IEnumerable<ClusterCanary> PlantedFaults =>
         Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]);
 
-    [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 60)] int seed)
+    [Seeds(1, 60, basicCount: 10)]
+    public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new ClusterRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
@@ -32,6 +32,7 @@ public sealed class ClusterTests
 
     /// <summary>Planted faults replace parts around the production code, which has none.</summary>
     [Test]
+    [Category("Simulation")]
     public void Run_APlantedFault_IsFound([ValueSource(nameof(PlantedFaults))] ClusterCanary canary)
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)

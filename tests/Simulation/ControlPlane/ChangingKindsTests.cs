@@ -17,6 +17,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// Goal: kinds may come and go while controllers run. The kind used here stands for any that controllers know only by
 /// its metadata, such as custom resources.
 /// </summary>
+[Category("Simulation")]
 public sealed class ChangingKindsTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

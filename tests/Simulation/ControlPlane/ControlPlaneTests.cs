@@ -11,29 +11,30 @@ public sealed class ControlPlaneTests
     private static IEnumerable<ControllerFault> PlantedFaults =>
         Enum.GetValues<ControllerFault>().Except([ControllerFault.None]);
 
-    [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(2, 5)] int seed)
+    [Seeds(2, 5, basicCount: 1)]
+    public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
-    [Test]
-    public void Run_ASeedAboutMachines_KeepsAllPromises([Range(1, 3)] int seed)
+    [Seeds(1, 3, basicCount: 0)]
+    public void Run_ASeedAboutMachines_KeepsAllPromises(int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutMachines = true }.Run();
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
-    [Test]
-    public void Run_ASeedAboutDevices_KeepsAllPromises([Range(1, 3)] int seed)
+    [Seeds(1, 3, basicCount: 0)]
+    public void Run_ASeedAboutDevices_KeepsAllPromises(int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutDevices = true }.Run();
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
     [Test]
+    [Category("Simulation")]
     public void Run_TheSameSeedTwice_KeepsAllPromises_AndDoesTheSame()
     {
         SeedReport first = new ControlPlaneRun(1).Run();
@@ -42,10 +43,12 @@ public sealed class ControlPlaneTests
     }
 
     [Test]
+    [Category("Simulation")]
     public void Run_WithWatchesThatMissEvents_IsFoundOut() =>
         AssertIsFoundOut(static seed => new ControlPlaneRun(seed) { HidesOneIn = 20 });
 
     [Test]
+    [Category("Simulation")]
     public void Run_WithAFaultInTheControllers_IsFoundOut(
         [ValueSource(nameof(PlantedFaults))] ControllerFault fault) =>
         AssertIsFoundOut(

@@ -10,8 +10,8 @@ public sealed class OneNodeTests
 
     private static IEnumerable<Canary> PlantedFaults => Enum.GetValues<Canary>().Except([Canary.None]);
 
-    [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 50)] int seed)
+    [Seeds(1, 50, basicCount: 10)]
+    public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new OneNodeRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
@@ -32,6 +32,7 @@ public sealed class OneNodeTests
 
     /// <summary>Planted faults replace parts around the production code, which has none.</summary>
     [Test]
+    [Category("Simulation")]
     public void Run_APlantedFault_IsFound([ValueSource(nameof(PlantedFaults))] Canary canary)
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)

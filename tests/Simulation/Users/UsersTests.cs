@@ -5,8 +5,8 @@ public sealed class UsersTests
 {
     private const int FaultSeedsMax = 20;
 
-    [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 20)] int seed)
+    [Seeds(1, 20, basicCount: 3)]
+    public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new UsersRun((ulong)seed).Run();
         TestContext.Out.WriteLine(report);
@@ -23,6 +23,7 @@ public sealed class UsersTests
 
     [TestCase(UsersFault.AsksNobody)]
     [TestCase(UsersFault.ForgetsConditions)]
+    [Category("Simulation")]
     public void Run_ACheckLeftOut_IsFound(UsersFault fault)
     {
         SeedReport? found = Enumerable.Range(1, FaultSeedsMax)

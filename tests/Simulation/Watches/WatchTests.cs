@@ -7,8 +7,8 @@ public sealed class WatchTests
 {
     private const int SeedsMax = 50;
 
-    [Test]
-    public void Run_ASeed_KeepsAllPromises([Range(1, 8)] int seed)
+    [Seeds(1, 8, basicCount: 2)]
+    public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new WatchRun((ulong)seed).Run();
         Assert.That(report.Violation, Is.Null, report.ToString);
@@ -33,11 +33,13 @@ public sealed class WatchTests
     [TestCase(WatchFault.SweepStopsEarly, "IsRedacted = True.*still lacks")]
     [TestCase(WatchFault.BookmarksStop, "has had no bookmark")]
     [TestCase(WatchFault.BookmarksApart, "apart from the others")]
+    [Category("Simulation")]
     public void Run_WithAPlantedFault_IsFoundOut(WatchFault fault, string violation) =>
         AssertFound(fault, violation, Enumerable.Range(1, SeedsMax));
 
     /// <summary>With these seeds no log drops an event, so the history is read only to extend a log.</summary>
     [Test]
+    [Category("Simulation")]
     public void Run_WithAGapBeforeTheLog_IsFoundOut() => AssertFound(
         WatchFault.BackfillLeavesGap, "lacks|instead of", Enumerable.Range(1, SeedsMax).Select(seed => 4 * seed));
 

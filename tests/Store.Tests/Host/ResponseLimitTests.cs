@@ -112,6 +112,7 @@ internal sealed class ResponseLimitTests(int largeRequestKeys)
     /// A transaction may read the same interval many times, so 30 MiB of data make a response of 4 GiB.
     /// </summary>
     [Test]
+    [Category("Long")]
     [Explicit("needs 6 GiB of memory")]
     public async Task Txn_ResponseAboveTwoGibibytes_IsAppliedAndTheStoreContinues()
     {

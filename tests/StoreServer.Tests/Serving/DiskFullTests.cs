@@ -5,7 +5,7 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Tests.Serving;
 
 /// <summary>Goal: on a small file system, the store reaches and leaves the NOSPACE alarm as etcd does.</summary>
-[Category("Long")]
+[Category("System")]
 internal sealed class DiskFullTests
 {
     private const int FileSystemMebibytes = 768;

@@ -67,6 +67,7 @@ public sealed partial class DnsServerTests
     [TestCase("+bufsize=2000 +ignore db~", "flags: qr aa rd ra;", "ANSWER: 100,")]
     [TestCase("_http._tcp.db~ SRV", "(TCP)", "ANSWER: 100, AUTHORITY: 0, ADDITIONAL: 101", "8080 h100.db~.")]
     [TestCase("+edns=1 +noednsnegotiation web~", "BADVERS")]
+    [Category("System")]
     public async Task Dig_OfName_ShowsTheRecords(string arguments, params string[] expected)
     {
         await using var resolver = new FakeResolver(static query => [FakeResolver.Found(query, 1)]);
@@ -82,6 +83,7 @@ public sealed partial class DnsServerTests
     [TestCase("$", "name = web~")]
     [TestCase("-type=srv _http._tcp.web~", "service = 0 100 80 web~")]
     [TestCase("none~", "NXDOMAIN")]
+    [Category("System")]
     public async Task BusyboxNslookup_OfName_ShowsTheRecords(string arguments, string expected)
     {
         await using TestNames names = Start();

@@ -1,0 +1,2 @@
+// Nearly every test here starts a real peer, such as etcd or kubectl.
+[assembly: Category("System")]
