@@ -25,6 +25,14 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     /// <summary>The key of the last copy that was read back.</summary>
     private string? _checked;
 
+    public async Task<SavedBackup[]> ListAsync(string master, CancellationToken stop)
+    {
+        CopyName[] names = [];
+        await CallAsync(
+            place.Key, async (bucket, cancellation) => names = await ListOwnAsync(bucket, master, cancellation), stop);
+        return [.. names.Select(Describe)];
+    }
+
     public Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
     {
         BackupHead head = BackupHead.Find(file) ?? throw new IOException($"{file} is no longer a backup");
@@ -34,9 +42,8 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
 
         async Task StoreAsync(S3Bucket bucket, CancellationToken cancellation)
         {
-            CopyName[] listed = await ListAsync(bucket, name.Master, cancellation);
-            CopyName[] others = [.. listed.Where(each => each.Master == name.Master && place.Folder + each != key)];
-            await ReadHeadsAsync(bucket, others.Where(static each => each.Head is null), cancellation);
+            CopyName[] listed = await ListOwnAsync(bucket, name.Master, cancellation);
+            CopyName[] others = [.. listed.Where(each => place.Folder + each != key)];
             SavedBackup[] old = [.. chooseOld([.. others.Select(Describe)])];
             bool isThere = listed.Any(each => place.Folder + each == key);
             if (!isThere || (key != _checked && !await IsEqualAsync(bucket, file, key, cancellation)))
@@ -87,6 +94,14 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
                 : exception.Explain();
             throw new IOException($"{place.UrlOf(key)}: {cause}", exception);
         }
+    }
+
+    /// <summary>Also reads whose copies they are, where their names do not say.</summary>
+    private async Task<CopyName[]> ListOwnAsync(S3Bucket bucket, string master, CancellationToken stop)
+    {
+        CopyName[] names = Array.FindAll(await ListAsync(bucket, master, stop), each => each.Master == master);
+        await ReadHeadsAsync(bucket, names.Where(static each => each.Head is null), stop);
+        return names;
     }
 
     private async Task<string> ChooseAsync(S3Bucket bucket, CancellationToken stop)

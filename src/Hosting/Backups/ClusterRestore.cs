@@ -19,7 +19,10 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
 
     /// <summary>What a new file system or an interrupted restore has, and what people put there first.</summary>
     private static readonly string[] Harmless =
-        ["lost+found", "node", "backups", "images", "manifests", HintFile.Flags.Name, SnapshotRestore.PartialSuffix];
+    [
+        "lost+found", "node", "backups", "images", "manifests", HintFile.Flags.Name, HintFile.LaterBackups.Name,
+        SnapshotRestore.PartialSuffix,
+    ];
 
     /// <exception cref="IOException">The file is corrupt, or the directory is in use or foreign.</exception>
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(

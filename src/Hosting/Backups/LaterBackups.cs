@@ -10,53 +10,44 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     private const string Key = "later-backups";
 
     private readonly HashSet<string> _known = [.. HintFile.LaterBackups.Read(directory)];
-    private readonly List<string> _seen = [];
     private readonly Troubles _troubles = new(directory, warn);
 
     public bool Has(SavedBackup backup) => _known.Contains(NameOf(backup));
 
-    /// <summary>Remembers the backups that a lineage lacks, and collects all later ones for the next report.</summary>
-    /// <param name="backups">Backups of this cluster.</param>
-    /// <param name="lineage">Null if the master has none yet.</param>
-    public void Examine(SavedBackup[] backups, BackupLineage? lineage)
+    /// <summary>Remembers those of a cluster's backups that its lineage lacks.</summary>
+    public void Examine(SavedBackup[] backups, BackupLineage lineage)
     {
         foreach (SavedBackup backup in backups)
         {
-            if (lineage is not null && !lineage.Includes(backup) && _known.Add(NameOf(backup)))
+            if (!lineage.Includes(backup) && _known.Add(NameOf(backup)))
             {
                 HintFile.LaterBackups.TryWrite(directory, _known, warn);
-            }
-
-            if (Has(backup) && !_seen.Contains(backup.Place))
-            {
-                _seen.Add(backup.Place);
             }
         }
     }
 
     /// <summary>
-    /// Once a later backup is restored, the cluster has its writes again, and those of the backups before it.
+    /// The cluster has the writes of a restored backup again. That says nothing about backups with lower revisions,
+    /// because a disk may have been set back twice.
     /// </summary>
     public static void Forget(string directory, BackupManifest restored)
     {
-        if (BackupLineage.Find(directory) is { } lineage && lineage.Cluster == restored.Cluster
-            && lineage.Start < restored.Revision)
+        if (BackupLineage.Find(directory) is { } lineage && lineage.Cluster == restored.Cluster)
         {
-            HintFile.BackupLineage.Write(directory, (lineage with { Start = restored.Revision }).ToLines());
+            HintFile.BackupLineage.Write(directory, lineage.WithBackup(restored.Revision).ToLines());
         }
 
-        static long RevisionOf(string name) => long.TryParse(name.Split(' ')[^1], out long revision) ? revision : 0;
-        string[] known = HintFile.LaterBackups.Read(directory);
-        if (Array.Exists(known, name => RevisionOf(name) == restored.Revision))
+        if (HintFile.LaterBackups.Read(directory) is [_, ..] known)
         {
-            HintFile.LaterBackups.Write(directory, known.Where(name => RevisionOf(name) > restored.Revision));
+            HintFile.LaterBackups.Write(directory, known.Where(name => name.Split(' ')[^1] != $"{restored.Revision}"));
         }
     }
 
-    /// <summary>Shows in <c>keelson status</c> the later backups that were seen since the last call.</summary>
-    public void Report()
+    /// <summary>Shows the later ones of these backups in <c>keelson status</c>.</summary>
+    public void Report(IEnumerable<SavedBackup> backups)
     {
-        if (_seen.Count == 0)
+        string[] places = [.. backups.Where(Has).Select(static backup => backup.Place)];
+        if (places.Length == 0)
         {
             _troubles.Clear(Key);
             return;
@@ -66,10 +57,9 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
             Key,
             new Trouble(
                 "backups",
-                "this master's data was set back, so these may have writes that the cluster has lost, and are kept: "
-                + string.Join(", ", _seen),
-                "if writes are missing, restore the newest of them; otherwise move them away"));
-        _seen.Clear();
+                "these are not in this master's past, as after a disk was set back, so they may have writes that the "
+                + $"cluster has lost. They are kept: {string.Join(", ", places)}",
+                "if writes are missing, restore the newest of them. Move the others away"));
     }
 
     /// <summary>A copy has the time and revision of its original, and so the same name.</summary>

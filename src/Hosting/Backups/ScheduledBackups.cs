@@ -17,14 +17,23 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     /// </summary>
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMinutes(5);
 
+    /// <summary>A service that does not respond at the start delays the first backup by no more than this.</summary>
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(30);
+
     private readonly BackupFolder _folder = new(schedule.Folder, master);
     private readonly LaterBackups _later = new(directory, context.Warnings.WriteLine);
 
     /// <summary>Null until a majority of the store has responded for the first time.</summary>
     private BackupLineage? _lineage = BackupLineage.Find(directory);
 
-    /// <summary>The cluster's backups at the last look, the newest first.</summary>
-    private SavedBackup[] _own = [];
+    /// <summary>The cluster's backups in the folder at the last look, the newest first.</summary>
+    private SavedBackup[] _files = [];
+
+    /// <summary>The same for their copies.</summary>
+    private SavedBackup[] _copies = [];
+
+    /// <summary>The backups in the folder that count, and are pruned.</summary>
+    private SavedBackup[] Own => Array.FindAll(_files, backup => !_later.Has(backup));
 
     private DateTimeOffset Now => context.Time.GetUtcNow();
 
@@ -33,6 +42,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         // The master's start does not wait for this.
         await Task.Yield();
         await RecordAsync(() => BeginAsync().WaitAsync(stop), stop);
+        await LookAtCopiesAsync(stop);
         while (true)
         {
             await Task.Delay(schedule.Interval < CheckPeriod ? schedule.Interval : CheckPeriod, context.Time, stop);
@@ -59,8 +69,8 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
             error = exception.Message;
         }
 
-        _later.Report();
-        new BackupResult(_folder, _own.FirstOrDefault()?.Time, error).Write(directory, context.Warnings.WriteLine);
+        _later.Report([.. _files, .. _copies]);
+        new BackupResult(_folder, Own.FirstOrDefault()?.Time, error).Write(directory, context.Warnings.WriteLine);
     }
 
     private async Task BeginAsync()
@@ -73,7 +83,31 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         catch (IOException)
         {
             // A store that is not ready is reported by the first check. Until then, the records tell the cluster.
-            _own = SortOut(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, _lineage?.Cluster));
+            _files = Examine(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, _lineage?.Cluster));
+        }
+    }
+
+    /// <summary>Whoever has set a disk back asks for the status at once, and only copies may show a loss.</summary>
+    private async Task LookAtCopiesAsync(CancellationToken stop)
+    {
+        if (schedule.Copies is not { } copies)
+        {
+            return;
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(ListTimeout);
+        try
+        {
+            SavedBackup[] listed = await copies.ListAsync(master, timeout.Token);
+            _copies = Examine(listed, ClusterIdentity.Of(directory, _lineage?.Cluster));
+            _later.Report([.. _files, .. _copies]);
+        }
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or OperationCanceledException)
+        {
+            // The network may not be up yet. The first check reports a failure that lasts.
+            stop.ThrowIfCancellationRequested();
         }
     }
 
@@ -89,18 +123,22 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
         // Only a majority can show that the cluster still has a backup's writes, so nothing is removed without one.
         int keep = source.HasMajority ? schedule.Keep : int.MaxValue;
-        Delete(_own.Skip(keep));
-        if (schedule.Copies is { } copies && _own is [var newest, ..])
+        Delete(Own.Skip(keep));
+        if (schedule.Copies is { } copies && Own is [var newest, ..])
         {
-            IEnumerable<SavedBackup> ChooseOld(SavedBackup[] others) =>
-                SortOut(others, source.Cluster).Where(each => each.Revision <= newest.Revision).Skip(keep - 1);
+            IEnumerable<SavedBackup> ChooseOld(SavedBackup[] others)
+            {
+                _copies = Examine(others, source.Cluster);
+                return _copies.Where(each => !_later.Has(each) && each.Revision <= newest.Revision).Skip(keep - 1);
+            }
+
             await copies.CopyAsync(newest.Place, ChooseOld, stop);
         }
     }
 
     private bool IsDue(BackupOrigin source)
     {
-        if (_own is not [var newest, ..])
+        if (Own is not [var newest, ..])
         {
             return true;
         }
@@ -124,7 +162,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
                 ?? new BackupLineage(source.Cluster.Id, source.Revision, Made: []));
         }
 
-        _own = SortOut(BackupHead.ListIn(_folder), source.Cluster);
+        _files = Examine(BackupHead.ListIn(_folder), source.Cluster);
     }
 
     private BackupLineage? FindLineage(ClusterIdentity cluster) => _lineage?.Cluster == cluster.Id ? _lineage : null;
@@ -138,12 +176,16 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         }
     }
 
-    /// <summary>Sets the cluster's later backups aside, and returns its others, the newest first.</summary>
-    private SavedBackup[] SortOut(IEnumerable<SavedBackup> all, ClusterIdentity cluster)
+    /// <summary>Returns a cluster's backups, the newest first, and remembers the later ones among them.</summary>
+    private SavedBackup[] Examine(IEnumerable<SavedBackup> all, ClusterIdentity cluster)
     {
         SavedBackup[] own = BackupChoice.Own(all, cluster, Now);
-        _later.Examine(own, FindLineage(cluster));
-        return Array.FindAll(own, backup => !_later.Has(backup));
+        if (FindLineage(cluster) is { } lineage)
+        {
+            _later.Examine(own, lineage);
+        }
+
+        return own;
     }
 
     private async Task SaveAsync(BackupOrigin source, CancellationToken stop)
@@ -178,14 +220,14 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         catch (IOException) when (room.LackingBytes > 0 && source.HasMajority)
         {
             SavedBackup[] oldest =
-                BackupChoice.ToMakeRoom(_own, room.LackingBytes, static backup => new FileInfo(backup.Place).Length);
+                BackupChoice.ToMakeRoom(Own, room.LackingBytes, static backup => new FileInfo(backup.Place).Length);
             if (oldest.Length == 0)
             {
                 throw;
             }
 
             Delete(oldest);
-            _own = _own[..^oldest.Length];
+            _files = [.. _files.Except(oldest)];
             await WriteAsync(source, file, stop);
         }
     }

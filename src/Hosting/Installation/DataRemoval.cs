@@ -41,9 +41,15 @@ internal sealed class DataRemoval(string directory)
 
         DeleteIn(Troubles.FolderName, static folder => Directory.GetFiles(folder, $"*{Troubles.Suffix}*"));
         OwnFiles.DeleteMembership(directory);
+        List<string> hints = [.. HintFile.Names];
+        if (HintFile.LaterBackups.Read(directory).Length > 0)
+        {
+            // Without this record, the machine would prune those backups if it joined the cluster again.
+            hints.Remove(HintFile.LaterBackups.Name);
+        }
+
         OwnFiles.Delete(
-            directory,
-            ["machine.json", "ingress.yaml", "spare", "store.sock", .. HintFile.Names, MachineDirectory.LockFile]);
+            directory, ["machine.json", "ingress.yaml", "spare", "store.sock", .. hints, MachineDirectory.LockFile]);
         FileSystemInfo[] rest = new DirectoryInfo(directory).GetFileSystemInfos();
         OwnFiles.DeleteIfEmpty(directory);
         return [.. rest.Select(static entry => entry.Name).Order(StringComparer.Ordinal)];

@@ -127,8 +127,10 @@ internal sealed class ScheduledBackupsTests : HostFixture
         Assert.That(Saved, Has.Length.EqualTo(3).And.Contain(precious));
         Assert.That(Troubles.ReadAll(Root).Single().Text, Does.EndWith(Folder.PathOf(precious)));
         await after.DisposeAsync();
+        const string OfAnotherLoss = "2030-01-01 00:00:00Z 5";
+        HintFile.LaterBackups.Write(Root, [OfAnotherLoss, .. HintFile.LaterBackups.Read(Root)]);
         await new ClusterRestore(Clock).RunAsync(Folder.PathOf(precious), Root, default);
-        Assert.That(HintFile.LaterBackups.Read(Root), Is.Empty);
+        Assert.That(HintFile.LaterBackups.Read(Root), Is.EqualTo([OfAnotherLoss]));
     }
 
     /// <summary>Other masters may run for long before this one sees a majority, or reaches its copies.</summary>
@@ -152,6 +154,8 @@ internal sealed class ScheduledBackupsTests : HostFixture
         setBack();
         await using ControlPlaneHost after = await StartAsync(Options);
         await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(after, $"new-{number}")));
+        await RunUntilAsync(freeBytesMin: 0, static () => true);
+        Assert.That(Troubles.ReadAll(Root), Has.Length.EqualTo(1), "before the first check");
         await RunUntilAsync(freeBytesMin: 0, () => Saved[0] > precious + (2 * Interval));
 
         Assert.That(_copies.Folder.FindTimes(""), Is.EquivalentTo([precious, .. Saved]));
@@ -218,6 +222,9 @@ internal sealed class ScheduledBackupsTests : HostFixture
 
     private sealed record FolderCopies(BackupFolder Folder) : IBackupCopies
     {
+        public Task<SavedBackup[]> ListAsync(string master, CancellationToken stop) =>
+            Task.FromResult<SavedBackup[]>([.. BackupHead.ListIn(Folder)]);
+
         public Task CopyAsync(
             string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
         {

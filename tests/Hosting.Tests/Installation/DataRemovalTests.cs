@@ -55,8 +55,9 @@ internal sealed class DataRemovalTests : HostFixture
         SavedBackup later = BackupHead.ListIn(new BackupFolder($"{Data}/backups", "m1")).Single();
         new LaterBackups(Data, Assert.Fail).Examine([later], new BackupLineage(later.Cluster.Id, Start: 1, Made: []));
 
-        Assert.That(new DataRemoval(Data).Run(), Does.Contain("backups"));
-        Assert.That(later.Place, Does.Exist);
+        Assert.That(new DataRemoval(Data).Run(), Does.Contain("backups").And.Contain("later-backups"));
+        await new ClusterRestore(Clock).RunAsync(later.Place, Data, default);
+        Assert.That(OwnFiles.HasStore(Data));
     }
 
     [Test]
