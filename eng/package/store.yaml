@@ -42,9 +42,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: PEERS
               value: keelson-store-peers.$(NAMESPACE).svc
-          # The ConfigMap can hold further flags as ETCD_* variables. Changing it restarts no member.
+          # Create this ConfigMap once all members are ready, with ETCD_INITIAL_CLUSTER_STATE=existing. Without it,
+          # members that have lost their volumes could begin again as if they had never acknowledged a write.
           envFrom:
-            - configMapRef: {name: keelson-store, optional: true}
+            - configMapRef: {name: keelson-store-formed, optional: true}
           args:
             - store
             - --name=$(POD)
@@ -62,14 +63,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
-          startupProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 2
-            failureThreshold: 300
-          livenessProbe:
-            httpGet: {path: /livez, port: metrics}
-            timeoutSeconds: 10
-            failureThreshold: 8
+          # A liveness probe would kill a starting member that waits for its majority, or for a snapshot.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2

@@ -16,7 +16,7 @@ internal sealed class ImagePageTests : PageFixture
         PageMachine machine = BootCluster();
         string[] commands = [.. ManualPage.Read(Store).Section(Heading).Commands];
         machine.Run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
-        machine.Run(commands[..4]);
+        machine.Run(commands[..5]);
         string service = machine.Run("kubectl get service keelson-store -o jsonpath={.spec.clusterIP}");
         machine.Profile = [.. machine.Profile, $"export ETCDCTL_ENDPOINTS={service}:2379"];
         machine.Await("etcdctl put ship beagle");
@@ -32,10 +32,13 @@ internal sealed class ImagePageTests : PageFixture
         const string ThirdId = "etcdctl member list | awk -F ', ' '$3 == \"keelson-store-2\" { printf $1 }'";
         machine.Profile = [machine.Profile[0], $"export ETCDCTL_ENDPOINTS={AddressOf(0)}"];
         string former = machine.Replacements["MEMBER_ID"] = machine.Run(ThirdId);
+        machine.Replacements["NAMESPACE"] = "default";
+        machine.Run(commands[6]);
+        machine.Await("kubectl get pod keelson-store-2 | grep -E 'Error|CrashLoopBackOff'");
+
         // As in etcd, members must have been connected for some seconds before their set may change.
-        Array.ForEach(commands[4..6], machine.Await);
-        machine.History.AddRange(commands[4..6]);
-        machine.Run(commands[6..]);
+        Array.ForEach(commands[5..], machine.Await);
+        machine.History.AddRange(commands[5..]);
         RequireData(machine, 2);
         Assert.That(machine.Run(ThirdId), Is.Not.Empty.And.Not.EqualTo(former));
         machine.Run("keelson uninstall");
