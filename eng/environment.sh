@@ -5,6 +5,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # The summary lines are parsed, so they must be English; a build server that lingers would outlive the script.
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
 export NuGetAudit=false
+# The SDK's first run would look for workloads and make a certificate. Nothing here uses either.
+export DOTNET_SKIP_WORKLOAD_INTEGRITY_CHECK=true DOTNET_GENERATE_ASPNET_CERTIFICATE=false
 configuration=Release
 
 say() { printf '== %s\n' "$*"; }

@@ -56,7 +56,8 @@ run_beside() {
     (
         status=0
         "$@" >"$job.log" 2>&1 </dev/null || status=$?
-        echo "$status" >"$job.status"
+        # On a full disk, the run would wait for this file for ever.
+        echo "$status" >"$job.status" || kill $$
     ) &
 }
 
@@ -67,7 +68,7 @@ run_suite() {
     command+=(dotnet test "$(output_folder "$1")/$1.dll" --results-directory "$logs")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$1.trx" -- "NUnit.Where=$selection")
     # timeout makes a process group of its own, which Ctrl+C does not reach.
-    trap 'kill $(jobs -p) 2>/dev/null' TERM
+    trap 'kill $(jobs -p) 2>/dev/null' TERM HUP
     "${command[@]}" &
     { time wait $!; } 2>"$logs/$1.time"
 }

@@ -48,7 +48,9 @@ part_simulation() {
 part_native() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson
     local suites
-    is_program_current || eng/build.sh
+    if ! is_program_current || [ -e out/keelson/keelson.dll ]; then
+        eng/build.sh
+    fi
     [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
     mapfile -t suites < <(suites_with KEELSON_PROGRAM)
     run_suites 'cat != Packages' "${suites[@]}"

@@ -14,8 +14,7 @@ public static class ReferenceFiles
 
     /// <summary>The path of a file or folder. Skips the test if it is missing.</summary>
     public static string Require(string name) =>
-        Find(name) ?? throw new IgnoreException(
-            Folder is null ? $"{Variable} is not set" : $"{Variable} names a folder without {name}");
+        Find(name) ?? throw new IgnoreException($"{Variable} names no folder with their reference files");
 
     public static string Read(string name) => File.ReadAllText(Require(name));
 }
