@@ -52,6 +52,7 @@ find_missing() {
     want ip iproute2
     want nft nftables
     want iptables iptables
+    has_part native || return 0
     # Patroni keeps its lock in the store. Its package would be content with the client of any other store.
     want patroni patroni postgresql
     want /usr/lib/python3/dist-packages/etcd python3-etcd

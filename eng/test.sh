@@ -35,7 +35,7 @@ part_lint() {
 part_system() {
     local suites
     mapfile -t suites < <(suites_with 'Category\("(Long|System)"\)')
-    run_suites '(cat == Long || cat == System) && cat != Basic && cat != Native' "${suites[@]}"
+    run_suites '(cat == Long || cat == System) && cat != Basic' "${suites[@]}"
 }
 
 part_simulation() {

@@ -58,7 +58,7 @@ public sealed class ChaosRunTests
 
     /// <summary>Longer with KEELSON_OVERLOAD_SECONDS, or by "make overload".</summary>
     [Test]
-    [Category("Long")]
+    [Category("Native")]
     public async Task Overload_ByThousandsOfClients_LeavesOthersServed_AndLosesNothing()
     {
         string? seconds = Environment.GetEnvironmentVariable("KEELSON_OVERLOAD_SECONDS");

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: invalid flags of the API server give an error that says what would be valid.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class ApiServerCommandTests
 {
     private string _directory = null!;
@@ -64,7 +64,6 @@ internal sealed class ApiServerCommandTests
     [TestCase(0)]
     [TestCase(300)]
     [TestCase(2000)]
-    [Category("Native")]
     public async Task Server_WhoseStoreAnswersNoMore_EndsWhenItIsAskedTo(int milliseconds)
     {
         using KeelsonProcess store = KeelsonProcess.Start(

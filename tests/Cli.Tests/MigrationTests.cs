@@ -3,7 +3,7 @@ using Keelson.Store;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: what <c>keelson import</c> and <c>keelson mirror</c> refuse, and in which words.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class MigrationTests
 {
     private string _directory = null!;

@@ -5,7 +5,7 @@ namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: a wrong path gets one sentence that names its option and helps.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-[Category("Long")]
+[Category("Native")]
 public sealed class PathMistakeTests : IDisposable
 {
     private const string Up = "up --api-port 0 --data-dir @/data";

@@ -9,7 +9,7 @@ using Keelson.Hosting.Stores;
 namespace Keelson.Cli.Tests;
 
 /// <summary>Goal: nobody loses access by <c>keelson mirror --users</c> and does not know.</summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class UserMirrorTests
 {
     private string _directory = null!;

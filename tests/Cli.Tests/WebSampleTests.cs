@@ -5,6 +5,7 @@ namespace Keelson.Cli.Tests;
 
 /// <summary>The sample of a web program with a store inside.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed partial class WebSampleTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;

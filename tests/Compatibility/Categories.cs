@@ -1,2 +1,2 @@
-// Nearly every test here starts a real peer, such as etcd or kubectl.
-[assembly: Category("System")]
+// These tests start hundreds of processes. Only those with the category System run on the .NET runtime too.
+[assembly: Category("Native")]

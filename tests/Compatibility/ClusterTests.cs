@@ -48,6 +48,7 @@ public sealed partial class ClusterTests
 
     [Test]
     [RetryOnTakenPort]
+    [Category("System")]
     public void Cluster_LeaderKilledUnderPuts_LosesNoneAndTakesItBack()
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));

@@ -4,7 +4,6 @@ using Keelson.Wire;
 namespace Keelson.Compatibility;
 
 /// <summary>Goal: configuration files are accepted and refused as by etcd.</summary>
-[Category("Native")]
 public sealed class ConfigurationFileTests
 {
     private string _directory = null!;

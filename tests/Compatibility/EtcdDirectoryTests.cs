@@ -5,7 +5,6 @@ using Keelson.Wire;
 namespace Keelson.Compatibility;
 
 /// <summary>Goal: whoever replaces etcd's program and starts it again has the same data, members and users.</summary>
-[Category("Native")]
 public sealed class EtcdDirectoryTests
 {
     private const string Root = "--user=root:secret";

@@ -8,6 +8,7 @@ namespace Keelson.Compatibility;
 /// etcd gave.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
+[Category("System")]
 public sealed class EtcdctlTests
 {
     // Without certificate-users.txt, which needs certificates.

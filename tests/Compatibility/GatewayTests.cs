@@ -10,6 +10,7 @@ namespace Keelson.Compatibility;
 /// The JSON gateway beside etcd's: the same requests in the same order get the same status and the same content, apart
 /// from what differs between two clusters.
 /// </summary>
+[Category("System")]
 public sealed class GatewayTests
 {
     private static readonly (string Path, string Body)[] Script =

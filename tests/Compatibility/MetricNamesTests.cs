@@ -3,6 +3,7 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility;
 
 /// <summary>Goal: dashboards for etcd find each metric with its name and type.</summary>
+[Category("System")]
 public sealed class MetricNamesTests
 {
     private static readonly string[] ForeignPrefixes = ["go_", "grpc_", "promhttp_"];

@@ -10,6 +10,7 @@ namespace Keelson.Compatibility;
 /// equal the model's. If they differ, the model is wrong.
 /// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("System")]
 public sealed class ModelAgainstEtcdTests
 {
     private const int OperationsPerSequence = 500;

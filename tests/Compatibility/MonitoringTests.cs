@@ -6,7 +6,6 @@ using Keelson.Wire;
 namespace Keelson.Compatibility;
 
 /// <summary>Goal: the dashboard and the alerts of docs/operations/monitoring work with a real Prometheus.</summary>
-[Category("Native")]
 public sealed partial class MonitoringTests
 {
     private static readonly string Folder = Path.Combine(PeerPrograms.Root, "docs/operations/monitoring");

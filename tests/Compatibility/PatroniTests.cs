@@ -7,7 +7,6 @@ namespace Keelson.Compatibility;
 /// <summary>
 /// Patroni, which keeps PostgreSQL available, holds its lock in the store over the JSON gateway. Debian's packages.
 /// </summary>
-[Category("Native")]
 public sealed class PatroniTests
 {
     private const string Patroni = "/usr/bin/patroni";

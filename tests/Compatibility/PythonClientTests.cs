@@ -5,6 +5,7 @@ namespace Keelson.Compatibility;
 /// <summary>
 /// Runs the same program with Python's etcd3 client against two fresh servers; the output must be equal.
 /// </summary>
+[Category("System")]
 public sealed class PythonClientTests
 {
     [Test]

@@ -5,7 +5,6 @@ namespace Keelson.Compatibility;
 /// <summary>
 /// Goal: <c>keelson mirror --users</c> gives a server the rights that users have at another one, and goes on doing so.
 /// </summary>
-[Category("Native")]
 public sealed class UserMirrorTests
 {
     private const int TimeoutMilliseconds = 20_000;

@@ -9,6 +9,7 @@ namespace Keelson.Compatibility;
 /// compacted revisions. A final progress request shows that nothing is missing. etcd answers it through another channel
 /// than the rest, so the order between the two is not compared.
 /// </summary>
+[Category("System")]
 public sealed class WatchSequenceTests
 {
     private EtcdProcess _etcd = null!;

@@ -14,6 +14,7 @@ namespace Keelson.Controllers.Tests;
 /// Goal: the controllers work together against a real API server, with its checks and with the rights of their own
 /// roles.
 /// </summary>
+[Category("Long")]
 public sealed class ControllerHostTests
 {
     private TestCluster _cluster = null!;

@@ -16,6 +16,7 @@ namespace Keelson.Controllers.Tests;
 /// Goal: what the controllers issue, with the rights of their own roles, logs in at the API server for as long as it
 /// should.
 /// </summary>
+[Category("Long")]
 public sealed class CredentialTests
 {
     private TestCluster _cluster = null!;

@@ -7,6 +7,7 @@ using Keelson.Objects.Tables;
 namespace Keelson.Objects.Tests;
 
 /// <summary>Goal: each shortcut gives what the way through JSON gives. Method: random states of every kind.</summary>
+[Category("Long")]
 public sealed class TypedPathTests
 {
     private const int Seed = 1;

@@ -14,6 +14,7 @@ namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: an extender that was written for kube-scheduler has the same say here.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class ExtenderTests : IHttpApplication<HttpContext>
 {
     /// <summary>By verb; one without a response fails.</summary>

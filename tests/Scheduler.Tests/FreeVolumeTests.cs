@@ -5,6 +5,7 @@ using Keelson.Scheduler.Volumes;
 namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: among the free volumes of many nodes, a claim gets the right one without reading all.</summary>
+[Category("Long")]
 public sealed class FreeVolumeTests
 {
     private const int Small = Placement.CandidatesMax + 100;

@@ -8,6 +8,7 @@ using Keelson.Scheduler.Volumes;
 namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: placing a pod costs no more in a cluster of ten times the size.</summary>
+[Category("Long")]
 public sealed class GrowthTests
 {
     private const int Small = Placement.CandidatesMax;

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: decisions reach the API server, and what happens there reaches the scheduler.</summary>
+[Category("Long")]
 public sealed class PodSchedulerTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

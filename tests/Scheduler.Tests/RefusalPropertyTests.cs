@@ -7,6 +7,7 @@ using static Keelson.Scheduler.Tests.RefusedPods;
 namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: what is remembered about other pods and volumes changes no node, message or victim.</summary>
+[Category("Long")]
 public sealed class RefusalPropertyTests
 {
     private const int Nodes = 5;

@@ -6,6 +6,7 @@ namespace Keelson.Testing.Tests;
 /// <summary>
 /// Goal: scheduler, controllers and simulated nodes, each with its own rights, pass devices from pod to pod.
 /// </summary>
+[Category("Long")]
 public sealed class DeviceTests : ClusterFixture
 {
     protected override int DevicesPerNode => 2;

@@ -3,6 +3,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: a fault has the consequences that it has in a real cluster.</summary>
+[Category("Long")]
 public sealed class FaultTests : ClusterFixture
 {
     [TestCase("Never", "Failed", 0)]

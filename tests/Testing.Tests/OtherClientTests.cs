@@ -6,6 +6,7 @@ using Keelson.Support;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: the kubeconfig works with KubernetesClient and kubectl.</summary>
+[Category("Long")]
 public sealed class OtherClientTests : ClusterFixture
 {
     [Test]

@@ -4,6 +4,7 @@ using Keelson.Objects.BatchV1;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: controllers and nodes come to rest in every version, with the fields that it has.</summary>
+[Category("Long")]
 public sealed class VersionTests
 {
     [TestCase(34, null)]

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Keelson.ApiServer.Tests.Admission;
 
 /// <summary>Goal: a bound policy decides on requests as upstream's does, from the next request on.</summary>
+[Category("Long")]
 public sealed class AdmissionPolicyTests : AdmissionFixture
 {
     private const string Policies = $"{Registration}/validatingadmissionpolicies";

@@ -12,6 +12,7 @@ namespace Keelson.ApiServer.Tests.Admission;
 /// Goal: plugins that are enabled, disabled or configured answer as those of kube-apiserver 1.34, where these scripts
 /// pass too. A step is "METHOD path body => code text"; "!" before the text means that the answer lacks it.
 /// </summary>
+[Category("Long")]
 internal sealed class NamedPluginTests
 {
     private const string Header = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins:\n";

@@ -8,6 +8,7 @@ namespace Keelson.ApiServer.Tests.Admission;
 /// <summary>
 /// Goal: a webhook that is dead, late or wrong refuses what its failure policy says, and never locks the cluster out.
 /// </summary>
+[Category("Long")]
 public sealed class WebhookFailureTests : AdmissionFixture
 {
     private const string Controller = "system:serviceaccount:kube-system:replicaset-controller";

@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.ApiServer.Tests.Authentication;
 
 /// <summary>Goal: in a whole server, issuers and proxies name users, and every question reaches the webhook.</summary>
+[Category("Long")]
 internal sealed class OutsideIdentityTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";

@@ -5,6 +5,7 @@ using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Tests.Authentication;
 
+[Category("Long")]
 public sealed class TokenSignerTests
 {
     private static readonly TokenClaims Claims = new() { Namespace = "default", Account = new NamedUid("pilot", "1") };

@@ -11,6 +11,7 @@ using static Keelson.ApiServer.Tests.Extensions.TestDefinitions;
 namespace Keelson.ApiServer.Tests.Extensions;
 
 /// <summary>Goal: a kind is served from the moment its definition says so, and leaves nothing behind.</summary>
+[Category("Long")]
 public sealed class DefinitionTests
 {
     private const string Size = """{"size":{"type":"integer"}}""";

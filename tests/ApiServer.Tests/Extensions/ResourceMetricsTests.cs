@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.ApiServer.Tests.Extensions;
 
 /// <summary>Goal: metrics.k8s.io shows what nodes say of their own pods, and asks them seldom.</summary>
+[Category("Long")]
 public sealed class ResourceMetricsTests
 {
     private const string Api = "/apis/metrics.k8s.io/v1beta1";

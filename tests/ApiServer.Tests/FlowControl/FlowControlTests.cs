@@ -6,6 +6,7 @@ using Keelson.ApiServer.Tests.Authorization;
 namespace Keelson.ApiServer.Tests.FlowControl;
 
 /// <summary>Goal: a client that occupies the server waits itself, and everybody else is served.</summary>
+[Category("Long")]
 public sealed class FlowControlTests
 {
     private const string Flows = "/apis/flowcontrol.apiserver.k8s.io/v1";

@@ -13,6 +13,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Tests.Proxying;
 
 /// <summary>Goal: whoever asks for a pod on a node that is gone learns that.</summary>
+[Category("Long")]
 public sealed class NodeClientTests
 {
     [TestCase("log", "Get \\\"https://127.0.0.1")]

@@ -6,6 +6,7 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Tests.Storage;
 
 /// <summary>Goal: events expire, and nothing else does.</summary>
+[Category("Long")]
 public sealed class EventLifeTests
 {
     private const string Events = "/api/v1/namespaces/default/events";

@@ -13,6 +13,7 @@ namespace Keelson.ApiServer.Tests.Storage;
 /// <summary>
 /// Goal: the configured interval of history is kept, less if much is written, and several servers compact as one.
 /// </summary>
+[Category("Long")]
 public sealed class HistoryCompactorTests
 {
     private const int BytesMax = 100_000;

@@ -7,6 +7,7 @@ using Keelson.Objects;
 namespace Keelson.ApiServer.Tests.Storage;
 
 /// <summary>Goal: an unreadable value only affects requests for that object.</summary>
+[Category("Long")]
 public sealed class UnreadableValueTests
 {
     private const string Core = "/api/v1/namespaces/default";

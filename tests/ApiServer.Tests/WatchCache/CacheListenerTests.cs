@@ -14,6 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.ApiServer.Tests.WatchCache;
 
 /// <summary>Goal: listeners of the watch cache have the state of the store, whatever happened in between.</summary>
+[Category("Long")]
 public sealed class CacheListenerTests
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);

@@ -13,7 +13,7 @@ namespace Keelson.Cli.Tests.Connections;
 /// Goal: more connections than allowed open files do no harm. Some clients wait, all others are served, the log and
 /// checkpoints get the files that they need, and no acknowledged write is lost.
 /// </summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class DescriptorLimitTests
 {
     private const int FilesLimit = 600;

@@ -10,7 +10,7 @@ namespace Keelson.Cli.Tests.Connections;
 /// Uses 1,000 connections with four streams each, which takes seconds. make test-connections uses 3,000, or the numbers
 /// in KEELSON_CONNECTIONS and KEELSON_STREAMS. Fewer if the limit of open files is lower.
 /// </remarks>
-[Category("Long")]
+[Category("Native")]
 internal sealed class ManyConnectionsTests
 {
     private const int Puts = 3;

@@ -11,7 +11,7 @@ namespace Keelson.Cli.Tests.Connections;
 /// Goal: the server stops quickly with exit code 0 while clients write and watch. Every call is answered or ends with a
 /// status that clients retry, and acknowledged writes survive.
 /// </summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class TerminationTests
 {
     private const int Writers = 4;

@@ -10,7 +10,7 @@ namespace Keelson.Cli.Tests.Memory;
 /// <remarks>
 /// KEELSON_MEMORY_TEST_FACTOR=n makes the data n times larger under the same limit (make test-memory).
 /// </remarks>
-[Category("Long")]
+[Category("Native")]
 internal sealed class LargerThanMemoryTests
 {
     private const long LimitBytes = 128L << 20;

@@ -9,7 +9,7 @@ namespace Keelson.Cli.Tests.Memory;
 /// <summary>
 /// Goal: clients that send calls without reading responses lose their connections, and other clients are not affected.
 /// </summary>
-[Category("Long")]
+[Category("Native")]
 internal sealed class UnreadResponsesTests
 {
     private const long LimitBytes = 512L << 20;

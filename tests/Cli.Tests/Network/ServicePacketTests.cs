@@ -12,7 +12,7 @@ namespace Keelson.Cli.Tests.Network;
 /// is behind a router.
 /// </summary>
 [NonParallelizable]
-[Category("System")]
+[Category("Native")]
 internal sealed class ServicePacketTests
 {
     private const string Stranger = PacketCluster.RouterAddress;

@@ -11,7 +11,7 @@ namespace Keelson.Cli.Tests.Upgrades;
 /// The sample is the store that <c>keelson up</c> of commit aadb9627 left, with a simulated node, the ConfigMap
 /// "logbook", and the deployment "web" with its service.
 /// </remarks>
-[Category("Long")]
+[Category("Native")]
 internal sealed class RollingRestartTests
 {
     private const string Space = "kube-public";

@@ -6,6 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Client.Tests.Connections;
 
 /// <summary>Goal: a program connects with nothing but a configuration, and notices when the server is gone.</summary>
+[Category("Long")]
 public sealed class ConnectionTests
 {
     private TestServer _server = null!;

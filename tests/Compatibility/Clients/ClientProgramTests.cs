@@ -4,7 +4,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Clients;
 
 /// <summary>Goal: programs that use other Kubernetes clients than kubectl work.</summary>
-[Category("Native")]
 public sealed class ClientProgramTests
 {
     private ApiServerProcess _server = null!;

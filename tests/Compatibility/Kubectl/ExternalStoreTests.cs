@@ -3,7 +3,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Kubectl;
 
 /// <summary>Goal: the API server runs alone, over an existing etcd.</summary>
-[Category("Native")]
 public sealed class ExternalStoreTests
 {
     private const string Key = "/registry/configmaps/default/hello";

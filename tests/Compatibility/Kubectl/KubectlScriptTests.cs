@@ -6,7 +6,6 @@ namespace Keelson.Compatibility.Kubectl;
 /// concurrently, each in its own namespace, since kubectl mostly waits.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
-[Category("Native")]
 internal sealed class KubectlScriptTests
 {
     private ApiServerProcess _server = null!;

@@ -7,7 +7,6 @@ namespace Keelson.Compatibility.Kubectl;
 /// <summary>
 /// Goal: the local cloud describes nodes by its file, and its load balancer carries connections to them.
 /// </summary>
-[Category("Native")]
 public sealed class LocalCloudTests
 {
     private const string Zone = @"jsonpath={.metadata.labels.topology\.kubernetes\.io/zone}";

@@ -7,7 +7,6 @@ namespace Keelson.Compatibility.Kubectl;
 /// requests change from version to version.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
-[Category("Native")]
 internal sealed class NewerKubectlTests
 {
     private ApiServerProcess _server = null!;

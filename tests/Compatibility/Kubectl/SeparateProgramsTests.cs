@@ -5,7 +5,6 @@ namespace Keelson.Compatibility.Kubectl;
 /// <summary>
 /// Goal: controllers and scheduler also work as programs of their own, and another takes over from each.
 /// </summary>
-[Category("Native")]
 public sealed class SeparateProgramsTests
 {
     [Test]

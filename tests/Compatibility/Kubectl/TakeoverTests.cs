@@ -10,6 +10,7 @@ namespace Keelson.Compatibility.Kubectl;
 /// <summary>
 /// Goal: the API server can replace kube-apiserver over its etcd, and kube-apiserver could take over again.
 /// </summary>
+[Category("System")]
 public sealed class TakeoverTests
 {
     private static readonly string[] Others =

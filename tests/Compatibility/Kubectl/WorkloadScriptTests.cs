@@ -5,7 +5,6 @@ namespace Keelson.Compatibility.Kubectl;
 /// with simulated nodes, and run concurrently.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
-[Category("Native")]
 internal sealed class WorkloadScriptTests
 {
     private ApiServerProcess _server = null!;

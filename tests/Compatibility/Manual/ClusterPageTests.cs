@@ -32,6 +32,7 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Readme)]
     [Follows(Operators)]
+    [Category("System")]
     public void MakeRun_ServesKubectl_AndTheOperator()
     {
         PageMachine machine = Boot();
@@ -73,7 +74,6 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Security, "Add a user", "Encryption at rest", "Audit log")]
     [Follows(Networking)]
-    [Category("Native")]
     public void Cluster_IsEncrypted_Audited_AndBalancesLoad()
     {
         PageMachine machine = Boot();
@@ -108,7 +108,6 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Running, "Everything in one process", "As a systemd service", "From another machine", "Shell completion")]
     [Follows(Backups, "A Kubernetes cluster")]
-    [Category("Native")]
     public void Machine_RunsByHand_ThenAsAService_AndIsBackedUp()
     {
         PageMachine machine = BootWithRuntime();
@@ -131,7 +130,6 @@ internal sealed partial class ClusterPageTests : PageFixture
 
     [Test]
     [Follows(Upgrading, "Convert a hostPath volume")]
-    [Category("Native")]
     public void HostPathVolume_BecomesLocal_AndKeepsItsClaimAndData()
     {
         PageMachine machine = BootWithRuntime();
@@ -178,7 +176,6 @@ internal sealed partial class ClusterPageTests : PageFixture
 
     [Test]
     [Follows(Running, "As separate processes")]
-    [Category("Native")]
     public void Processes_ScheduleAPod_OnTheirNode()
     {
         PageMachine machine = BootWithRuntime();
@@ -199,7 +196,6 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Follows(Machines)]
     [Follows(Monitoring)]
     [Follows(Recovery)]
-    [Category("Native")]
     public void Machines_Join_AndAreMonitored()
     {
         PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];

@@ -3,7 +3,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands for the history and the dashboard work as they are written.</summary>
-[Category("Native")]
 internal sealed class HistoryPageTests : PageFixture
 {
     private const string Page = "docs/operations/history.md";

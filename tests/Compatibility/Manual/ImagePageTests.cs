@@ -3,7 +3,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the shipped image and manifest give a store of three members, on Keelson with containerd.</summary>
-[Category("Native")]
 internal sealed class ImagePageTests : PageFixture
 {
     private const string Store = "docs/operations/store.md";

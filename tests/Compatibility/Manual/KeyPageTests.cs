@@ -3,7 +3,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands for keys and for backups in S3 work as they are written.</summary>
-[Category("Native")]
 internal sealed class KeyPageTests : PageFixture
 {
     private const string Security = "docs/operations/security.md";

@@ -6,7 +6,6 @@ namespace Keelson.Compatibility.Manual;
 /// Goal: a real Prometheus that finds its targets as kube-prometheus does gets the inputs of the usual alerts and
 /// dashboards, with values that follow what pods really do.
 /// </summary>
-[Category("Native")]
 internal sealed class KubernetesMetricsTests : PageFixture
 {
     /// <summary>An import lasts until <c>keelson setup</c> has said what it is waiting for.</summary>

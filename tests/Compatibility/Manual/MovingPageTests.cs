@@ -5,7 +5,6 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands lead from Debian's etcd service to the store, and back.</summary>
-[Category("Native")]
 internal sealed partial class MovingPageTests : PageFixture
 {
     private const string Moving = "docs/operations/moving.md";

@@ -1,7 +1,6 @@
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands for the store work as they are written.</summary>
-[Category("Native")]
 internal sealed class StorePageTests : PageFixture
 {
     private const string Store = "docs/operations/store.md";

@@ -8,7 +8,6 @@ namespace Keelson.Compatibility.Manual;
 /// Goal: the tutorial works as it is written, from the package, with real containers and a real Traefik. The machines
 /// have no internet, so their images come from the images folder.
 /// </summary>
-[Category("Native")]
 internal sealed partial class TutorialTests : PageFixture
 {
     private const string Tutorial = "docs/tutorial.md";

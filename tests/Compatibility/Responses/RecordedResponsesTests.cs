@@ -9,7 +9,6 @@ namespace Keelson.Compatibility.Responses;
 /// listed with its reason. The recordings are not part of this repository; without them the tests are ignored.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
-[Category("Native")]
 public sealed partial class RecordedResponsesTests
 {
     private const string MasterToken = "secret-of-admin";

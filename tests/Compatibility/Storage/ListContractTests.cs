@@ -6,6 +6,7 @@ namespace Keelson.Compatibility.Storage;
 /// <summary>Guarantees of lists and writes, over every type of store.</summary>
 [TestFixture(StoreUnderTest.Embedded)]
 [TestFixture(StoreUnderTest.Etcd)]
+[Category("System")]
 internal sealed class ListContractTests(string store) : StorageFixture(store, eventWindowBytes: 1 << 20)
 {
     [Test]

@@ -10,6 +10,7 @@ using Keelson.Rpc;
 namespace Keelson.Compatibility.Storage;
 
 /// <summary>Goal: every field of every kind that kube-apiserver has stored is read from its etcd.</summary>
+[Category("System")]
 public sealed class UpstreamSampleTests
 {
     private const string Name = "nameValue";

@@ -11,6 +11,7 @@ namespace Keelson.Compatibility.Storage;
 [TestFixture(StoreUnderTest.Embedded, 0)]
 [TestFixture(StoreUnderTest.Etcd, 1 << 20)]
 [TestFixture(StoreUnderTest.Etcd, 0)]
+[Category("System")]
 internal sealed class WatchContractTests(string store, int eventWindowBytes) : StorageFixture(store, eventWindowBytes)
 {
     private const string InitialEvents =

@@ -6,6 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Tests.Autoscalers;
 
 /// <summary>Goal: autoscalers work against a real API server, with their own role.</summary>
+[Category("Long")]
 public sealed class AutoscalerControllerTests
 {
     [Test]

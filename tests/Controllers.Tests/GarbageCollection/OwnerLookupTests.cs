@@ -8,6 +8,7 @@ namespace Keelson.Controllers.Tests.GarbageCollection;
 /// Goal: an owner that cannot be looked up is no reason to delete. Method: a second lookup proves that the collector
 /// has finished with the first.
 /// </summary>
+[Category("Long")]
 public sealed class OwnerLookupTests
 {
     private const string Space = "default";

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Controllers.Tests.GarbageCollection;
 
 /// <summary>Goal: an object whose owner is of an unknown kind is neither lost nor forgotten.</summary>
+[Category("Long")]
 public sealed class UnknownOwnerTests
 {
     [TestCase(null, false, Description = "the kind may come")]

@@ -12,6 +12,7 @@ namespace Keelson.Controllers.Tests.GarbageCollection;
 /// Goal: a kind that leaves discovery costs no objects, and leaves none behind. Method: boats are custom resources,
 /// which the controllers see as an aggregated API that can go down.
 /// </summary>
+[Category("Long")]
 public sealed class VanishingKindTests
 {
     private const string Space = "harbour";

@@ -5,6 +5,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.Tests.NodeLifecycle;
 
 /// <summary>Goal: the controller does not fight with a node that still knows about its pods.</summary>
+[Category("Long")]
 public sealed class NodeLifecycleControllerTests
 {
     private const string Space = "ailing";

@@ -12,6 +12,7 @@ namespace Keelson.Hosting.Tests.Backups;
 /// the ConfigMap "logbook". Its keys were made for it, and protect nothing.
 /// </remarks>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class BackupFileTests : IDisposable
 {
     private static readonly BackupManifest Manifest = new()

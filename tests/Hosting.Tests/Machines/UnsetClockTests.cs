@@ -11,6 +11,7 @@ namespace Keelson.Hosting.Tests.Machines;
 /// <summary>
 /// Goal: a first start with a wrong clock is refused, or leaves a cluster that works at the true time.
 /// </summary>
+[Category("Long")]
 internal sealed class UnsetClockTests : HostFixture
 {
     [Test]

@@ -5,6 +5,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Hosting.Tests.Manifests;
 
 /// <summary>Goal: a master applies its folder's files as they change, and a bad file harms nothing.</summary>
+[Category("Long")]
 internal sealed class ManifestFolderTests : HostFixture
 {
     private const string Boats = """

@@ -6,6 +6,7 @@ using Keelson.Objects.ApiregistrationV1;
 namespace Keelson.Hosting.Tests.Status;
 
 /// <summary>Goal: what fails in a running master reaches <c>keelson status</c>, until it is corrected.</summary>
+[Category("Long")]
 internal sealed class MasterTroubleTests : HostFixture
 {
     private const string Authentication =

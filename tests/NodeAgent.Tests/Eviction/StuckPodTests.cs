@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.NodeAgent.Tests.Eviction;
 
 /// <summary>Goal: the files that one pod leaves do not keep a node from saving its disk.</summary>
+[Category("Long")]
 public sealed class StuckPodTests
 {
     private const string Name = "reef";

@@ -14,6 +14,7 @@ namespace Keelson.NodeAgent.Tests.Network;
 
 /// <summary>Goal: a node reads few pods for its policies, and has the rules that all would give.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class PolicyPodsTests
 {
     private static readonly Namespace[] Namespaces =

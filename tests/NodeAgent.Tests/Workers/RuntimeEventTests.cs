@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.NodeAgent.Tests.Workers;
 
 /// <summary>Goal: the agent learns what happened while the runtime could not tell it.</summary>
+[Category("Long")]
 public sealed class RuntimeEventTests
 {
     private const string Name = "skerry";

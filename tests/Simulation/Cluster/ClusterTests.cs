@@ -8,7 +8,7 @@ public sealed class ClusterTests
     private static IEnumerable<ClusterCanary> PlantedFaults =>
         Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]);
 
-    [Seeds(1, 60, basicCount: 10)]
+    [Seeds(1, 60, basicCount: 6)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new ClusterRun((ulong)seed).Run();

@@ -6,6 +6,7 @@ namespace Keelson.Simulation.Disk;
 /// Goal: random calls give the results of a model, which has the live content and, per byte, all values that a crash
 /// may leave.
 /// </summary>
+[Category("Simulation")]
 public sealed class SimulatedDiskProperties
 {
     private const int FileBytes = 4 * Survival.SectorBytes * 3;

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Keelson.StoreServer.Tests.Access;
 
 /// <summary>Whose token it is, and how long.</summary>
+[Category("Long")]
 internal sealed class TokenTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));

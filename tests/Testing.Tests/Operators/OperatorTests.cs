@@ -8,6 +8,7 @@ using Microsoft.Extensions.Hosting;
 namespace Keelson.Testing.Tests.Operators;
 
 /// <summary>Goal: a reconciler is called when controller-runtime would call it, and only then.</summary>
+[Category("Long")]
 public sealed class OperatorTests : OperatorFixture
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

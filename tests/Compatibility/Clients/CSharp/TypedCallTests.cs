@@ -4,6 +4,7 @@ using k8s.Models;
 namespace Keelson.Compatibility.Clients.CSharp;
 
 /// <summary>Goal: each verb works with the C# client's types.</summary>
+[Category("System")]
 internal sealed class TypedCallTests : ClientFixture
 {
     private const string Containers =
