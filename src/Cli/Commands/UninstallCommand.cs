@@ -106,7 +106,7 @@ internal static class UninstallCommand
         string[] rest = new DataRemoval(directory).Run();
         DataDirectories.Forget(directory);
         return "The program and its configuration file stay." + (rest.Length == 0 ? ""
-            : $"\nSo does what others made or you may still need, in {directory}: {Finding.List(rest)}.");
+            : $"\nSo does what others made or you may still need, in {directory}: {string.Join(", ", rest)}.");
     }
 
     /// <summary>Records what only the unit knows.</summary>

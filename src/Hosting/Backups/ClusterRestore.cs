@@ -107,7 +107,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
         {
             throw new IOException($"{directory} is not empty (it has {found}), and is not a data directory of "
-                + "`keelson up` or `keelson join`: name theirs, or a new one, with --data-dir");
+                + "`keelson up` or `keelson join`: move that away, or name theirs or a new one with --data-dir");
         }
     }
 

@@ -94,8 +94,15 @@ internal sealed class DataRemoval(string directory)
         SavedBackup[] all = [.. BackupHead.ListIn(backups)];
         var cluster = ClusterIdentity.Of(directory, all.FirstOrDefault(each => each.Time == last.Newest)?.Cluster.Id);
         var later = new LaterBackups(directory, static warning => throw new IOException(warning));
-        return from backup in all
-               where backup.Cluster.IsSameAs(cluster) && !later.Has(backup)
+        SavedBackup[] own = Array.FindAll(all, backup => backup.Cluster.IsSameAs(cluster));
+        if (BackupLineage.Find(directory) is { } lineage)
+        {
+            // The master may not have run since its disk was set back.
+            later.Examine(own, lineage);
+        }
+
+        return from backup in own
+               where !later.Has(backup)
                orderby backup.Time == last.Newest
                select backup.Place;
     }

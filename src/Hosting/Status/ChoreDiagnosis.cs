@@ -61,7 +61,7 @@ internal static class ChoreDiagnosis
             : $"none yet in {backups.Folder}";
         return backups.Error.Length > 0
             ? Finding.Warn(
-                Topic, $"failed: {backups.Error}; {last}", "fix that, or name another --backup-dir; it is tried again")
+                Topic, $"failed: {backups.Error}; {last}", "fix that, or change the --backup flags; it is tried again")
             : Finding.Ok(Topic, backups.Last is null ? $"{last}; the first follows a start within minutes" : last);
     }
 

@@ -49,11 +49,11 @@ internal sealed class DataRemovalTests : HostFixture
     }
 
     [Test]
-    public async Task Backup_WithWritesThatTheClusterHasLost_Stays()
+    public async Task Backup_WithWritesThatTheClusterHasLost_Stays_AlsoIfNoMasterHasNoticedIt()
     {
         await UseAsync();
         SavedBackup later = BackupHead.ListIn(new BackupFolder($"{Data}/backups", "m1")).Single();
-        new LaterBackups(Data, Assert.Fail).Examine([later], new BackupLineage(later.Cluster.Id, Start: 1, Made: []));
+        HintFile.BackupLineage.Write(Data, new BackupLineage(later.Cluster.Id, Start: 1, Made: []).ToLines());
 
         Assert.That(new DataRemoval(Data).Run(), Does.Contain("backups").And.Contain("later-backups"));
         await new ClusterRestore(Clock).RunAsync(later.Place, Data, default);
