@@ -50,7 +50,7 @@ sources=$(source_hash)
 say "restoring packages"
 mkdir -p out
 choose_kind
-say "publishing to $target (the first time takes up to ten minutes)"
+say "publishing to $target (the first time takes about ten minutes on two cores)"
 rm -rf "$target" "$target.sources"
 dotnet_with_progress publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
     -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \

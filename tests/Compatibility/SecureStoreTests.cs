@@ -54,14 +54,16 @@ public sealed partial class SecureStoreTests
     }
 
     // Goal: flags that etcd refuses are refused with its reason.
-    [TestCase("--listen-client-urls https://127.0.0.1:0 --advertise-client-urls https://127.0.0.1:1")]
-    [TestCase("--listen-peer-urls https://127.0.0.1:0")]
+    [TestCase("--listen-client-urls https://FREE --advertise-client-urls https://FREE")]
+    [TestCase("--listen-peer-urls https://FREE")]
     [TestCase("--tls-min-version TLS1.1")]
     [TestCase("--tls-min-version TLS1.3 --tls-max-version TLS1.2")]
     [TestCase("--tls-min-version TLS1.3 --cipher-suites TLS_RSA_WITH_AES_128_CBC_SHA")]
     [TestCase("--cipher-suites NOSUCH")]
     public void Flags_ThatEtcdRefuses_AreRefusedForTheSameReason(string flags)
     {
+        // etcd listens before it looks for its keys.
+        flags = flags.Replace("FREE", ClusterProcesses.FreeEndpoints(1)[0], StringComparison.Ordinal);
         string[] arguments =
             ["--data-dir", _files.PathOf("data"), "--listen-peer-urls", "http://127.0.0.1:0", .. flags.Split(' ')];
         CommandResult theirs = RunningCommand.Run(PeerPrograms.Etcd, arguments);

@@ -16,7 +16,7 @@ internal sealed class ImagePageTests : PageFixture
         string[] commands = [.. ManualPage.Read(Store).Section(Heading).Commands];
         machine.Run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
         machine.Run(commands[..5]);
-        string service = machine.Run("kubectl get service keelson-store -o jsonpath={.spec.clusterIP}");
+        string service = machine.Run("kubectl get service keelson-store -o jsonpath={.spec.clusterIP}").Trim();
         machine.Profile = [.. machine.Profile, $"export ETCDCTL_ENDPOINTS={service}:2379"];
         machine.Await("etcdctl put ship beagle");
         Assert.That(
@@ -28,9 +28,9 @@ internal sealed class ImagePageTests : PageFixture
         machine.Run("kubectl delete pods --all");
         Array.ForEach([0, 1, 2], member => RequireData(machine, member));
 
-        const string ThirdId = "etcdctl member list | awk -F ', ' '$3 == \"keelson-store-2\" { printf $1 }'";
+        const string ThirdId = "etcdctl member list | awk -F ', ' '$3 == \"keelson-store-2\" { print $1 }'";
         machine.Profile = [machine.Profile[0], $"export ETCDCTL_ENDPOINTS={AddressOf(0)}"];
-        string former = machine.Replacements["MEMBER_ID"] = machine.Run(ThirdId);
+        string former = machine.Replacements["MEMBER_ID"] = machine.Run(ThirdId).Trim();
         machine.Replacements["NAMESPACE"] = "default";
         machine.Run(commands[6]);
         machine.Await("kubectl get pod keelson-store-2 | grep -E 'Error|CrashLoopBackOff'");
@@ -39,7 +39,7 @@ internal sealed class ImagePageTests : PageFixture
         Array.ForEach(commands[5..], machine.Await);
         machine.History.AddRange(commands[5..]);
         RequireData(machine, 2);
-        Assert.That(machine.Run(ThirdId), Is.Not.Empty.And.Not.EqualTo(former));
+        Assert.That(machine.Run(ThirdId).Trim(), Is.Not.Empty.And.Not.EqualTo(former));
         machine.Run("keelson uninstall");
     }
 
