@@ -227,6 +227,8 @@ public sealed class TestContainerd : IAsyncDisposable
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Pause}"
               restrict_oom_score_adj = true
+              # The first `ip netns add` of another suite mounts over /run/netns, and no sandbox in there can then stop.
+              netns_mounts_under_state_dir = true
               enable_cdi = true
               cdi_spec_dirs = ["{Folder}/cdi"]
               [plugins."io.containerd.grpc.v1.cri".cni]
