@@ -95,11 +95,11 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
             return;
         }
 
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(ListTimeout);
+        using var timeout = new CancellationTokenSource(ListTimeout, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            SavedBackup[] listed = await copies.ListAsync(master, timeout.Token);
+            SavedBackup[] listed = await copies.ListAsync(master, either.Token);
             _copies = Examine(listed, ClusterIdentity.Of(directory, _lineage?.Cluster));
             _later.Report([.. _files, .. _copies]);
         }

@@ -245,7 +245,11 @@ internal sealed class ScheduledBackupsTests : HostFixture
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             ITimer timer = inner.CreateTimer(callback, state, dueTime, period);
-            Waits.Release();
+            if (dueTime == Step)
+            {
+                Waits.Release();
+            }
+
             return timer;
         }
     }
