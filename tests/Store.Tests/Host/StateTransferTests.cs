@@ -447,6 +447,30 @@ public sealed class StateTransferTests
         }
     }
 
+    /// <summary>Each piece is intact, so no checksum shows that the state would differ from the sender's.</summary>
+    [TestCase("Frames", "before the beginning")]
+    [TestCase("Begin Frames Frames", "a frame that cannot follow")]
+    [TestCase("Begin End", "expected the end of entry")]
+    public async Task Add_PiecesThatAreMissingOrRepeated_GiveNoState(string kinds, string error)
+    {
+        await using StoreEngine source = Open(NewDisk(1), isBusy: false);
+        await ApplyAsync(source, 1, 60);
+        await using StoreEngine before = Open(NewDisk(2), isBusy: false);
+        using StateBuild build = before.ReceiveState();
+        using StateSource state = source.SendState(build.Position);
+        Dictionary<string, byte[]> pieces = [];
+        while (state.Next() is { } piece)
+        {
+            pieces.TryAdd($"{(StatePieceKind)piece.Span[StatePieceLayout.KindOffset]}", piece.ToArray());
+        }
+
+        string[] order = kinds.Split(' ');
+        Array.ForEach(order[..^1], kind => Add(build, pieces[kind]));
+
+        Assert.That(build.Add(pieces[order[^1]]), Does.Contain(error));
+        Assert.That(build.Result, Is.Null);
+    }
+
     private static SimulatedDisk NewDisk(int seed) => new(new SeededRandom((ulong)seed));
 
     private StoreEngine Open(IDisk disk, bool isBusy) => SimulatedEngine.Open(disk, _clock, Options(isBusy));

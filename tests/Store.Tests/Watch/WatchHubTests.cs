@@ -35,6 +35,39 @@ public sealed class WatchHubTests
         Assert.That(ids, Is.EqualTo(new long[] { 0, 2, 0 }));
     }
 
+    /// <summary>So many cancellations make the hub rebuild its queue of watches that wait for their start.</summary>
+    [Test]
+    public void Cancel_OfMostFutureWatches_LeavesTheOthersTheirEvents()
+    {
+        using var world = new WatchWorld(1);
+        WatchClient client = world.Open(1);
+        List<WatchRecord> kept = [];
+        for (int number = 0; number < 300; number++)
+        {
+            WatchRecord record = client.Watch("a", start: 5 + (number % 3));
+            world.Drain();
+            if (number % 50 == 0)
+            {
+                kept.Add(record);
+            }
+            else
+            {
+                client.Cancel(record.Id);
+            }
+        }
+
+        while (world.Current < 8)
+        {
+            world.Write("a", "v");
+        }
+
+        world.Drain();
+        Assert.That(client.Records.Except(kept).SelectMany(static record => record.Changes), Is.Empty);
+        Assert.That(
+            kept.Select(static record => string.Join(' ', record.Changes.Select(static change => change.Revision))),
+            Is.EqualTo(["5 6 7 8", "7 8", "6 7 8", "5 6 7 8", "7 8", "6 7 8"]));
+    }
+
     /// <summary>etcd accepts any id. With 0 it chooses one.</summary>
     [Test]
     public void Create_NegativeId_IsTaken()
