@@ -35,6 +35,9 @@ internal sealed record BackupLineage(Guid? Cluster, long Start, long[] Made)
         return new BackupLineage(Guid.TryParse(cluster, out Guid id) ? id : null, revisions[0], revisions[1..]);
     }
 
+    /// <summary>Null for another cluster, about whose revisions this record says nothing.</summary>
+    public BackupLineage? For(Guid? cluster) => cluster == Cluster ? this : null;
+
     public bool Includes(SavedBackup backup) => backup.Revision <= Start || Made.Contains(backup.Revision);
 
     public BackupLineage WithBackup(long revision) => Made.Length < MadeMax

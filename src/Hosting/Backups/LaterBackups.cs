@@ -32,7 +32,7 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     /// </summary>
     public static void Forget(string directory, BackupManifest restored)
     {
-        if (BackupLineage.Find(directory) is { } lineage && lineage.Cluster == restored.Cluster)
+        if (BackupLineage.Find(directory)?.For(restored.Cluster) is { } lineage)
         {
             HintFile.BackupLineage.Write(directory, lineage.WithBackup(restored.Revision).ToLines());
         }

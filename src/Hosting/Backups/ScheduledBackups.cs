@@ -165,7 +165,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         _files = Examine(BackupHead.ListIn(_folder), source.Cluster);
     }
 
-    private BackupLineage? FindLineage(ClusterIdentity cluster) => _lineage?.Cluster == cluster.Id ? _lineage : null;
+    private BackupLineage? FindLineage(ClusterIdentity cluster) => _lineage?.For(cluster.Id);
 
     private void Record(BackupLineage? lineage)
     {

@@ -95,7 +95,7 @@ internal sealed class DataRemoval(string directory)
         var cluster = ClusterIdentity.Of(directory, all.FirstOrDefault(each => each.Time == last.Newest)?.Cluster.Id);
         var later = new LaterBackups(directory, static warning => throw new IOException(warning));
         SavedBackup[] own = Array.FindAll(all, backup => backup.Cluster.IsSameAs(cluster));
-        if (BackupLineage.Find(directory) is { } lineage)
+        if (BackupLineage.Find(directory)?.For(cluster.Id) is { } lineage)
         {
             // The master may not have run since its disk was set back.
             later.Examine(own, lineage);
