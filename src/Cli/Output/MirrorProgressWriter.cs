@@ -22,9 +22,8 @@ internal sealed class MirrorProgressWriter(TextWriter output, TimeProvider time)
         }
     }
 
-    /// <summary>The total is the source's, but keys that only the target has are compared too.</summary>
     public static string Format(MirrorProgress value) => value.Compared is { } compared
-        ? string.Create(CultureInfo.InvariantCulture, $"copying: {compared} of {Math.Max(compared, value.Total)} keys")
+        ? string.Create(CultureInfo.InvariantCulture, $"copying: {compared} of {value.Total} keys")
         : $"following: revision {value.Revision}{(value.IsUpToDate ? ", up to date" : "")}"
             + (value.HasSameRevisions ? ", same revisions" : "");
 }

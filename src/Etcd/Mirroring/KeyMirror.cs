@@ -129,7 +129,12 @@ public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mirr
                 throw RefusalOf([old!], count: 1);
             }
 
-            compared++;
+            // A key that only the target has is no part of the total.
+            if (change is not TxnOperation.DeleteRange)
+            {
+                compared++;
+            }
+
             // A large copy takes longer than many leases live.
             await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
             if (change is not null && !batch.HasCapacityFor(1, ChangeBatch.SizeOf(change)))

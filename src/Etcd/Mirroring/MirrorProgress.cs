@@ -7,7 +7,7 @@ namespace Keelson.Etcd.Mirroring;
 /// <param name="Written">Changes that this mirror wrote since it began.</param>
 public sealed record MirrorProgress(Revision Revision, long Written)
 {
-    /// <summary>While existing keys are copied: how many were compared. Null afterwards.</summary>
+    /// <summary>While existing keys are copied: how many of the source's were compared. Null afterwards.</summary>
     public long? Compared { get; init; }
 
     /// <summary>How many keys there are to copy.</summary>

@@ -56,8 +56,11 @@ public sealed class KeyMirrorTests
         Assert.That(refusal!.Message, Does.Contain("has 2 keys already").And.Contain("--replace"));
         Assert.That(await ReadAsync(_target, "full/"), Is.EqualTo("full/b=2 full/c=3"));
 
+        var copied = new TaskCompletionSource<MirrorProgress>();
+        var progress = new Progress<MirrorProgress>(report => copied.TrySetResult(report));
         MirrorProgress end = await RunAsync(
-            "full/", static options => options with { Follows = false, Replaces = true });
+            "full/", options => options with { Follows = false, Replaces = true, Progress = progress });
+        Assert.That(await copied.Task, Has.Property("Compared").EqualTo(2).And.Property("Total").EqualTo(2));
         Assert.That(end.Written, Is.EqualTo(2), "one put and one deletion: the equal key stays");
         Assert.That(await ReadAsync(_target, "full/"), Is.EqualTo("full/a=1 full/b=2"));
 
