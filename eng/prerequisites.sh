@@ -23,7 +23,7 @@ need() {
     fi
 }
 
-starts_peers() { has_part system || has_part native; }
+starts_peers() { has_part system || has_part slow || has_part native; }
 
 find_missing() {
     if has_part lint || starts_peers; then

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Runs parts of the tests, and ends with "N passed, N failed, N skipped". docs/tests.md describes the parts.
-# usage: eng/test.sh [all | PART,PART...]     without an argument: the basic part, as `make test`
+# usage: eng/test.sh [--prepare] [all | PART,PART...]     without an argument: the basic part, as `make test`
+# --prepare: only installs and fetches what the parts need.
 # KEELSON_STRICT_SKIPS=1: a skip that tests/expected-skips.txt does not list fails the run.
 # KEELSON_ANALYZE=1: the build runs the analyzers, so that a later lint part has nothing to compile.
 source "$(dirname "$0")/environment.sh"
 source eng/prerequisites.sh
 source eng/suites.sh
 
-all_parts=(basic lint system simulation native packages)
+all_parts=(basic lint system slow simulation native packages)
 
 has_part() { [[ " ${parts[*]} " = *" $1 "* ]]; }
 
@@ -21,7 +22,8 @@ check() {
 }
 
 part_basic() {
-    local marked='cat == Long || cat == System || cat == Native || cat == Simulation || cat == Packages' suites
+    local marked='cat == Long || cat == System || cat == Slow || cat == Native || cat == Simulation || cat == Packages'
+    local suites
     mapfile -t suites < <(suites_with '\[(Test|TestCase|TestCaseSource)\b')
     run_suites "cat == Basic || !($marked)" "${suites[@]}"
 }
@@ -35,7 +37,13 @@ part_lint() {
 part_system() {
     local suites
     mapfile -t suites < <(suites_with 'Category\("(Long|System)"\)')
-    run_suites '(cat == Long || cat == System) && cat != Basic' "${suites[@]}"
+    run_suites '(cat == Long || cat == System) && cat != Basic && cat != Slow' "${suites[@]}"
+}
+
+part_slow() {
+    local suites
+    mapfile -t suites < <(suites_with 'Category(\(| = )"Slow"')
+    run_suites 'cat == Slow' "${suites[@]}"
 }
 
 part_simulation() {
@@ -53,7 +61,7 @@ part_native() {
     fi
     [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
     mapfile -t suites < <(suites_with KEELSON_PROGRAM)
-    run_suites 'cat != Packages' "${suites[@]}"
+    run_suites 'cat == Native || cat == Basic || cat == Long || cat == System' "${suites[@]}"
 }
 
 part_packages() {
@@ -62,6 +70,11 @@ part_packages() {
     run_suites 'cat == Packages' Keelson.Package.Tests
 }
 
+only_prepares=false
+if [ "${1:-}" = --prepare ]; then
+    only_prepares=true
+    shift
+fi
 IFS=', ' read -r -a parts <<<"${1:-basic}"
 [ "${parts[*]}" != all ] || parts=("${all_parts[@]}")
 for part in "${parts[@]}"; do
@@ -69,6 +82,10 @@ for part in "${parts[@]}"; do
 done
 
 trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
+if "$only_prepares"; then
+    provide_prerequisites
+    exit 0
+fi
 rm -f .state/test/summary
 provide_prerequisites
 tune_for_short_runs

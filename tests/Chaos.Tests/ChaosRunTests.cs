@@ -23,6 +23,7 @@ public sealed class ChaosRunTests
     public void TearDown() => Directory.Delete(_folder, recursive: true);
 
     [Test]
+    [Category("Basic")]
     public async Task Run_WithFaults_KeepsAllPromises()
     {
         ChaosOptions options = Options with { Duration = TimeSpan.FromSeconds(12) };

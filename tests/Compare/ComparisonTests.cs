@@ -8,7 +8,7 @@ using NUnit.Framework;
 namespace Keelson.Compare;
 
 /// <summary>Goal: fixed differences stay fixed, and the comparison finds new ones. Needs no kube-apiserver.</summary>
-[Category("Long")]
+[Category("Slow")]
 internal sealed class ComparisonTests
 {
     private TestServer _server;

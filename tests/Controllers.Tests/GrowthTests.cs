@@ -12,7 +12,7 @@ namespace Keelson.Controllers.Tests;
 /// Goal: an event costs all controllers together no more in a cluster of ten times the size. They run on one thread in
 /// virtual time, so that requests and allocated bytes can be counted.
 /// </summary>
-[Category("Long")]
+[Category("Slow")]
 public sealed class GrowthTests
 {
     private const int Events = 20;

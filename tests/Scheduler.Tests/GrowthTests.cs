@@ -8,7 +8,7 @@ using Keelson.Scheduler.Volumes;
 namespace Keelson.Scheduler.Tests;
 
 /// <summary>Goal: placing a pod costs no more in a cluster of ten times the size.</summary>
-[Category("Long")]
+[Category("Slow")]
 public sealed class GrowthTests
 {
     private const int Small = Placement.CandidatesMax;

@@ -3,7 +3,7 @@ using Keelson.Objects.AppsV1;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: clusters do not notice each other, and leave nothing in the process or on the machine.</summary>
-[Category("Long")]
+[Category("Slow")]
 public sealed class LeftoverTests
 {
     private const int Count = 20;

@@ -12,7 +12,7 @@ namespace Keelson.Cli.Tests.Network;
 /// Goal: a node with nothing but containerd and a node's credentials gives containers the whole network.
 /// </summary>
 [NonParallelizable]
-[Category("System")]
+[Category("Native")]
 internal sealed class ContainerNetworkTests
 {
     private PacketCluster _cluster = null!;
@@ -52,6 +52,7 @@ internal sealed class ContainerNetworkTests
     }
 
     [Test]
+    [Category("System")]
     public async Task AContainer_CallsAnotherByItsServicesName()
     {
         using KeelsonProcess node = StartNode();

@@ -32,7 +32,6 @@ internal sealed partial class ClusterPageTests : PageFixture
     [Test]
     [Follows(Readme)]
     [Follows(Operators)]
-    [Category("System")]
     public void MakeRun_ServesKubectl_AndTheOperator()
     {
         PageMachine machine = Boot();

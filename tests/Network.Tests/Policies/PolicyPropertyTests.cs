@@ -12,7 +12,7 @@ namespace Keelson.Network.Tests.Policies;
 /// Goal: after any history of changes, a node lets through exactly what the policies of its pods allow. What they allow
 /// is read here by brute force, from the words of the NetworkPolicy API's reference.
 /// </summary>
-[Category("Long")]
+[Category("Slow")]
 internal sealed class PolicyPropertyTests
 {
     private static readonly string[] Colours = ["red", "blue"];

@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Tests.Containers;
 /// Goal: pods run in real containers, and are reported as the kubelet reports them, by the containerd that the system
 /// has and by containerd 2. The release between them runs <see cref="ShortageTests"/>.
 /// </summary>
-[TestFixture("")]
+[TestFixture("", Category = "Slow")]
 [TestFixture(TestContainerd.Forky)]
 [NonParallelizable]
 [Category("System")]

@@ -7,7 +7,7 @@ using Keelson.Objects.Warnings;
 namespace Keelson.Objects.Tests.Rules;
 
 /// <summary>Goal: the time to process an object is proportional to its size, whichever field is long.</summary>
-[Category("Long")]
+[Category("Slow")]
 public sealed class GrowthTests
 {
     private const int Few = 400;
