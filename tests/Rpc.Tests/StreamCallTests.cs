@@ -117,7 +117,8 @@ public sealed class StreamCallTests
     public async Task Stream_MessageOverLimit_EndsWithResourceExhausted()
     {
         await using ByteStream stream = _channel.Open("EchoAll");
-        await stream.SendAsync(new byte[TestServer.Options.ReceiveMessageBytesMax + 1].AsSpan());
+        // The send is not awaited: HttpClient's was once seen to wait for ever for the window of the ended stream.
+        _ = stream.SendAsync(new byte[TestServer.Options.ReceiveMessageBytesMax + 1].AsSpan()).AsTask();
         Assert.That(await stream.ReadAsync(), Is.Null);
         Assert.That(stream.Status!.Value.Code, Is.EqualTo(StatusCode.ResourceExhausted));
     }
