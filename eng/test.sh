@@ -37,7 +37,7 @@ part_lint() {
 part_system() {
     local suites
     mapfile -t suites < <(suites_with 'Category\("(Long|System)"\)')
-    run_suites '(cat == Long || cat == System) && cat != Basic && cat != Slow' "${suites[@]}"
+    run_suites '(cat == Long || cat == System) && cat != Basic && cat != Slow && cat != Simulation' "${suites[@]}"
 }
 
 part_slow() {

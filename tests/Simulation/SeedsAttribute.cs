@@ -1,7 +1,7 @@
 namespace Keelson.Simulation;
 
 /// <summary>
-/// Runs a test with a range of seeds. <c>make test</c> runs the first few, and the simulation part the others.
+/// Runs a test with a range of seeds. The first few run in the test's own part, the others in the simulation part.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class SeedsAttribute(int first, int last, int basicCount)
@@ -17,7 +17,8 @@ internal sealed class SeedsAttribute(int first, int last, int basicCount)
     {
         for (int seed = first; seed <= last; seed++)
         {
-            yield return new TestCaseData(seed).SetCategory(seed < first + basicCount ? "Basic" : "Simulation");
+            var test = new TestCaseData(seed);
+            yield return seed < first + basicCount ? test : test.SetCategory("Simulation");
         }
     }
 }

@@ -12,6 +12,7 @@ namespace Keelson.Embedding.Tests.Cluster;
 
 /// <summary>Goal: a change that returned on one member has happened for the next call on any other.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 public sealed class LinearizabilityTests : IDisposable
 {
     private const string Missing = RegisterHistory.Missing;

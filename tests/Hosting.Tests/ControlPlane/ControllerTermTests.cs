@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Hosting.Tests.ControlPlane;
 
 /// <summary>Goal: all controllers work term after term, on one cache for each kind.</summary>
+[Category("Long")]
 internal sealed class ControllerTermTests : HostFixture
 {
     [Test]

@@ -3,6 +3,7 @@ using Keelson.Simulation.Model;
 namespace Keelson.Simulation.Checking;
 
 /// <summary>Goal: the exact checker and the search, which are independent, agree on small histories.</summary>
+[Category("Long")]
 public sealed class OrderCheckerTests
 {
     private const int CallCount = 7;

@@ -12,6 +12,7 @@ public sealed class ControlPlaneTests
         Enum.GetValues<ControllerFault>().Except([ControllerFault.None]);
 
     [Seeds(2, 5, basicCount: 1)]
+    [Category("Long")]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new ControlPlaneRun((ulong)seed).Run();

@@ -7,7 +7,7 @@ public sealed class WatchTests
 {
     private const int SeedsMax = 50;
 
-    [Seeds(1, 8, basicCount: 2)]
+    [Seeds(1, 8, basicCount: 1)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new WatchRun((ulong)seed).Run();

@@ -3,6 +3,7 @@ using Keelson.Store.Tree;
 
 namespace Keelson.Store.Tests.Tree;
 
+[Category("Long")]
 public sealed class EditableTreeTests
 {
     private static readonly byte[] Payload = [1, 2, 3, 4, 5, 6, 7, 8];
