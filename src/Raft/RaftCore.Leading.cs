@@ -26,6 +26,7 @@ public sealed partial class RaftCore
     private readonly Queue<(LogIndex Index, int Bytes)> _uncommitted = new();
     private long _uncommittedBytes;
     private int _heartbeatElapsed;
+    private long _leaderTicks;
     private long _oldestWrite;
     private int _oldestWriteTicks;
 
@@ -55,7 +56,13 @@ public sealed partial class RaftCore
     /// <summary>Reports that the member is unreachable: the last messages to it may be lost.</summary>
     public void ReportUnreachable(MemberId member)
     {
-        if (_progress.TryGetValue(member, out Progress? progress) && progress.State == ProgressState.Replicate)
+        if (!_progress.TryGetValue(member, out Progress? progress))
+        {
+            return;
+        }
+
+        progress.HeardTick = null;
+        if (progress.State == ProgressState.Replicate)
         {
             progress.BecomeProbe();
         }
@@ -121,6 +128,7 @@ public sealed partial class RaftCore
 
     private void TickLeader()
     {
+        _leaderTicks++;
         TransferIfDiskStalls();
         TickTransfer();
         TickExpectedCommits();
@@ -165,7 +173,7 @@ public sealed partial class RaftCore
         }
 
         _oldestWriteTicks = 0;
-        TransferLeadership(FindSuccessor(mayBeBehind: true));
+        HandOver(mayBeBehind: true);
     }
 
     private void SendHeartbeats()
@@ -196,6 +204,7 @@ public sealed partial class RaftCore
         }
 
         progress.RecentlyActive = true;
+        progress.HeardTick = _leaderTicks;
         if (message.Kind == MessageKind.AppendResponse)
         {
             HandleAppendResponse(progress, message);

@@ -114,7 +114,7 @@ public sealed partial class RaftCore
         FlushAppends();
         Progress? best = _progress.Values
             .Where(each => each.Match == _log.Last && Configuration.Voters.Contains(each.Member))
-            .MaxBy(each => each.RecentlyActive);
+            .MaxBy(Responds);
         if (best is not null)
         {
             Send(Make(MessageKind.TimeoutNow, best.Member));

@@ -117,6 +117,13 @@ public sealed partial class RaftCore
     public bool WouldInstall(Message message) => message.Kind == MessageKind.Snapshot && message.Term >= _term
         && message.Previous.Index > _log.Committed && !_log.Holds(message.Previous);
 
+    /// <summary>
+    /// True when the message shows that this member has lost entries which it had acknowledged: a leader's heartbeat
+    /// commits only those. The member may have forgotten votes too, and must not go on under its ID.
+    /// </summary>
+    public bool ProvesLoss(Message message) =>
+        message.Kind == MessageKind.Heartbeat && message.To == Self && message.Commit > _log.Last;
+
     /// <summary>Advances time by one tick; the host decides how long a tick is.</summary>
     public void Tick()
     {

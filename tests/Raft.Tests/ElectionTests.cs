@@ -35,6 +35,36 @@ public sealed class ElectionTests
         }
     }
 
+    /// <summary>
+    /// A member that has just stopped has the whole log, and counts as active for an election timeout.
+    /// </summary>
+    [Test]
+    public void HandOver_AfterAMemberFellSilent_ReachesALivingOne(
+        [Values(0, 3)] int silentTicks, [Range(0, 9)] int phase)
+    {
+        var cluster = new TestCluster(1, 5, 5);
+        TestMember leader = cluster.Elect();
+        void Run(int ticks)
+        {
+            for (int tick = 0; tick < ticks; tick++)
+            {
+                cluster.Tick(leader);
+                cluster.Settle();
+            }
+        }
+
+        Run(1 + phase);
+        cluster.Isolate(leader.Core.FindSuccessor(mayBeBehind: true));
+        Run(silentTicks);
+
+        Assert.That(leader.Core.HandOver(mayBeBehind: true), Is.True);
+        cluster.Run(leader);
+        cluster.Settle();
+        Run(3 - silentTicks);
+
+        Assert.That(cluster.Leader, Is.Not.Null.And.Not.SameAs(leader));
+    }
+
     [Test]
     public void Point01_PreVote_PersistsNothingAndChangesNoTerm()
     {

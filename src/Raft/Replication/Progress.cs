@@ -28,6 +28,11 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     /// <summary>Whether it had at that check.</summary>
     public bool WasActive { get; set; }
 
+    /// <summary>
+    /// The leader's tick in which the member last sent anything; null before that, and once it is unreachable.
+    /// </summary>
+    public long? HeardTick { get; set; }
+
     /// <summary>The last heartbeat round that it answered.</summary>
     public long Round { get; private set; }
 
