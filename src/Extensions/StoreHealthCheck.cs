@@ -22,6 +22,11 @@ internal sealed class StoreHealthCheck(IKeelsonStore store) : IHealthCheck
         try
         {
             TransactionResult result = await store.TransactAsync(Probe, cancellationToken);
+            if (store is KeyValueStore { Damage: { } damage })
+            {
+                return HealthCheckResult.Degraded(damage.Message, damage);
+            }
+
             return HealthCheckResult.Healthy(
                 data: new Dictionary<string, object> { ["revision"] = result.Revision.Value });
         }

@@ -37,6 +37,8 @@ internal static class StoreOptionsBinder
             options.Store = options.Store with { LeaseTtlSecondsMin = Long(text) },
         [Inner + nameof(StoreOptions.HistoryRetention)] = static (options, text) =>
             options.Store = options.Store with { HistoryRetention = TimeOrNull(text) },
+        [Inner + nameof(StoreOptions.ScrubInterval)] = static (options, text) =>
+            options.Store = options.Store with { ScrubInterval = TimeOrNull(text) },
         [Inner + nameof(StoreOptions.WatchProgressInterval)] = static (options, text) =>
             options.Store = options.Store with { WatchProgressInterval = Time(text) },
     };

@@ -108,11 +108,20 @@ internal sealed record EngineTuning
     /// </summary>
     public TimeSpan? FullDiskWait { get; init; }
 
+    /// <summary>
+    /// Leases stop ageing once a write has waited for this long and nothing was applied, since their renewals wait too.
+    /// Null where a test sets the clock, whose every jump would look like that.
+    /// </summary>
+    public long? LeaseStallMilliseconds { get; init; }
+
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
     public bool SleepsWhenIdle { get; init; }
 
     /// <summary>Whether puts may use the disk's reserve, because the engine's owner limits them.</summary>
     public bool LendsReserve { get; init; }
+
+    /// <summary>For a store whose clock runs by itself.</summary>
+    public EngineTuning ForRealTime() => this with { LeaseStallMilliseconds = 500 };
 
     /// <summary>For a member whose files take memory, beside many others in its process.</summary>
     public EngineTuning ForMemory() => this with

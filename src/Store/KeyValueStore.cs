@@ -71,7 +71,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
-        StoreEngine engine = _owned = open(options with { Failed = exception => Fail(exception, options.Failed) });
+        StoreEngine engine = _owned = open(WithReports(options));
         _current = () => engine;
         _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
@@ -143,6 +143,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <summary>Memory is allocated on demand, since a test may open hundreds of stores.</summary>
     private static StoreOptions InMemory(StoreOptions options) => options with
     {
+        ScrubInterval = null,
         Tuning = options.Tuning with { FirstLogSegmentBytes = LogOptions.SegmentBytesMin },
     };
 
@@ -211,9 +212,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         {
             return engine.Readers.Get(key.Span);
         }
-        catch (DiskException cause)
+        catch (Exception cause) when (cause is DiskException or StoreDamageException)
         {
-            throw new StoreDiskException(cause);
+            throw ReportRead(cause);
         }
     }
 
@@ -232,9 +233,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         {
             return engine.Readers.TryCopyValue(key, destination);
         }
-        catch (DiskException cause)
+        catch (Exception cause) when (cause is DiskException or StoreDamageException)
         {
-            throw new StoreDiskException(cause);
+            throw ReportRead(cause);
         }
     }
 
@@ -430,9 +431,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         {
             return Engine.Readers.Range(request, keyValues, response, out current);
         }
-        catch (DiskException cause)
+        catch (Exception cause) when (cause is DiskException or StoreDamageException)
         {
-            throw new StoreDiskException(cause);
+            throw ReportRead(cause);
         }
     }
 
@@ -442,9 +443,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         {
             return read(Engine);
         }
-        catch (DiskException cause)
+        catch (Exception cause) when (cause is DiskException or StoreDamageException)
         {
-            throw new StoreDiskException(cause);
+            throw ReportRead(cause);
         }
     }
 
@@ -454,9 +455,9 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         {
             return await read(Engine);
         }
-        catch (DiskException cause)
+        catch (Exception cause) when (cause is DiskException or StoreDamageException)
         {
-            throw new StoreDiskException(cause);
+            throw ReportRead(cause);
         }
         catch (StoreException exception) when (IsStopped(exception))
         {
@@ -551,44 +552,4 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response,
         StoreCaller caller) =>
         _overflow.ProposeAsync(() => BeginAsync(engine, kind, message, response, caller), caller);
-
-    private void Fail(Exception exception, Action<Exception> failed)
-    {
-        _logger?.Failed(exception, Location);
-        try
-        {
-            failed(exception);
-        }
-        catch (Exception thrown)
-        {
-            // This may run on one of the store's own threads, where an exception would end the process.
-            _logger?.Failed(thrown, Location);
-        }
-    }
-
-    private void Refuse(StoreError error)
-    {
-        if (error != StoreError.None)
-        {
-            throw Refusal(error);
-        }
-    }
-
-    private StoreException Refusal(StoreError error) => error switch
-    {
-        StoreError.Stopped => Stopped(),
-        StoreError.RequestTooLarge => StoreException.OfLimit(
-            error, $"{nameof(StoreOptions.RequestBytesMax)} is {_requestBytesMax}"),
-        StoreError.TooManyOperations => StoreException.OfLimit(
-            error, $"{nameof(StoreOptions.TransactionOperationsMax)} is {Engine.Limits.TxnOperationsMax}"),
-        _ => new StoreException(error),
-    };
-
-    /// <summary>The engine does not give the cause to callers that are waiting when it stops.</summary>
-    private static bool IsStopped(Exception exception) => exception is StoreException { Error: StoreError.Stopped };
-
-    /// <summary>The exception has no cause only while a snapshot from another member is being installed.</summary>
-    private StoreException Stopped() => new(
-        StoreError.Stopped,
-        _current().Failure ?? (_isDisposed ? new ObjectDisposedException("", "it was closed") : null));
 }

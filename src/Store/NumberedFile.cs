@@ -13,4 +13,11 @@ internal static class NumberedFile
         name.Length == prefix.Length + Digits
         && name.StartsWith(prefix, StringComparison.Ordinal)
         && name.AsSpan(prefix.Length).TrimStart("0123456789abcdef").IsEmpty;
+
+    /// <summary>The highest number among the names with this prefix; 0 without one.</summary>
+    public static ulong FindLast(IEnumerable<string> names, string prefix) => names
+        .Where(name => Matches(name, prefix))
+        .Select(name => ulong.Parse(name[prefix.Length..], NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+        .DefaultIfEmpty()
+        .Max();
 }

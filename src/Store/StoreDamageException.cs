@@ -18,4 +18,8 @@ public sealed class StoreDamageException(string file, long offset, string expect
 
     /// <summary>What was there.</summary>
     public string Found { get; } = found;
+
+    /// <summary>The damage that an exception is about; null if it has another cause.</summary>
+    internal static StoreDamageException? Find(Exception exception) =>
+        exception as StoreDamageException ?? (exception as UnreadableFileException)?.ToDamage();
 }

@@ -76,6 +76,23 @@ public sealed record StoreOptions
     /// </summary>
     public TimeSpan WatchProgressInterval { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>
+    /// How often the store reads and checks all its files in the background, to find damage while a good backup still
+    /// exists; null for never. See <see cref="KeyValueStore.Damage"/>.
+    /// </summary>
+    public TimeSpan? ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// Called on any thread that finds damage, and before <see cref="Failed"/> if that stops the store.
+    /// </summary>
+    internal Action<StoreDamageException> Damaged { get; init; } = static _ => { };
+
+    /// <summary>Called with the damage for which the index was rebuilt.</summary>
+    internal Action<StoreDamageException> Rebuilt { get; init; } = static _ => { };
+
+    /// <summary>Called on the maintenance thread when a scrub has found everything whole.</summary>
+    internal Action<DateTimeOffset> Scrubbed { get; init; } = static _ => { };
+
     /// <summary>The maximum size of a request from a program with an embedded store.</summary>
     internal long OwnRequestBytesMax => _requestBytesMax ?? WaitingBytesMax;
 
@@ -171,6 +188,11 @@ public sealed record StoreOptions
         if (HistoryRetention is { Ticks: <= 0 })
         {
             errors.Add($"{nameof(HistoryRetention)} is above zero, or null for ever");
+        }
+
+        if (ScrubInterval is { Ticks: <= 0 })
+        {
+            errors.Add($"{nameof(ScrubInterval)} is above zero, or null for never");
         }
 
         if (errors.Count > 0)

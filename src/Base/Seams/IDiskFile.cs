@@ -13,6 +13,11 @@ public interface IDiskFile : IDisposable
     /// </summary>
     int Read(long offset, Span<byte> destination);
 
+    /// <summary>
+    /// <see cref="Read"/> from the device itself, if the file system can: its cache may hide that bytes have rotted.
+    /// </summary>
+    int ReadUncached(long offset, Span<byte> destination) => Read(offset, destination);
+
     /// <summary>Writes all of <paramref name="source"/>; durable only after <see cref="Sync"/>.</summary>
     void Write(long offset, ReadOnlySpan<byte> source);
 

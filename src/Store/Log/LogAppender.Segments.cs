@@ -35,6 +35,11 @@ internal sealed partial class LogAppender
     /// <summary>The number of segments that hold the log, including the current one.</summary>
     public int SegmentsInUse => _segments.Count;
 
+    /// <summary>The number of the oldest segment in use; 0 without one.</summary>
+    public long FirstSegment => _segments.Count == 0 ? 0 : _segments[0].Number;
+
+    public LogOutline Outline => new([.. _segments], Durable.Sequence, _tail);
+
     /// <summary>The number of them that recovery would read, as of the last reclaim.</summary>
     public int SegmentsNeeded { get; private set; } = 1;
 

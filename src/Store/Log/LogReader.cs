@@ -34,6 +34,9 @@ internal sealed class LogReader : IDisposable
     /// <summary>Why the last record was rejected.</summary>
     public string Error { get; set; } = "";
 
+    /// <summary>Whether a record was rejected because the file ends before it does.</summary>
+    public bool HasMetEnd { get; private set; }
+
     /// <summary>
     /// Reads the record at <paramref name="offset"/>, header and payload; false unless both are undamaged and belong to
     /// this segment.
@@ -45,12 +48,14 @@ internal sealed class LogReader : IDisposable
         if (!LogRecordHeader.TryRead(View(offset, LogFormat.HeaderBytes), out header))
         {
             RefuseNewer(header);
+            HasMetEnd = offset + LogFormat.HeaderBytes > Length;
             Error = "no undamaged record header";
             return false;
         }
 
         if (header.Segment != _segment || header.PayloadLength > Length - offset - LogFormat.HeaderBytes)
         {
+            HasMetEnd = header.Segment == _segment;
             Error = $"a record header of segment {header.Segment:x}, sequence {header.Sequence}";
             return false;
         }

@@ -29,6 +29,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
     private string _endFile = LogSegmentName.Of(1);
     private int _endOffset;
     private string _found = "no segment";
+    private bool _endsWithFile;
 
     /// <summary>The numbers of all segment files, ascending.</summary>
     public List<long> Numbers => _numbers;
@@ -39,6 +40,9 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
     public List<LogTruncation> Truncations { get; } = [];
 
     public LogTail Tail { get; private set; } = LogTail.Empty;
+
+    /// <summary>The end of the log before the first segment of the chain.</summary>
+    public LogTail Start { get; private set; } = LogTail.Empty;
 
     /// <summary>
     /// Writes whose records no watermark proves durable. An earlier process may have died between write and sync, so
@@ -75,7 +79,8 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
             Follow(first);
         }
 
-        return FindMissingBeforeEnd() ?? FindLaterWatermark() ?? FindMissingApplied();
+        return FindMissingBeforeEnd() ?? FindLaterWatermark() ?? FindMissingApplied() ?? FindCutOff()
+            ?? FindMissingRoots();
     }
 
     /// <summary>Everything before the position in the clean shutdown marker was durable.</summary>
@@ -107,7 +112,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
             if (TryReadStart(reader, out LogRecordHeader header, out SegmentStart start)
                 && start.IndexMaxBefore <= point.OlderApplied)
             {
-                Tail = new LogTail
+                Start = Tail = new LogTail
                 {
                     Next = header.Sequence,
                     Hash = header.PreviousHash,
@@ -157,6 +162,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
                 if (offset > 0 || Chain.Count == 0)
                 {
                     (_endFile, _endOffset, _found) = (LogSegmentName.Of(number), offset, reader.Error);
+                    _endsWithFile = reader.HasMetEnd;
                 }
 
                 return offset > 0 && offset + LogFormat.HeaderBytes > reader.Length;
@@ -283,6 +289,32 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
     private LogDamage? FindMissingApplied() => Tail.Index >= point.NewestApplied
         ? null
         : Damage(Expected(), $"{_found}; the log ends at index {Tail.Index}, a root has applied {point.NewestApplied}");
+
+    /// <summary>
+    /// A segment has its full size before it gets its name. One that is shorter may have lost the last records,
+    /// together with the watermarks that would show it.
+    /// </summary>
+    private LogDamage? FindCutOff()
+    {
+        if (Chain.Count == 0 || (NextHeader is { } next && Tail.IsContinuedBy(next)))
+        {
+            return null;
+        }
+
+        using var last = new LogReader(disk, Chain[^1].Number);
+        if (_endsWithFile && TryReadStart(last, out _, out SegmentStart start) && last.Length < start.SegmentBytes)
+        {
+            return Damage($"a segment of {start.SegmentBytes} bytes", $"{last.Length} bytes");
+        }
+
+        return null;
+    }
+
+    /// <summary>A log that begins after a state which no root has any more must not pass for an empty one.</summary>
+    private LogDamage? FindMissingRoots() =>
+        Chain.Count == 0 && _numbers.Exists(number => StartOf(number)?.Sequence == LogTail.Empty.Next)
+            ? Damage(Expected(), "only later ones")
+            : null;
 
     private string Expected() => Chain.Count == 0
         ? $"a segment that begins at or below index {point.OlderApplied}"

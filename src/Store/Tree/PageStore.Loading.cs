@@ -57,6 +57,10 @@ internal sealed partial class PageStore
             // A checkpoint has moved the page meanwhile, and its old file is deleted.
             return Load(frame);
         }
+        catch (DiskException exception) when (exception.Error == DiskError.NotFound)
+        {
+            throw new StoreDamageException(PageAddress.FileName(address.Segment), 0, "a segment", "no file");
+        }
     }
 
     private bool HasMoved(int frame, PageAddress address)
@@ -129,13 +133,18 @@ internal sealed partial class PageStore
         return frame;
     }
 
-    private void ReadChecked(PageAddress address, int level, Span<byte> page)
+    private void ReadChecked(PageAddress address, int level, Span<byte> page) =>
+        Check(address, level, page[.._files.Read(address.Segment, address.Offset, page)]);
+
+    /// <param name="page">What was read at the address.</param>
+    /// <exception cref="StoreDamageException">It is not what was written.</exception>
+    public static void Check(PageAddress address, int level, ReadOnlySpan<byte> page)
     {
         string file = PageAddress.FileName(address.Segment);
-        int read = _files.Read(address.Segment, address.Offset, page);
-        if (read != page.Length)
+        if (page.Length != address.Length)
         {
-            throw new StoreDamageException(file, address.Offset, Text($"{page.Length} bytes"), Text($"{read} bytes"));
+            throw new StoreDamageException(
+                file, address.Offset, Text($"{address.Length} bytes"), Text($"{page.Length} bytes"));
         }
 
         uint checksum = Crc32C.Compute(page);

@@ -1,6 +1,7 @@
 using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
+using Keelson.Store.Host;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Log;
@@ -24,7 +25,8 @@ public sealed class SingleNodeOrderTests
             file.WriteDurable(write.Offset, write.Bytes);
             order!.Written(write);
         };
-        order = new SingleNodeOrder(parts.Log, segments, new LogWriting(write, write));
+        order = new SingleNodeOrder(
+            parts.Log, segments, new LogWriting(write, write), new ClusterClock(new SystemClock(), 0));
         do
         {
             var batch = new Batch(observer: null);

@@ -100,6 +100,10 @@ public sealed class LogPowerCutTests
         return true;
     }
 
+    /// <summary>The first segment's start is torn, and the second one's whole. No root is missing.</summary>
+    [Test]
+    public void Open_CutWithTwoStartsInFlight_IsNoDamage() => Assert.That(Open_RandomCutsInARow_NeverLoseOrInvent(5));
+
     private static bool IsGenuine((long Index, long Term, byte[] Payload) entry) =>
         entry.Payload.AsSpan().SequenceEqual(LogPayload.Of(entry.Index, entry.Payload.Length, entry.Term));
 

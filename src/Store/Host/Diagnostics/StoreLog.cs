@@ -22,4 +22,11 @@ internal static partial class StoreLog
 
     [LoggerMessage(5, LogLevel.Warning, "{Advice}")]
     public static partial void NoPrefix(this ILogger logger, string advice);
+
+    [LoggerMessage(6, LogLevel.Critical, "In the store in {Directory}, {Damage}. Keep its backups. If that is a tree "
+        + "file, open the store again to rebuild it; otherwise restore a backup")]
+    public static partial void Damaged(this ILogger logger, string directory, string damage);
+
+    [LoggerMessage(7, LogLevel.Warning, "Rebuilt the index of the store in {Directory}, because {Damage}")]
+    public static partial void Rebuilt(this ILogger logger, string directory, string damage);
 }

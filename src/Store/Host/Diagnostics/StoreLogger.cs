@@ -28,5 +28,11 @@ internal sealed class StoreLogger(ILogger logger)
     public void NoPrefix(string advice) => logger.NoPrefix(advice);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
+    public void Damaged(string directory, string damage) => logger.Damaged(directory, damage);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void Rebuilt(string directory, string damage) => logger.Rebuilt(directory, damage);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private static StoreLogger Create(object factory) => new(((ILoggerFactory)factory).CreateLogger(StoreLog.Category));
 }

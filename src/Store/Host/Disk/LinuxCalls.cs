@@ -12,7 +12,6 @@ namespace Keelson.Store.Host.Disk;
 internal static partial class LinuxCalls
 {
     public const int ReadWrite = 2;
-    public const int WriteOnly = 1;
     public const int ReadOnly = 0;
     public const int Create = 0x40;
     public const int Exclusive = 0x80;

@@ -88,6 +88,44 @@ internal static class LogDirectory
         return !isThere;
     }
 
+    /// <summary>Whether the log had a directory of its own, and neither that nor the requested one has a log.</summary>
+    public static bool IsLost(string directory, string wanted) =>
+        LogLink.Read(directory, LogLink.InData) is { Id.Length: > 0 } link
+        && LogLink.Read(link.Other, LogLink.InLog).Id.Length == 0
+        && (wanted.Length == 0 || LogLink.Read(wanted, LogLink.InLog).Id.Length == 0);
+
+    /// <summary>
+    /// Whether the requested directory has the log of this data directory, which knows nothing of it.
+    /// </summary>
+    public static bool IsOrphan(string directory, string wanted) => wanted.Length > 0
+        && LogLink.Read(directory, LogLink.InData) == LogLink.None
+        && LogLink.Read(wanted, LogLink.InLog).Other == Full(directory);
+
+    /// <summary>
+    /// Sets a separate log aside for a member that begins anew, and drops a link of which one end is gone. A log that
+    /// was written for another data directory stays.
+    /// </summary>
+    public static void Abandon(RealDisk data, string directory, string wanted)
+    {
+        LogLink link = LogLink.Read(directory, LogLink.InData);
+        if (IsLost(directory, wanted))
+        {
+            NoteFile.Delete(data, LogLink.InData);
+        }
+        else if (IsOrphan(directory, wanted))
+        {
+            using RealDisk log = RealDisk.Open(wanted);
+            DamagedFiles.SetAllAside(log);
+            NoteFile.Delete(log, LogLink.InLog);
+        }
+        else if (link.Id.Length > 0)
+        {
+            bool isWanted = wanted.Length > 0 && IsAt(link, wanted);
+            using RealDisk log = RealDisk.Open(isWanted ? wanted : Follow(Full(directory), link));
+            DamagedFiles.SetAllAside(log);
+        }
+    }
+
     private static string CopyOut(RealDisk data, string directory, LogLink link, RealDisk target)
     {
         string id = link.NextId.Length > 0 ? link.NextId : $"{Guid.NewGuid():N}";

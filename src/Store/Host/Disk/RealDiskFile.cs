@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Keelson.Base.Memory;
 using Keelson.Base.Seams;
 using Microsoft.Win32.SafeHandles;
 
@@ -52,6 +53,31 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
         }
 
         return done;
+    }
+
+    /// <summary>O_DIRECT reads whole sectors into aligned memory (open(2)), so the wanted bytes are copied.</summary>
+    public int ReadUncached(long offset, Span<byte> destination)
+    {
+        if (_uncached.Of(_handle) is not { } direct)
+        {
+            return Read(offset, destination);
+        }
+
+        int skipped = (int)(offset % sectorBytes);
+        int sectors = ((skipped + destination.Length) / sectorBytes) + 1;
+        NativeBlock block = NativeBlock.AllocateAligned(sectors * sectorBytes, RealDisk.SectorBytesMax);
+        try
+        {
+            nint count = calls.Read(direct, ref block.Span[0], block.Length, offset - skipped);
+            bool isRefused = count < 0 && Marshal.GetLastPInvokeError() == LinuxCalls.InvalidArgument;
+            int done = isRefused ? 0 : Math.Clamp((int)CheckCount(count, "pread") - skipped, 0, destination.Length);
+            block.Span.Slice(skipped, done).CopyTo(destination);
+            return done + Read(offset + done, destination[done..]);
+        }
+        finally
+        {
+            block.FreeAligned();
+        }
     }
 
     public void Write(long offset, ReadOnlySpan<byte> source)

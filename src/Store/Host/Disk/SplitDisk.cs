@@ -16,7 +16,7 @@ internal sealed class SplitDisk(IOwnedDisk data, IOwnedDisk log) : IOwnedDisk
         LogSegmentName.TryParse(name, out _) || LogSegmentName.IsPrewrite(name) || name == CleanShutdownMarker.FileName;
 
     public IReadOnlyList<string> List() =>
-        [.. data.List().Where(name => !IsOfLog(name)).Concat(log.List().Where(IsOfLog)).Order(StringComparer.Ordinal)];
+        [.. data.List().Where(name => !IsInLog(name)).Concat(log.List().Where(IsInLog)).Order(StringComparer.Ordinal)];
 
     public IDiskFile Open(string name, DiskOpenMode mode) => Of(name).Open(name, mode);
 
@@ -36,5 +36,8 @@ internal sealed class SplitDisk(IOwnedDisk data, IOwnedDisk log) : IOwnedDisk
         data.Dispose();
     }
 
-    private IOwnedDisk Of(string name) => IsOfLog(name) ? log : data;
+    /// <summary>A segment that is set aside stays on its disk.</summary>
+    private static bool IsInLog(string name) => IsOfLog(DamagedFiles.FindOriginal(name) ?? name);
+
+    private IOwnedDisk Of(string name) => IsInLog(name) ? log : data;
 }

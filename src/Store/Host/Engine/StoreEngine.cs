@@ -7,6 +7,8 @@ using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Maintenance;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Host.Repair;
+using Keelson.Store.Host.Scrubbing;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Log;
@@ -26,16 +28,10 @@ namespace Keelson.Store.Host.Engine;
 /// it, publishes the new state and completes the callers. The maintenance loop writes checkpoints, so that the log
 /// before them can be removed. Reads use the published state and enter no loop.
 /// </remarks>
-internal sealed class StoreEngine : IAsyncDisposable
+internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
 {
     /// <summary>etcd splits fragmented watch responses above --max-request-bytes plus this.</summary>
     private const int FragmentSlackBytes = 512 << 10;
-
-    /// <summary>
-    /// How long a stop waits for pending requests. A single node always completes them; a cluster needs a quorum.
-    /// Longer than any server call waits.
-    /// </summary>
-    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
 
     private readonly StoreOptions _options;
     private readonly StoreParts _parts;
@@ -56,21 +52,16 @@ internal sealed class StoreEngine : IAsyncDisposable
     private readonly MaintenanceLoop _maintenance;
     private readonly DiskReserve _reserve;
     private readonly GrowthLimits _limits;
-    private readonly Lock _stopLock = new();
-    private Task? _stop;
-    private long _settledRound;
-    private volatile bool _isBeingReplaced;
-    private volatile bool _skipsDrain;
-    private Exception? _failure;
 
     private StoreEngine(StoreOptions options, StoreParts parts, EngineDependencies dependencies)
     {
         IClock clock = dependencies.Clock;
         _options = options.SurvivingFailure();
         _parts = parts;
+        Damage = new KnownDamage(parts.Disk, options.Damaged);
         _random = dependencies.Random;
         _threads = dependencies.Threads;
-        _clock = new ClusterClock(clock, parts.State.ClusterTimeMilliseconds);
+        _clock = new ClusterClock(clock, parts.State.ClusterTimeMilliseconds, options.Tuning.LeaseStallMilliseconds);
         _queue = new ProposalQueue(options.WaitingBytesMax);
         var batches = new BatchPool(options.Observer, options.Tuning.BatchBytesMax);
         var revisionPins = new RevisionPins(clock);
@@ -126,10 +117,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         Watches = new WatchService(CreateWatchHub, parts.State, parts.Epochs, clock, options.WatchProgressInterval);
         _watchThread = _threads.CreateLoop("keelson watch", Watches.Step, Fail);
         Watches.RunOn(_watchThread, _threads);
-        _maintenance = new MaintenanceLoop(parts, Apply, segments, _limits, () => Watches.CompactRevision)
-        {
-            WantBatch = WantBatch,
-        };
+        _maintenance = CreateMaintenance(segments, clock);
         _maintenanceThread = _threads.CreateLongLoop("keelson maintenance", _maintenance.Step, Fail);
         Snapshots = new StoreSnapshots(parts, Readers, revisionPins, () => Apply.State);
     }
@@ -142,6 +130,9 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     /// <summary>What made the store stop; null while it runs, and when it was closed.</summary>
     public Exception? Failure => Volatile.Read(ref _failure);
+
+    /// <summary>Callers report here the damage that their reads meet.</summary>
+    public KnownDamage Damage { get; }
 
     /// <summary>Bytes of history and tree on disk, garbage included; etcd's "db size".</summary>
     public long BytesOnDisk => Math.Max(_maintenance.Sizes.OnDiskBytes, BytesInUse);
@@ -168,6 +159,9 @@ internal sealed class StoreEngine : IAsyncDisposable
     /// <summary>The cluster time now: exact on the leader, approximate elsewhere.</summary>
     public long ClusterMilliseconds => _clock.Now;
 
+    /// <inheritdoc cref="ClusterClock.IsStopped"/>
+    public bool IsTimeStopped => _clock.IsStopped;
+
     /// <summary>Available disk space above the reserve; negative when the reserve is in use.</summary>
     public long DiskAvailableBytes => _reserve.AvailableBytes;
 
@@ -193,13 +187,14 @@ internal sealed class StoreEngine : IAsyncDisposable
     public static StoreEngine Open(string directory, StoreOptions options)
     {
         options.Check();
-        return OpenEmbedded(LogDirectory.Open(directory), options);
+        return IndexRebuild.Open(
+            () => LogDirectory.Open(directory), options, known: null, disk => OpenEmbedded(disk, options));
     }
 
     /// <summary>Opens an embedded store. It has no threads while it is idle.</summary>
     public static StoreEngine OpenEmbedded(IDisk disk, StoreOptions options) =>
         Open(
-            options with { Tuning = options.Tuning.ForEmbedded() },
+            options with { Tuning = options.Tuning.ForEmbedded().ForRealTime() },
             new EngineDependencies(disk, new SystemClock(), new SystemRandom()) { Threads = EngineThreads.OnDemand });
 
     /// <summary>Opens a store on the given disk, which is closed with the engine.</summary>
@@ -258,6 +253,8 @@ internal sealed class StoreEngine : IAsyncDisposable
             return task;
         }
 
+        // The commit loop may be blocked on the disk, and the request must time out all the same.
+        _commit.Expiry.Wake();
         if (wakes && continuesOn == ContinuesOn.WaitingThread)
         {
             _commitThread.StepInline();
@@ -357,10 +354,6 @@ internal sealed class StoreEngine : IAsyncDisposable
     public StateSource SendState(StatePosition held) =>
         new(Snapshots.OpenSnapshot(), held, _options.Tuning.StatePieceBytes);
 
-    /// <summary>
-    /// Returns the newest checkpoint as the base for a received state and keeps its files until that state is built.
-    /// Null without a checkpoint. Any thread.
-    /// </summary>
     public RootRecord? HoldRoot()
     {
         // Set before the roots are read: files that are being removed right now belong to neither of them.
@@ -368,30 +361,10 @@ internal sealed class StoreEngine : IAsyncDisposable
         return _maintenance.NewestRoot;
     }
 
-    /// <summary>Called when no state is to be received after all: old files may be deleted again. Any thread.</summary>
     public void ReleaseRoot() => _parts.KeepsUnnamedFiles = false;
 
-    /// <summary>
-    /// Starts building another member's state in this store's directory while this store runs. Dispose of it before
-    /// this engine.
-    /// </summary>
-    /// <param name="own">The result of <see cref="HoldRoot"/>, to receive only what is newer.</param>
     public StateBuild ReceiveState(RootRecord? own = null) =>
         new(_parts, _options, () => _reserve.Fits(_options.Tuning.DiskReserveBytesMin), own);
-
-    /// <summary>
-    /// Stops immediately because a received state replaces this store: pending requests fail and no checkpoint is
-    /// written. Returns the member's term and vote, which must survive.
-    /// </summary>
-    public async Task<HardStateRecord> StopForReplacementAsync()
-    {
-        _isBeingReplaced = true;
-        await StopOnceAsync();
-        return _parts.Log.HardState;
-    }
-
-    /// <summary>Stops the store: rejects new requests, completes pending ones and writes a last checkpoint.</summary>
-    public ValueTask DisposeAsync() => new(StopOnceAsync());
 
     private void WakeCommit() => _commitThread.Wake();
 
@@ -415,6 +388,14 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
     }
 
+    private MaintenanceLoop CreateMaintenance(SegmentMaintenance segments, IClock clock) =>
+        new(_parts, Apply, segments, _limits, () => Watches.CompactRevision)
+        {
+            WantBatch = WantBatch,
+            Scrubber = new Scrubber(
+                Disk, clock, _options, Damage, () => new ScrubPass(Disk, () => _maintenance.Roots, segments)),
+        };
+
     private void WakeMaintenance() => _maintenanceThread.Wake();
 
     private void Start()
@@ -423,7 +404,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         _commitThread.Start();
         if (_maintenance.IsAsleep && !_limits.IsCheckpointDue)
         {
-            _maintenanceThread.StartAsleep();
+            _maintenanceThread.StartAsleep(_maintenance.Scrubber.Limit(Timeout.InfiniteTimeSpan));
         }
         else
         {
@@ -445,82 +426,6 @@ internal sealed class StoreEngine : IAsyncDisposable
         },
         state.Revision,
         new Revision(state.CompactRevision));
-
-    private Task StopOnceAsync()
-    {
-        lock (_stopLock)
-        {
-            return _stop ??= _threads.Run(Stop);
-        }
-    }
-
-    private void Stop()
-    {
-        BeginStop();
-        SpinWait.SpinUntil(() => _isBeingReplaced || IsDrained, DrainTimeout);
-        FinishStop();
-    }
-
-    /// <summary>
-    /// Tells a stop not to wait for pending requests, because they cannot complete here: the member was removed, knows
-    /// no leader or waits for a snapshot.
-    /// </summary>
-    public void SkipDrain() => _skipsDrain = true;
-
-    /// <summary>Step 1 of a stop: rejects new requests.</summary>
-    internal void BeginStop()
-    {
-        FailAll(_queue.Close(), new StoreException(StoreError.Stopped));
-        _commit.WantTime();
-        // A round that started before the queue closed may still take proposals; the one after it does not.
-        _settledRound = _commit.Rounds + 2;
-    }
-
-    /// <summary>
-    /// Step 2 of a stop: poll until it is true, which means that all accepted requests are completed or the store has
-    /// failed.
-    /// </summary>
-    internal bool IsDrained
-    {
-        get
-        {
-            _commitThread.Wake();
-            return (_commit.Rounds >= _settledRound && Apply.IsIdle) || _skipsDrain || _commit.FullDisk.IsOverdue
-                || Volatile.Read(ref _failure) is not null;
-        }
-    }
-
-    /// <summary>Step 3 of a stop: ends the loops, writes a checkpoint and closes everything.</summary>
-    internal void FinishStop()
-    {
-        _commitThread.Dispose();
-        _expiryThread.Dispose();
-        _logWriters.Dispose();
-        _applyThread.Dispose();
-        _responseThread.Dispose();
-        Apply.Trimming.Close(new StoreException(StoreError.Stopped));
-        _maintenanceThread.Dispose();
-        Watches.Close();
-        _watchThread.Dispose();
-        Exception? failure = Volatile.Read(ref _failure);
-        Order.Abandon(failure ?? new StoreException(StoreError.Stopped));
-        Apply.Abandon(failure ?? new StoreException(StoreError.Stopped));
-        _lateResponder.Abandon(failure ?? new StoreException(StoreError.Stopped));
-        try
-        {
-            if (failure is null && !_isBeingReplaced)
-            {
-                Order.Finish();
-                _maintenance.WriteLastCheckpoint();
-                _maintenance.WriteLogEnd();
-            }
-        }
-        finally
-        {
-            Readers.Close();
-            _parts.Dispose();
-        }
-    }
 
     private void OnWritten(LogWrite write, Exception? exception)
     {
@@ -562,36 +467,12 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     private void OnPublished(StoreState state)
     {
+        _clock.Applied(state.AppliedIndex);
         Watches.Published(state);
         Order.Published(state);
         if (_limits.IsCheckpointDue || _maintenance.IsAsleep)
         {
             _maintenanceThread.Wake();
-        }
-    }
-
-    private void Fail(Exception exception)
-    {
-        if (Interlocked.CompareExchange(ref _failure, exception, null) is null)
-        {
-            FailAll(_queue.Close(), exception);
-            try
-            {
-                _options.Failed(exception);
-            }
-            finally
-            {
-                // Pending requests fail once the threads have ended.
-                _ = StopOnceAsync();
-            }
-        }
-    }
-
-    private static void FailAll(IReadOnlyList<Proposal> proposals, Exception exception)
-    {
-        foreach (Proposal proposal in proposals)
-        {
-            proposal.Fail(exception);
         }
     }
 }

@@ -33,7 +33,8 @@ internal sealed class WatchService
     private long _nextProgressMilliseconds;
     private int _open;
     private bool _hasCompacted;
-    private bool _closed;
+    private volatile bool _closed;
+    private volatile bool _isSuspended;
 
     /// <param name="createHub">Creates a hub that starts at a given state.</param>
     /// <param name="epochs">Where history readers announce themselves.</param>
@@ -99,7 +100,7 @@ internal sealed class WatchService
     {
         lock (_lock)
         {
-            if (_closed)
+            if (_closed || _isSuspended)
             {
                 throw new StoreException(StoreError.Stopped);
             }
@@ -118,10 +119,24 @@ internal sealed class WatchService
     /// <summary>Ends all streams.</summary>
     public void Close()
     {
+        _closed = true;
+        EndStreams();
+    }
+
+    /// <summary>Ends all streams, and refuses new ones until <see cref="Resume"/>.</summary>
+    public void Suspend()
+    {
+        _isSuspended = true;
+        EndStreams();
+    }
+
+    public void Resume() => _isSuspended = false;
+
+    private void EndStreams()
+    {
         WatchSubscription[] open;
         lock (_lock)
         {
-            _closed = true;
             open = _subscriptions.Count == 0 ? [] : [.. _subscriptions.Values];
         }
 

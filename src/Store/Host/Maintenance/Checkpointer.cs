@@ -68,6 +68,9 @@ internal sealed class Checkpointer
     /// <summary>The newest root; null before the first checkpoint. Any thread.</summary>
     public RootRecord? NewestRoot => Volatile.Read(ref _roots) is [var newest, ..] ? newest : null;
 
+    /// <summary>The valid roots, the newest first.</summary>
+    public IReadOnlyList<RootRecord> Roots => _roots;
+
     /// <summary>Bytes that the last checkpoint wrote; 0 before the first.</summary>
     public long LastWrittenBytes { get; private set; }
 

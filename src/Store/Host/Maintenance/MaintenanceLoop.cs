@@ -2,7 +2,9 @@ using System.Collections.Frozen;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Checkpoint;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Order;
+using Keelson.Store.Host.Scrubbing;
 using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
 
@@ -43,6 +45,7 @@ internal sealed class MaintenanceLoop
     private bool _hasReclaimed;
     private CheckpointStart? _started;
     private bool _requested;
+    private bool _mayHaveDamagedFiles = true;
 
     /// <param name="limits">What makes checkpoints due.</param>
     /// <param name="watchesReadFrom">The oldest revision that watches may still read.</param>
@@ -71,6 +74,11 @@ internal sealed class MaintenanceLoop
 
     /// <summary>Requests an empty batch, which lets the history close its open segment.</summary>
     public required Action WantBatch { get; init; }
+
+    public required Scrubber Scrubber { get; init; }
+
+    /// <inheritdoc cref="Checkpointer.Roots"/>
+    public IReadOnlyList<RootRecord> Roots => _checkpointer.Roots;
 
     /// <summary>
     /// Reclaim passes that were requested explicitly. Any thread may request one and then wakes maintenance.
@@ -112,9 +120,10 @@ internal sealed class MaintenanceLoop
         if (!_requested)
         {
             Cleanup();
+            Scrubber.Step();
         }
 
-        return SleepTime();
+        return Scrubber.Limit(SleepTime());
     }
 
     private void Reclaim()
@@ -145,6 +154,12 @@ internal sealed class MaintenanceLoop
         _parts.History.Trim(_pass.IsRunning);
         _parts.Pages.Evict();
         _sizes = new Box(StoreSizes.Count(_parts));
+        if (_mayHaveDamagedFiles && _reserve.IsLow)
+        {
+            _mayHaveDamagedFiles = false;
+            DamagedFiles.DeleteAll(_parts.Disk);
+        }
+
         _reserve.Measure(_checkpointer.LastWrittenBytes);
         if (_apply.Trimming.TrimmedTo < _apply.State.CompactRevision)
         {
@@ -284,7 +299,8 @@ internal sealed class MaintenanceLoop
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();
-        _parts.RemoveUnlessKept(() => _checkpointer.RemoveUnnamedFiles(_reclaimer.GuardedFiles));
+        IReadOnlyList<string> walked = _reserve.IsLow ? [] : Scrubber.WalkedFiles;
+        _parts.RemoveUnlessKept(() => _checkpointer.RemoveUnnamedFiles([.. _reclaimer.GuardedFiles, .. walked]));
         _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
     }
 

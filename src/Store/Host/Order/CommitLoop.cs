@@ -84,6 +84,12 @@ internal sealed class CommitLoop(
             Propose();
             DispatchCommitted();
         }
+        else if (queue.WaitingBytes > 0 && !_isBatchWanted && order.KeepsTime)
+        {
+            // Renewals may be among the requests that wait. The batch ends the wait even if they all time out.
+            _isBatchWanted = true;
+            clock.Expect(apply.State.AppliedIndex.Next);
+        }
 
         SettleWhenIdle();
         RefuseWhenFull();

@@ -37,6 +37,9 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     private double _fullInUse;
     private double _usedShare;
     private LogSegmentWork? _unfinished;
+    private long _firstSegment;
+    private volatile bool _isOutlineWanted;
+    private volatile LogOutline? _outline;
 
     /// <inheritdoc cref="EngineTuning.PrewriteStepBytes"/>
     public int StepBytes { get; init; } = EngineTuning.Default.PrewriteStepBytes;
@@ -67,6 +70,19 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
                 return _waitingForSpace is not null;
             }
         }
+    }
+
+    /// <summary>Earlier segments may have been recycled by <see cref="Run()"/>. Maintenance thread.</summary>
+    public long FirstSegment => Volatile.Read(ref _firstSegment);
+
+    /// <summary>Null until the commit loop has responded to <see cref="RequestOutline"/>. Maintenance thread.</summary>
+    public LogOutline? Outline => _outline;
+
+    public void RequestOutline()
+    {
+        _outline = null;
+        _isOutlineWanted = true;
+        _wakeCommit();
     }
 
     /// <summary>Does the requested work. Maintenance thread.</summary>
@@ -120,6 +136,13 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         Volatile.Write(ref _inUse, log.SegmentsNeeded);
         Volatile.Write(ref _fullInUse, log.FullSegmentsNeeded);
         Volatile.Write(ref _usedShare, log.UsedShare);
+        Volatile.Write(ref _firstSegment, log.FirstSegment);
+        if (_isOutlineWanted)
+        {
+            _isOutlineWanted = false;
+            _outline = log.Outline;
+        }
+
         Want(FindAlternative(log));
         while (log.TakeSegmentWork() is { } work)
         {

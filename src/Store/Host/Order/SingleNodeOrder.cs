@@ -14,6 +14,7 @@ namespace Keelson.Store.Host.Order;
 internal sealed class SingleNodeOrder : IBatchOrder
 {
     private readonly LogAppender _log;
+    private readonly ClusterClock _clock;
     private readonly SegmentMaintenance _segments;
     private readonly Action<LogWrite> _submit;
     private readonly Action<LogWrite> _perform;
@@ -27,8 +28,9 @@ internal sealed class SingleNodeOrder : IBatchOrder
 
     /// <param name="log">Positioned after the last entry.</param>
     /// <param name="segments">Prepares the log's next segments.</param>
-    public SingleNodeOrder(LogAppender log, SegmentMaintenance segments, LogWriting writing)
+    public SingleNodeOrder(LogAppender log, SegmentMaintenance segments, LogWriting writing, ClusterClock clock)
     {
+        _clock = clock;
         _log = log;
         _segments = segments;
         _submit = writing.Submit;
@@ -74,6 +76,7 @@ internal sealed class SingleNodeOrder : IBatchOrder
         _last = new LogIndex(_last.Value + 1);
         batch.Index = _last;
         batch.Term = _term;
+        _clock.Expect(_last);
         _proposed.Enqueue(batch);
         _unstaged = batch;
         Stage();

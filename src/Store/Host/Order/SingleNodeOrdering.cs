@@ -19,6 +19,6 @@ internal sealed class SingleNodeOrdering : IOrdering
                 "log", 0, "the log of a store alone", "that of a member of a cluster: `keelson store` serves it");
         }
 
-        return new SingleNodeOrder(log, context.Segments, context.Writing);
+        return new SingleNodeOrder(log, context.Segments, context.Writing, context.Clock);
     }
 }

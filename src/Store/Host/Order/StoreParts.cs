@@ -24,6 +24,7 @@ internal sealed class StoreParts : IDisposable
     private const int SegmentsBeside = 1 << 16;
 
     private readonly Lock _removal = new();
+    private readonly int _firstTreeSegment;
     private volatile bool _keepsUnnamedFiles;
     private volatile bool _hasBuiltBeside;
 
@@ -34,6 +35,7 @@ internal sealed class StoreParts : IDisposable
         HistoryState history,
         int firstTreeSegment)
     {
+        _firstTreeSegment = firstTreeSegment;
         Disk = disk;
         Roots = roots;
         Tuning = options.Tuning;
@@ -83,7 +85,7 @@ internal sealed class StoreParts : IDisposable
 
     /// <summary>The first segment numbers for a store that is built in the same directory.</summary>
     public SegmentNumbers NumbersBeside =>
-        new(History.NextSegment + SegmentsBeside, Pages.LastSegment + SegmentsBeside);
+        new(History.NextSegment + SegmentsBeside, Math.Max(Pages.LastSegment, _firstTreeSegment - 1) + SegmentsBeside);
 
     /// <summary>The result of the log's recovery, for the order to continue from.</summary>
     public LogRecovery Recovered { get; private set; } = null!;
@@ -134,6 +136,10 @@ internal sealed class StoreParts : IDisposable
         IDisk disk, StoreOptions options, SegmentNumbers first, RootRecord? root) => root is null
         ? new(disk, options, [], HistoryState.Empty with { NextSegment = first.History }, first.Tree)
         : new(disk, options, [root], root.DecodeHistory().WithoutOpen(first.History), first.Tree);
+
+    /// <summary>The state of a root, without the log after it.</summary>
+    public static StoreParts OpenRoot(IDisk disk, StoreOptions options, RootRecord root) =>
+        new(disk, options, [root], root.DecodeHistory(), SegmentNumbers.First.Tree);
 
     /// <summary>Runs a removal of the files that no root refers to, unless <see cref="KeepsUnnamedFiles"/>.</summary>
     public void RemoveUnlessKept(Action remove)

@@ -24,7 +24,7 @@ internal sealed class ProposalExpiry(ProposalPool proposals, ProposalQueue queue
     /// <summary>Sets the thread to wake when there may be waiting callers.</summary>
     public void RunOn(ILoop thread) => _thread = thread;
 
-    /// <summary>Called by the commit loop before it proposes: there may be waiting callers.</summary>
+    /// <summary>Called when there may be waiting callers. Any thread.</summary>
     public void Wake()
     {
         if (_isIdle && proposals.HasOutstanding)

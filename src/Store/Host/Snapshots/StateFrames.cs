@@ -30,6 +30,9 @@ internal sealed class StateFrames
         _frames = new SnapshotHistory(snapshot, snapshot.State.Revision, IsSent, cursor);
     }
 
+    /// <summary>Takes the place of the tree in deciding which versions the compaction has kept.</summary>
+    public VersionFilter? IsKept { get; set; }
+
     /// <summary>The next frame; valid until <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Frame => _frames.FrameBytes;
 
@@ -80,7 +83,8 @@ internal sealed class StateFrames
     {
         if (!HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))
         {
-            return frame.Revision > _held.Last && SnapshotHistory.IsKeptByCompaction(frame, tree, _compact);
+            return frame.Revision > _held.Last
+                && (IsKept?.Invoke(frame, tree) ?? SnapshotHistory.IsKeptByCompaction(frame, tree, _compact));
         }
 
         // Reclaim removed most batch ends below the compact revision; the last one continues the hash chain. A batch

@@ -25,6 +25,13 @@ internal static class StateInstallation
     public static void Run(IDisk disk, RootRecord state, HardStateRecord hardState, int segmentBytes, ulong incarnation)
     {
         BeginLog(disk, state.State, hardState, segmentBytes, incarnation);
+        WriteRoots(disk, state);
+    }
+
+    /// <summary>Switches to a state from whose last entry the log on the disk continues.</summary>
+    public static void WriteRoots(IDisk disk, RootRecord state)
+    {
+        CleanShutdownMarker.Delete(disk);
         IReadOnlyList<RootRecord> before = RootSlots.Read(disk);
         RootRecord root = before.Count == 0
             ? state

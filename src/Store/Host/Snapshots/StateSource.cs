@@ -55,6 +55,13 @@ internal sealed class StateSource : IDisposable
         }
     }
 
+    /// <inheritdoc cref="StateFrames.IsKept"/>
+    public VersionFilter? IsKept
+    {
+        get => _frames.IsKept;
+        init => _frames.IsKept = value;
+    }
+
     /// <summary>The state that the receiver will have.</summary>
     public StoreState State => _snapshot.State;
 

@@ -41,6 +41,8 @@ internal sealed class OnDemandLoop : ILoop
 
     public void StartAsleep() => Sleep(Timeout.InfiniteTimeSpan);
 
+    public void StartAsleep(TimeSpan sleep) => Sleep(sleep);
+
     public void Wake()
     {
         // A full fence. If a step is running, it finds Woken when it ends, and queues another one.

@@ -1,0 +1,77 @@
+using Keelson.Base.Seams;
+
+namespace Keelson.Store;
+
+/// <summary>Damage, failures and refusals, as the program sees them.</summary>
+public sealed partial class KeyValueStore
+{
+    private int _hasLoggedDamage;
+
+    /// <summary>
+    /// Damage that a read or the scrub (<see cref="StoreOptions.ScrubInterval"/>) has found; null if none is known. The
+    /// next <see cref="Open(string, StoreOptions?)"/> rebuilds a damaged index. Other damage needs a backup.
+    /// </summary>
+    public StoreDamageException? Damage => _current().Damage.First;
+
+    private StoreOptions WithReports(StoreOptions options) => options with
+    {
+        Failed = exception => Fail(exception, options.Failed),
+        Damaged = LogDamage,
+        Rebuilt = damage => _logger?.Rebuilt(Location, damage.Message),
+    };
+
+    private void LogDamage(StoreDamageException damage)
+    {
+        if (Interlocked.Exchange(ref _hasLoggedDamage, 1) == 0)
+        {
+            _logger?.Damaged(Location, damage.Message);
+        }
+    }
+
+    /// <summary>Returns what a read throws that has failed because of the disk.</summary>
+    private Exception ReportRead(Exception cause)
+    {
+        _current().Damage.Report(cause);
+        return cause is DiskException failure ? new StoreDiskException(failure) : cause;
+    }
+
+    private void Fail(Exception exception, Action<Exception> failed)
+    {
+        _logger?.Failed(exception, Location);
+        try
+        {
+            failed(exception);
+        }
+        catch (Exception thrown)
+        {
+            // This may run on one of the store's own threads, where an exception would end the process.
+            _logger?.Failed(thrown, Location);
+        }
+    }
+
+    private void Refuse(StoreError error)
+    {
+        if (error != StoreError.None)
+        {
+            throw Refusal(error);
+        }
+    }
+
+    private StoreException Refusal(StoreError error) => error switch
+    {
+        StoreError.Stopped => Stopped(),
+        StoreError.RequestTooLarge => StoreException.OfLimit(
+            error, $"{nameof(StoreOptions.RequestBytesMax)} is {_requestBytesMax}"),
+        StoreError.TooManyOperations => StoreException.OfLimit(
+            error, $"{nameof(StoreOptions.TransactionOperationsMax)} is {Engine.Limits.TxnOperationsMax}"),
+        _ => new StoreException(error),
+    };
+
+    /// <summary>The engine does not give the cause to callers that are waiting when it stops.</summary>
+    private static bool IsStopped(Exception exception) => exception is StoreException { Error: StoreError.Stopped };
+
+    /// <summary>The exception has no cause only while a snapshot from another member is being installed.</summary>
+    private StoreException Stopped() => new(
+        StoreError.Stopped,
+        _current().Failure ?? (_isDisposed ? new ObjectDisposedException("", "it was closed") : null));
+}
