@@ -77,7 +77,7 @@ public sealed class ClusterStore : IAsyncDisposable
     /// An address is in use, a file cannot be read, or the cluster refuses this member.
     /// </exception>
     /// <exception cref="StoreDiskException">The directory cannot be read or is in use.</exception>
-    /// <exception cref="StoreDamageException">Durable data is damaged. Nothing was changed.</exception>
+    /// <exception cref="StoreDamageException">Data is damaged, and no other member can repair it.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store. Nothing was changed.</exception>
     public static async Task<ClusterStore> StartAsync(
         ClusterStoreOptions options, CancellationToken cancellationToken = default)

@@ -37,6 +37,12 @@ public sealed record ClusterStoreOptions
     public bool IsJoining { get; init; }
 
     /// <summary>
+    /// Whether a member that has lost its log or its whole directory is replaced by a new one at its next start, if a
+    /// majority of the others runs. Otherwise that start fails.
+    /// </summary>
+    public bool ReplacesMembers { get; init; } = true;
+
+    /// <summary>
     /// How long earlier revisions stay readable at least; null for ever, in which case they take space until somebody
     /// calls <see cref="Store.IKeelsonStore.CompactAsync"/>.
     /// </summary>

@@ -37,6 +37,7 @@ internal static class MemberOptions
             PeerSecurity = SecurityOf(options.Certificates),
             ClientSecurity = options.Clients?.Scheme == "https" ? SecurityOf(options.Certificates) : new(),
             NamesFutureMembers = true,
+            ReplacesMembers = options.ReplacesMembers,
             Names = Names,
         };
         // An embedded member needs no client URLs, but a server's validation requires them.

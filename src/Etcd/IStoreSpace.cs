@@ -9,6 +9,12 @@ public interface IStoreSpace
     /// <summary>Whether this member has fallen behind the others because its disk has no room for the log.</summary>
     bool IsStalled { get; }
 
+    /// <summary>Whether this member serves nothing, because its disk does not respond or is being repaired.</summary>
+    bool HasDiskOutage => false;
+
+    /// <summary>Is cancelled soon after <see cref="HasDiskOutage"/> is next true.</summary>
+    CancellationToken NextDiskOutage => CancellationToken.None;
+
     /// <summary>For data that gives way before the store is full. By default there is no limit.</summary>
     StoreRoom Room => new(0, 0, long.MaxValue);
 

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Certificates;
 using Keelson.Base;
 using Keelson.Client;
 using Keelson.Etcd;
+using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
@@ -11,6 +12,7 @@ using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
+using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Hosting;
@@ -186,7 +188,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         await using ITimer hint =
             _context.Time.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
         _store = _resources.Push(await StoreNode.StartAsync(
-            MasterStore.Configure(_options, certificates), _context.LoggerOf("StoreServer"), cancellation));
+            WithBump(MasterStore.Configure(_options, certificates)), _context.LoggerOf("StoreServer"), cancellation));
         if (_store is null)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -200,6 +202,19 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         }
 
         return _store;
+    }
+
+    /// <summary>A forced cluster skips the revisions of lost writes, as a restored one does.</summary>
+    private StoreServerOptions WithBump(StoreServerOptions store)
+    {
+        if (!store.ForceNewCluster)
+        {
+            return store;
+        }
+
+        // The lost masters may have gone on without this one at any time since it became a member.
+        DateTimeOffset since = File.GetLastWriteTimeUtc(Path.Combine(store.DataDirectory, "identity"));
+        return store with { ForcedRevisionBump = RestorePlan.BumpAfter(_context.Time.GetUtcNow() - since) };
     }
 
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Keelson.Base.Codec;
 using Keelson.Base.Seams;
@@ -7,16 +6,13 @@ using Keelson.Rpc.Health;
 using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Keelson.Store;
-using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Threads;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Certificates;
-using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Gateway;
 using Keelson.StoreServer.Http;
 using Keelson.StoreServer.KeysV2;
@@ -24,7 +20,7 @@ using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Options;
-using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 using Keelson.StoreServer.Takeover;
@@ -33,7 +29,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer;
 
 /// <summary>A store node: opens its directory, serves clients, stops cleanly.</summary>
-public sealed class StoreNode : IAsyncDisposable
+public sealed partial class StoreNode : IAsyncDisposable
 {
     /// <summary>Why a removed member's node stops, in etcd's words.</summary>
     public const string RemovedReason = "the member has been permanently removed from the cluster";
@@ -48,6 +44,9 @@ public sealed class StoreNode : IAsyncDisposable
     private Task _background = Task.CompletedTask;
     private ClusterMember? _cluster;
     private MemberEngine? _member;
+    private DiskHealth _disk;
+    private ReadErrors? _errors;
+    private Exception? _failure;
     private KeysService? _keys;
     private NodeServers? _servers;
     private NodeTls? _tls;
@@ -57,6 +56,7 @@ public sealed class StoreNode : IAsyncDisposable
     {
         _options = options;
         _logger = logger;
+        _disk = new DiskHealth(directory: null, logger);
         _exporter = new PrometheusExporter(_meter);
         ProcessMetrics.AddTo(_meter);
     }
@@ -98,7 +98,7 @@ public sealed class StoreNode : IAsyncDisposable
     internal bool IsLeader => _member?.Replica.Status.Role == RaftRole.Leader;
 
     private IFileCalls FileCalls =>
-        _options.UnsafeNoFsync ? new UnsyncedFileCalls(LinuxFileCalls.Instance) : LinuxFileCalls.Instance;
+        _options.UnsafeNoFsync ? new UnsyncedFileCalls(_options.FileCalls) : _options.FileCalls;
 
     /// <summary>
     /// Null when the node could not start: the log says why. Also null when <paramref name="stopping"/> came first: a
@@ -121,38 +121,6 @@ public sealed class StoreNode : IAsyncDisposable
         }
 
         return null;
-    }
-
-    /// <summary>The same for a program that shows the reason itself.</summary>
-    /// <exception cref="OperationCanceledException">The cluster had no majority yet.</exception>
-    internal static async Task<StoreNode> OpenAsync(
-        StoreServerOptions options, ILogger logger, CancellationToken stopping)
-    {
-        var node = new StoreNode(options, logger);
-        try
-        {
-            logger.Starting(
-                ServedVersion.Server, ServedVersion.Program, options.Name, options.EffectiveDataDirectory);
-            // Cancellation applies only during the start: a serving node is stopped gracefully by its owner.
-            await using (stopping.Register(node._stopping.Cancel))
-            {
-                await (options.IsInMemory ? node.OpenInMemoryAsync() : node.OpenStoreAsync());
-                await node._cluster!.PublishAsync(node._stopping.Token);
-            }
-
-            if (stopping.IsCancellationRequested)
-            {
-                throw new OperationCanceledException("the cluster had no majority yet", stopping);
-            }
-
-            await node.ServeUnlessRemovedAsync();
-            return node;
-        }
-        catch
-        {
-            await node.DisposeAsync();
-            throw;
-        }
     }
 
     /// <summary>
@@ -186,6 +154,7 @@ public sealed class StoreNode : IAsyncDisposable
 
         await CloseStoreAsync();
         _stopping.Dispose();
+        _disk.Dispose();
         _keys?.Dispose();
         _tracer?.Dispose();
         _exporter.Dispose();
@@ -195,95 +164,6 @@ public sealed class StoreNode : IAsyncDisposable
     /// <summary>A port or directory in use, damaged data, a broken disk: for people to act on, not bugs.</summary>
     private static bool IsExpected(Exception exception) =>
         exception is IOException or UnauthorizedAccessException or StoreDamageException or DiskException;
-
-    private async Task OpenStoreAsync()
-    {
-        long started = Stopwatch.GetTimestamp();
-        string directory = DataDirectory.Prepare(_options);
-        _tls = NodeTls.Load(_options, directory, TimeProvider.System, _logger);
-        var peers = new PeerTls(_tls.Peers, !_options.PeerSecurity.SkipsAddressCheck);
-        var log = new LogPlacement(directory, _options.LogDirectory);
-        MemberStart start = await FindMemberAsync(directory, peers);
-        start = start with
-        {
-            Origin = log.Move(start.Origin, _logger),
-            // Include the configured peers too: the flags may have been corrected since the file was written.
-            Others = [.. start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [], .. start.Others],
-            Memory = new PeersFile(directory, _logger),
-        };
-        OpenMember(start, peers, () => LogDirectory.Open(directory, FileCalls), started);
-    }
-
-    private async Task OpenInMemoryAsync()
-    {
-        long started = Stopwatch.GetTimestamp();
-        var disk = new MemoryDisk();
-        var peers = new PeerTls(NodeTls.Load(_options, "", TimeProvider.System, _logger).Peers, checksAddresses: true);
-        OpenMember(await Bootstrap.FindAsync(disk, _options, peers, _stopping.Token), peers, () => disk, started);
-    }
-
-    private void OpenMember(MemberStart start, PeerTls peers, Func<IDisk> openDisk, long started)
-    {
-        _cluster = new ClusterMember(_options, start, peers, _meter, _logger);
-        string id = _cluster.Identity.Member.ToString();
-        ReplicaOptions replication = _cluster.Replication;
-        _member = new MemberEngine(new MemberEngineOptions
-        {
-            Store = EngineOptions(),
-            Replica = replication with
-            {
-                Outvoted = index => _logger.StateIsWrong(id, index.Value),
-                Undecided = RaiseCorrupt,
-                Outdated = from => _logger.RefusedRequests(id, from.ToString()),
-                Published = state =>
-                {
-                    replication.Published(state);
-                    _keys?.Follow(state);
-                },
-            },
-            Open = () => new EngineDependencies(openDisk(), new SystemClock(), new SystemRandom())
-            {
-                Threads = EngineThreads.Serving(new SocketThreads()),
-            },
-            Send = _cluster.Send,
-            Installed = state => _logger.InstalledState(id, state.AppliedIndex.Value, state.Revision.Value),
-            Refused = reason => _logger.RefusedState(id, reason),
-            Progressed = (bytes, revision) => _logger.ReceivingState(id, bytes, revision.Value),
-        });
-        _logger.Opened(
-            _options.EffectiveDataDirectory, Engine.State.Revision.Value, Stopwatch.GetElapsedTime(started));
-        _logger.LocalMember(id, _cluster.Identity.Cluster.ToString());
-        _cluster.Begin(_member);
-    }
-
-    private Store.StoreOptions EngineOptions() => new Store.StoreOptions
-    {
-        RequestBytesMax = (int)_options.RequestBytesMax,
-        TransactionOperationsMax = (int)_options.TxnOperationsMax,
-        HistoryFilesMax = DescriptorBudget.OfThisProcess().HistoryFilesMax,
-        LeaseTtlSecondsMin = _options.LeaseSecondsMin,
-        WatchProgressInterval = _options.WatchProgressNotifyInterval,
-        Observer = new EngineMetrics(_meter, _options.WarningApplyDuration, _logger)
-        {
-            CompactRevision = () => _member is null ? 0 : Engine.State.CompactRevision,
-        },
-        Failed = Fail,
-        Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
-            : _options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default,
-    }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-
-    private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)
-    {
-        using var disk = RealDisk.Open(directory, FileCalls);
-        if (disk.FindMissingFastPath() is { } missing)
-        {
-            _logger.SlowFileSystem(directory, missing);
-        }
-
-        await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(tls, _stopping.Token);
-        _options = await ClusterDiscovery.CompleteAsync(disk, _options, _logger, _stopping.Token);
-        return await Bootstrap.FindAsync(disk, _options, tls, _stopping.Token);
-    }
 
     /// <summary>
     /// Without a majority the correct state is unknown, so no member may serve data (as in etcd 3.5, corrupt.go).
@@ -297,7 +177,7 @@ public sealed class StoreNode : IAsyncDisposable
         _ = Engine.ProposeAsync(RequestKind.Alarm, request.WrittenMemory, null).AsTask();
     }
 
-    private async Task ServeAsync()
+    private async Task ServeAsync(CancellationToken starting)
     {
         NodeIdentity identity = _cluster!.Identity;
         var router = new Router();
@@ -313,13 +193,15 @@ public sealed class StoreNode : IAsyncDisposable
                 _member!, CallerTokens.Create(_options, TimeProvider.System),
                 _options.ClientSecurity.RequiresClientCertificate),
             Cluster = _cluster,
-            Errors = new ReadErrors(_member!, identity.Member, _options.RequestTimeoutMilliseconds, _logger),
+            Errors = _errors!,
+            Disk = _disk,
             Stopping = _stopping.Token,
         };
         var history = new HistoryChecks(store, TimeProvider.System, _logger);
-        await history.CheckStartAsync(_stopping.Token);
+        await UnlessFailedAsync(history.CheckStartAsync(_stopping.Token).WaitAsync(starting));
         NodeGauges.AddTo(_meter, store, metrics);
         Gates.AddTo(_meter);
+        _disk.AddTo(_meter, _member!);
         Services.AddTo(router, store, metrics, Gates);
         var local = new LocalKeyValueStore(router, store);
         KeyValues = local;
@@ -331,7 +213,7 @@ public sealed class StoreNode : IAsyncDisposable
             Explanation = store.Errors.Explain,
         };
         var gate = new ClientGate(
-            _member!, new ClientRequests(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
+            store, new ClientRequests(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
             TimeProvider.System);
         JsonGateway? gateway = _options.HasJsonGateway
             ? new JsonGateway(router, gate, observer, NodeServers.MessageBytesMax(_options))
@@ -346,6 +228,7 @@ public sealed class StoreNode : IAsyncDisposable
         var loops = new ServerLoops(TimeProvider.System, _logger, _stopping.Token);
         _background = Task.WhenAll(
             StartCompacting(store, loops), loops.RunAsync(gate.RunAsync), history.RunAsync(loops),
+            loops.RunAsync(new DiskMonitor(store, gate, TimeProvider.System, _logger).RunAsync),
             _keys?.RunAsync(loops) ?? Task.CompletedTask,
             _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
         await (_options.IsUnattended ? AttendAsync(store, loops) : Task.CompletedTask);
@@ -361,8 +244,6 @@ public sealed class StoreNode : IAsyncDisposable
         await member.StepAsync();
         _background = Task.WhenAll(_background, loops.RunAsync(member.RunAsync));
     }
-
-    private Task ServeUnlessRemovedAsync() => Removed.IsCompleted ? Task.CompletedTask : ServeAsync();
 
     private Task StartCompacting(ServedStore store, ServerLoops loops)
     {
@@ -380,7 +261,7 @@ public sealed class StoreNode : IAsyncDisposable
     /// </summary>
     private async Task TransferLeadershipAsync()
     {
-        if (_member?.Replica is { Status.Role: RaftRole.Leader, Status.IsAlone: false } replica)
+        if (_member?.Running is { Status.Role: RaftRole.Leader, Status.IsAlone: false } replica)
         {
             bool moved = await replica.TransferLeadershipAsync(default, TimeProvider.System);
             _logger.HandedOver(_cluster!.Identity.Member.ToString(), replica.Status.Leader.ToString(), moved);
@@ -428,7 +309,21 @@ public sealed class StoreNode : IAsyncDisposable
 
     private void Fail(Exception exception)
     {
+        _failure ??= exception;
         _logger.StoreFailed(exception);
+        try
+        {
+            if (exception is LostLogException { InnerException: null } loss)
+            {
+                // Only this leader knows what the member had acknowledged, and it may be gone at the next start.
+                LostLog.Note(Path.GetFullPath(_options.EffectiveDataDirectory), loss.Cause);
+            }
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            _logger.NoteNotWritten(LostLog.FileName, failure.Message);
+        }
+
         _failed.TrySetResult();
     }
 }

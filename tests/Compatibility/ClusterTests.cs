@@ -72,7 +72,7 @@ public sealed partial class ClusterTests
 
     [Test]
     [RetryOnTakenPort]
-    public void Member_WhoseDiskDamagedTheHistory_GetsTheAlarmOrDoesNotStart()
+    public void Member_WhoseDiskDamagedTheHistory_IsRepairedAfterACheck([Values] bool checksAtStart)
     {
         using ClusterProcesses cluster = ClusterProcesses.StartKeelson(
             ClusterProcesses.FreeEndpoints(3), ["--corrupt-check-time", "500ms"]);
@@ -80,20 +80,18 @@ public sealed partial class ClusterTests
         cluster.Etcdctl("put", "a", Value).RequireSuccess();
         cluster.Etcdctl("put", "a", "a newer one").RequireSuccess();
         int damaged = (cluster.FindLeader() + 1) % 3;
-        string id = cluster.IdOf(damaged, damaged);
         cluster.Stop(damaged);
         string file = Directory.GetFiles(cluster.DirectoryOf(damaged), "history-*").Order().First();
         byte[] bytes = File.ReadAllBytes(file);
         bytes[bytes.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Value))] ^= 1;
         File.WriteAllBytes(file, bytes);
-        Assert.That(
-            cluster.StartExpectingExit(damaged, "--initial-corrupt-check").Errors,
-            Does.Contain("found data inconsistency with peers"));
 
-        cluster.Start(damaged);
+        cluster.Start(damaged, checksAtStart ? ["--initial-corrupt-check"] : []);
+
+        Assert.That(() => Path.Combine(cluster.DirectoryOf(damaged), "repairs"), Does.Exist.After(15_000, 200));
         Assert.That(
-            () => cluster.Etcdctl([damaged], "alarm", "list").Output,
-            Does.Contain($"memberID:{Convert.ToUInt64(id, 16)} alarm:CORRUPT").After(15_000, 200));
+            () => cluster.Etcdctl([damaged], "get", "a", "--rev=2").Output, Does.Contain(Value).After(15_000, 200));
+        Assert.That(cluster.Etcdctl([damaged], "alarm", "list").Output, Is.Empty);
     }
 
     [Test]

@@ -63,7 +63,7 @@ public sealed class MembershipTests
         string id = cluster.IdOf(0, 2);
         cluster.Kill(2);
         cluster.Empty(2);
-        CommandResult refused = cluster.StartExpectingExit(2);
+        CommandResult refused = cluster.StartExpectingExit(2, "--auto-replace=false");
         Assert.That(refused.ExitCode, Is.Not.Zero);
         Assert.That(refused.Errors, Does.Contain($"member {id} has already been bootstrapped"));
         cluster.Persist(0, "member", "remove", id);

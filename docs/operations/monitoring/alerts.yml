@@ -125,6 +125,50 @@ groups:
           summary: A member's state differs from the majority's, and it is not serving.
           description: '{{ $labels.instance }} fetches the state of the others. If it happens again, replace the machine.'
 
+      - alert: keelsonDiskIsDamaged
+        expr: keelson_disk_damaged{job=~".*(etcd|keelson).*"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: A member has damaged data that is not repaired.
+          description: '{{ $labels.instance }} needs a sound member to fetch the data from, or a backup.'
+
+      - alert: keelsonDiskWasRepaired
+        expr: keelson_disk_recent_repairs{job=~".*(etcd|keelson).*"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A member has repaired itself.
+          description: '{{ $labels.instance }}: {{ $value }} repairs in a day. Examine its disk; after three, the next damage keeps it out.'
+
+      - alert: keelsonDiskIsNotScrubbed
+        expr: time() - keelson_disk_last_scrub_timestamp_seconds{job=~".*(etcd|keelson).*"} > 2 * 24 * 60 * 60
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: No check of a member's files has found them whole for days.
+          description: '{{ $labels.instance }}: is --scrub-interval long or 0?'
+
+      - alert: keelsonDiskStalls
+        expr: keelson_disk_stalled{job=~".*(etcd|keelson).*"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A member's disk does not respond.
+          description: '{{ $labels.instance }} serves again when it does.'
+
+      - alert: keelsonDiskIsSlow
+        expr: keelson_disk_slow{job=~".*(etcd|keelson).*"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A member's disk is slow.
+          description: '{{ $labels.instance }}: writes to the log take 100 ms or more.'
+
       - alert: keelsonOpenFilesRunOut
         expr: os_fd_used{job=~".*(etcd|keelson).*"} / os_fd_limit{job=~".*(etcd|keelson).*"} > 0.8
         for: 10m

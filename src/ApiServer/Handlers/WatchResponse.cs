@@ -64,7 +64,7 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            // The server is stopping. The stream ends after a whole event, and the client resumes on another server.
+            // The server stops serving. The stream ends after a whole event, and the client resumes on another server.
         }
         finally
         {

@@ -124,6 +124,7 @@ internal sealed class ApiApplication(
             ending,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan);
+        await using CancellationTokenRegistration outage = Gate.EndAtOutage(info, ending);
         TimeSpan timeout = RequestTimeout;
         bool isLongRunning = InFlightLimits.IsLongRunning(info);
         if (!isLongRunning)

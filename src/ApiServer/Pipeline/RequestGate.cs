@@ -15,6 +15,9 @@ internal sealed class RequestGate(IStoreSpace? space)
     private static readonly StatusError Stalled =
         StatusErrors.Unavailable("this master's disk is full, so it cannot follow the other masters");
 
+    private static readonly StatusError BadDisk =
+        StatusErrors.Unavailable("this master's disk does not respond, or its data is being repaired");
+
     private static readonly StatusError Unready = StatusErrors.Unavailable("other components are still starting");
 
     private volatile bool _isInitialized;
@@ -24,7 +27,19 @@ internal sealed class RequestGate(IStoreSpace? space)
 
     public bool IsOpen => Error is null;
 
-    private StatusError? Error => !_isInitialized ? Starting : space?.IsStalled == true ? Stalled : null;
+    private StatusError? Error => space switch
+    {
+        _ when !_isInitialized => Starting,
+        { HasDiskOutage: true } => BadDisk,
+        { IsStalled: true } => Stalled,
+        _ => null,
+    };
+
+    /// <summary>Ends a watch when it would get no more events, so that its client resumes on another server.</summary>
+    public CancellationTokenRegistration EndAtOutage(RequestInfo info, CancellationTokenSource request) =>
+        space is not null && info.Verb == "watch"
+            ? space.NextDiskOutage.UnsafeRegister(static watch => ((CancellationTokenSource)watch!).Cancel(), request)
+            : default;
 
     /// <summary>Called once the server has read its roles and admission rules.</summary>
     public void Open() => _isInitialized = true;

@@ -5,7 +5,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
 
-/// <summary>etcd's flags that the store inside <c>keelson up</c> takes.</summary>
+/// <summary>The flags of <c>keelson store</c> that the store inside <c>keelson up</c> takes.</summary>
 internal static class MasterStoreFlags
 {
     /// <summary>Below this, a cluster's own objects and leases would soon fill the store.</summary>
@@ -23,16 +23,24 @@ internal static class MasterStoreFlags
         .Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more")
         .Shared(FlagSharing.Masters);
 
-    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Store, MetricsUrls, Quota);
+    private static readonly Option<bool> AutoReplace = Define.Flag<bool>(
+        "--auto-replace", "Replace a store member that has lost its log or its disk by a new one.")
+        .WithDefault(true)
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option[] All = [MetricsUrls, Quota, AutoReplace];
+
+    public static void AddTo(Command command) => command.AddFlags(HelpGroup.Store, All);
 
     /// <summary>One of these flags that is on the command line; null if none is.</summary>
     public static string? FindGiven(ParseResult flags) =>
-        Array.Find<Option>([MetricsUrls, Quota], option => flags.GetResult(option) is { Implicit: false })?.Name;
+        Array.Find(All, option => flags.GetResult(option) is { Implicit: false })?.Name;
 
     public static StoreServerOptions WithMasterFlags(this StoreServerOptions store, ParseResult flags) => store with
     {
         ListenMetricsUrls = [.. ParseUrls(flags.GetRequiredValue(MetricsUrls)).OfType<EndpointUrl>()],
         QuotaBackendBytes = flags.GetValue(Quota),
+        ReplacesMembers = flags.GetValue(AutoReplace),
     };
 
     private static IEnumerable<EndpointUrl?> ParseUrls(string text) =>

@@ -31,6 +31,7 @@ internal static class MasterStore
             ListenClientUrls = [socket],
             AdvertiseClientUrls = [socket],
             IsUnattended = true,
+            PeersCopy = Path.Combine(options.DataDirectory, OwnFiles.StorePeers),
         };
     }
 

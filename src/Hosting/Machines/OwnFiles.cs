@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Keelson.ApiServer.Certificates;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
-using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
 
 namespace Keelson.Hosting.Machines;
@@ -13,6 +12,9 @@ namespace Keelson.Hosting.Machines;
 /// </summary>
 internal static partial class OwnFiles
 {
+    /// <summary>The other masters' members, for a master that loses the folder "store".</summary>
+    public const string StorePeers = "store-peers";
+
     private static readonly string[] Kubeconfigs =
         ["admin.kubeconfig", "bootstrap.kubeconfig", "node.kubeconfig", "node.kubeconfig.pem"];
 
@@ -40,7 +42,7 @@ internal static partial class OwnFiles
     {
         Array.ForEach(StoreFilesIn(directory), File.Delete);
         DeleteIfEmpty(Path.Combine(directory, "store"));
-        Delete(directory, Kubeconfigs);
+        Delete(directory, [StorePeers, .. Kubeconfigs]);
 
         // Other programs have folders named pki too. The CA shows that this one is ours, so it goes last.
         string authority = Path.Combine(directory, ClusterInfo.ServingCAFile);
@@ -77,7 +79,8 @@ internal static partial class OwnFiles
     private static string[] StoreFilesIn(string directory) => FilesIn(Path.Combine(directory, "store"), IsStoreFile);
 
     private static bool IsStoreFile(string name) =>
-        RootSlots.IsFileName(name) || RootRecord.MayName(name) || SplitDisk.IsOfLog(name) || MemberFile().IsMatch(name);
+        DamagedFiles.HasData(DamagedFiles.FindOriginal(name) ?? name) || SplitDisk.IsOfLog(name)
+        || MemberFile().IsMatch(name);
 
     private static bool IsKeyFile(string name) => CertificateFiles.SharedFiles.Contains(name)
         || name == SecretsKeyFile.Name || KeyFile().IsMatch(name);
@@ -93,7 +96,9 @@ internal static partial class OwnFiles
         return Directory.Exists(folder) ? Array.FindAll(Directory.GetFiles(folder), HasOwnName) : [];
     }
 
-    [GeneratedRegex(@"^((identity|peers|initial-cluster|wal-dir)(\.new)?|lock)\z")]
+    [GeneratedRegex(
+        @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found)(\.new)?"
+        + @"|lock|directories|repairs|lost-log)\z")]
     private static partial Regex MemberFile();
 
     /// <summary>

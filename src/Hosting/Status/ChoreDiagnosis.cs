@@ -65,7 +65,7 @@ internal static class ChoreDiagnosis
             : Finding.Ok(Topic, backups.Last is null ? $"{last}; the first follows a start within minutes" : last);
     }
 
-    private static string AgeOf(TimeSpan age) => age.TotalHours < 2 ? Finding.Count((int)age.TotalMinutes, "minute")
+    public static string AgeOf(TimeSpan age) => age.TotalHours < 2 ? Finding.Count((int)age.TotalMinutes, "minute")
         : age.TotalDays < 2 ? Finding.Count((int)age.TotalHours, "hour")
         : Finding.Count((int)age.TotalDays, "day");
 }

@@ -1,5 +1,6 @@
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
+using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Status;
 
@@ -37,6 +38,8 @@ internal sealed record MachineFacts
 
     /// <summary>Null on a node.</summary>
     public StoreFacts? Store { get; init; }
+
+    public DiskNotes Disk { get; init; } = new();
 
     /// <summary>The election leases that should have a holder.</summary>
     public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];

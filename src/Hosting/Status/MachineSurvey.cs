@@ -10,6 +10,7 @@ using Keelson.Hosting.Stores;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
+using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Status;
 
@@ -44,6 +45,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Certificates = CertificateSurvey.Read(directory, machine, flags),
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
+            Disk = DiskNotes.Read(Path.Combine(directory, "store"), time.GetUtcNow()),
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),

@@ -11,7 +11,7 @@ internal static class StoreDiagnosis
 
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
-        .Concat(OfCorruption(store, facts)).Concat(OfSpace(store));
+        .Concat(OfCorruption(store, facts)).Concat(OfSpace(store)).Concat(DiskDiagnosis.Of(store, facts));
 
     private static Finding Unknown(MachineFacts facts) => Finding.Error(
         Topic,

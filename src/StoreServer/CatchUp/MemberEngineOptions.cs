@@ -19,6 +19,9 @@ internal sealed record MemberEngineOptions
     /// <summary>Sends a state transfer message to another member; returns at once, and may lose it.</summary>
     public required Action<StateMessage> Send { get; init; }
 
+    /// <summary>Null for a member that does not repair itself.</summary>
+    public RepairOptions? Repair { get; init; }
+
     /// <summary>Called when a received state has replaced the old one.</summary>
     public Action<StoreState> Installed { get; init; } = static _ => { };
 

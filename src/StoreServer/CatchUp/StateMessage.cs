@@ -76,7 +76,7 @@ internal sealed record StateMessage
         {
             StateMessageKind.Request => bodyBytes == StatePosition.EncodedBytes,
             StateMessageKind.Piece => bodyBytes > 0,
-            StateMessageKind.Gone => bodyBytes == 0,
+            StateMessageKind.Gone or StateMessageKind.Damaged => bodyBytes == 0,
             _ => false,
         };
         if (fits)

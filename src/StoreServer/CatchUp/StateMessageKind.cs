@@ -11,4 +11,7 @@ internal enum StateMessageKind : byte
 
     /// <summary>The sender does not know the transfer, or no longer does; the receiver must begin a new one.</summary>
     Gone = 3,
+
+    /// <summary>Takes the place of <see cref="Gone"/> when a member with a damaged state answers a probe.</summary>
+    Damaged = 4,
 }

@@ -25,7 +25,7 @@ internal sealed class StateReceiver : IDisposable
 
     private readonly Lock _lock = new();
     private readonly Lock _building = new();
-    private readonly StoreEngine _engine;
+    private readonly IStateTarget _target;
     private readonly EngineDependencies _dependencies;
     private readonly StateReceiverOptions _options;
     private StateBuild? _build;
@@ -41,9 +41,9 @@ internal sealed class StateReceiver : IDisposable
     private bool _isBusy;
     private bool _isClosed;
 
-    public StateReceiver(StoreEngine engine, EngineDependencies dependencies, StateReceiverOptions options)
+    public StateReceiver(IStateTarget target, EngineDependencies dependencies, StateReceiverOptions options)
     {
-        _engine = engine;
+        _target = target;
         _dependencies = dependencies;
         _options = options;
     }
@@ -77,7 +77,7 @@ internal sealed class StateReceiver : IDisposable
             if (!_hasBegun)
             {
                 _hasBegun = true;
-                RootRecord? held = _engine.HoldRoot();
+                RootRecord? held = _target.HoldRoot();
                 _own = _options.TrustsOwnState() ? held : null;
                 _position = _own is null ? StatePosition.Start : StatePosition.Of(_own);
             }
@@ -112,9 +112,18 @@ internal sealed class StateReceiver : IDisposable
             // No other thread uses the build: pieces are added only while the busy flag is set.
             _build?.Dispose();
             (_build, _own) = (null, null);
-            _engine.ReleaseRoot();
+            _target.ReleaseRoot();
             _hasBegun = false;
             _transfer = 0;
+        }
+    }
+
+    /// <summary>Makes the next <see cref="Want"/> ask for a newer snapshot. What was received is kept.</summary>
+    public void BeginAgain()
+    {
+        lock (_lock)
+        {
+            _transfer = _isBusy ? _transfer : 0;
         }
     }
 
@@ -130,7 +139,7 @@ internal sealed class StateReceiver : IDisposable
                 return;
             }
 
-            if (message.Kind == StateMessageKind.Gone)
+            if (message.Kind != StateMessageKind.Piece)
             {
                 _transfer = 0;
                 return;
@@ -241,7 +250,7 @@ internal sealed class StateReceiver : IDisposable
     {
         try
         {
-            _build ??= _engine.ReceiveState(_own);
+            _build ??= _target.ReceiveState(_own);
             return _build.Add(piece);
         }
         catch (StoreDamageException damage)

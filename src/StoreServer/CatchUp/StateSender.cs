@@ -91,6 +91,7 @@ internal sealed class StateSender(StoreEngine engine, IClock clock, Action<State
         catch (Exception exception) when (exception is StoreDamageException or DiskException)
         {
             CannotRead();
+            engine.Damage.Report(exception);
             throw;
         }
     }

@@ -1,8 +1,8 @@
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Etcd.Messages;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
-using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
@@ -13,6 +13,8 @@ namespace Keelson.StoreServer.Handlers;
 /// </summary>
 internal sealed class LeaseKeepAliveHandler(ServedStore store) : IStreamHandler
 {
+    private readonly LeaseRenewals _renewals = new(store);
+
     public bool IsBrief => true;
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
@@ -32,12 +34,12 @@ internal sealed class LeaseKeepAliveHandler(ServedStore store) : IStreamHandler
                 return store.Stopping.IsCancellationRequested ? EtcdErrors.ServerStopped : RpcStatus.OK;
             }
 
-            if (!LeaseKeepAliveRequestReader.TryRead(request.Span, out _))
+            if (!LeaseKeepAliveRequestReader.TryRead(request.Span, out LeaseId lease))
             {
                 return RpcStatus.MalformedRequest;
             }
 
-            RpcStatus status = await store.ProposeAsync(call, RequestKind.LeaseKeepAlive, request, responses.Begin());
+            RpcStatus status = await _renewals.RenewAsync(call, lease, request.ToArray(), responses);
             if (!status.IsOK)
             {
                 return status;

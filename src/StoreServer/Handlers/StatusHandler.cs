@@ -44,6 +44,25 @@ internal static class StatusHandler
         response.Errors.AddRange(store.ReadAlarms().Select(alarm =>
             $"memberID:{alarm.MemberID} alarm:{(alarm.Alarm == AlarmType.Nospace ? "NOSPACE" : "CORRUPT")} "));
         response.Errors.AddRange(store.Cluster.Roster.LowDisks.Select(static id => $"memberID:{id.Value} disk:LOW "));
+        response.Errors.AddRange(ListDiskErrors(store).Select(word => $"memberID:{response.Header.MemberId} {word} "));
         return response;
+    }
+
+    private static IEnumerable<string> ListDiskErrors(ServedStore store)
+    {
+        if (store.Engine.Damage.First is not null)
+        {
+            yield return "disk:DAMAGED";
+        }
+
+        if (store.Disk.IsStalled)
+        {
+            yield return "disk:STALLED";
+        }
+        else if (store.Replica.Latency.IsSlow && store.Options.IsUnattended)
+        {
+            // Tools for etcd take any error for a failed member, so only a master's store says this.
+            yield return "disk:SLOW";
+        }
     }
 }

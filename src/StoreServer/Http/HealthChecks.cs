@@ -29,7 +29,8 @@ internal sealed class HealthChecks
         _store = store;
         _logger = logger;
         var read = new HealthCheck("serializable_read", () => new ValueTask<string?>(ReadError()));
-        _live = [read];
+        // A restart would only make a repair begin again.
+        _live = [read with { FindError = () => new ValueTask<string?>(_store.Outage is null ? ReadError() : null) }];
         _ready =
         [
             new HealthCheck("data_corruption", () => new ValueTask<string?>(CorruptionError())),
@@ -153,6 +154,11 @@ internal sealed class HealthChecks
 
     private async ValueTask<string?> CurrentReadErrorAsync()
     {
+        if ((_store.Disk.IsStalled ? Outages.Stalled : _store.Outage) is { } outage)
+        {
+            return outage.Message;
+        }
+
         StoreError error = await _store.ReadAsync();
         return error == StoreError.None ? ReadError() : ErrorStatus.Of(error).Message;
     }
@@ -160,6 +166,11 @@ internal sealed class HealthChecks
     /// <summary>Reads a key as a client would, and is counted like one (etcd 3.5.16, etcdhttp/health.go).</summary>
     private string? ReadError()
     {
+        if (_store.Outage is { } outage)
+        {
+            return outage.Message;
+        }
+
         _store.Metrics.RangesServed(1);
         var body = new ProtoBuffer();
         StoreError error;

@@ -80,6 +80,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
         }
 
         StoreError error = request.IsQuorum ? await store.ReadAsync()
+            : store.Outage is not null ? StoreError.Stopped
             : store.Replica.IsOutvoted ? StoreError.Corrupt
             : StoreError.None;
         await (error != StoreError.None ? V2Response.WriteAsync(context, KeysWriter.Refuse(error))

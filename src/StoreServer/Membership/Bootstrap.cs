@@ -6,6 +6,7 @@ using Keelson.Store.Host;
 using Keelson.Store.Host.Checks;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -109,7 +110,7 @@ internal static class Bootstrap
         return Join(existing, ExistingMembers.FindAt(existing, options)!);
     }
 
-    private static MemberStart Join(MemberListResponse existing, Member added)
+    public static MemberStart Join(MemberListResponse existing, Member added)
     {
         var self = new MemberId(added.ID);
         RequireUnknown(existing, self);
@@ -146,9 +147,7 @@ internal static class Bootstrap
     {
         if (existing.Members.Any(member => member.ID == self.Value && QuorumRules.IsStarted(member)))
         {
-            throw new IOException(
-                $"member {self} has already been bootstrapped, and its directory is empty: remove it from the cluster, "
-                + "add it again, and start it as a new member");
+            throw new LostLogException($"member {self} has already been bootstrapped, and its directory is empty");
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 {
     private readonly Lock _following = new();
     private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<MemberId> _distrusted =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly StoreServerOptions _options;
     private readonly MemberStart _start;
@@ -39,9 +42,10 @@ internal sealed class ClusterMember : IAsyncDisposable
         _start = start;
         _logger = logger;
         _users = new UsersMark(start.Origin);
-        _network = new PeerNetwork(options, start.Origin.Identity, tls, meter, logger)
+        _network = new PeerNetwork(options, start, tls, meter, logger)
         {
             Removed = () => _removed.TrySetResult(),
+            Distrusted = by => _distrusted.TrySetResult(by),
             Appends = options.HasKeysV2 ? new AppendStatistics(TimeProvider.System) : null,
         };
     }
@@ -50,6 +54,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     /// <summary>Completes when this member was removed from its cluster.</summary>
     public Task Removed => _removed.Task;
+
+    /// <summary>Completes with a member that knows this one with another directory, and so refuses it.</summary>
+    public Task<MemberId> Distrusted => _distrusted.Task;
 
     /// <summary>The members in the published state.</summary>
     public MemberRoster Roster { get; private set; } = MemberRoster.Empty;
@@ -103,7 +110,12 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// </exception>
     public void Begin(MemberEngine member)
     {
-        RequireOwnDirectory(MemberRoster.Read(member.Engine));
+        // A damaged member votes only with a state from the others, and is checked then.
+        if (TryReadRoster(member) is { } roster)
+        {
+            RequireOwnDirectory(roster);
+        }
+
         _member = member;
         _changes = new MemberChanges(member, Identity.Member, _options)
         {
@@ -115,6 +127,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             Identity = Identity,
             History = History,
             MayShareUrls = _options.IsUnattended,
+            ReplacesMembers = _options.ReplacesMembers,
             RequestTimeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMilliseconds),
         };
         _reconciler = new MembershipReconciler(member, _changes, FirstMembers())
@@ -132,7 +145,11 @@ internal sealed class ClusterMember : IAsyncDisposable
         }
 
         _network.Begin(_start.Others, _start.Memory);
-        Follow(member.Engine.State);
+        if (TryReadRoster(member) is not null)
+        {
+            Follow(member.Engine.State);
+        }
+
         _reconciling = Task.WhenAll(
             _reconciler.RunAsync(_stopping.Token),
             _options is { IsUnattended: true, ExpectsMembers: true }
@@ -151,6 +168,24 @@ internal sealed class ClusterMember : IAsyncDisposable
         }
 
         await publishing;
+        RequireOwnDirectory(Roster);
+    }
+
+    /// <inheritdoc cref="UsersMark.Mend"/>
+    public bool MendIdentity(Base.Seams.IDisk disk) => _users.Mend(disk);
+
+    /// <summary>Null while the member is being repaired.</summary>
+    private static MemberRoster? TryReadRoster(MemberEngine member)
+    {
+        try
+        {
+            return MemberRoster.Read(member.Engine);
+        }
+        catch (Exception exception)
+            when (exception is Store.StoreException || (member.Engine.Damage.Report(exception) && member.IsRepairing))
+        {
+            return null;
+        }
     }
 
     /// <summary>Stops the background work; the store is still open.</summary>
@@ -163,9 +198,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 
         await _reconciling;
         // Without a leader no pending request will be decided in time; the callers have already timed out.
-        if (Removed.IsCompleted || _member?.Replica.Status.Leader.Value == 0)
+        if (_member is { IsServing: true } && (Removed.IsCompleted || _member.Replica.Status.Leader.Value == 0))
         {
-            _member?.Engine.SkipDrain();
+            _member.Engine.SkipDrain();
         }
     }
 

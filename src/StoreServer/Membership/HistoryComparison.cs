@@ -108,6 +108,12 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
         }
         catch (Exception exception) when (exception is StoreDamageException or DiskException)
         {
+            if (member.Engine.Damage.Report(exception) && member.IsRepairing)
+            {
+                // A report without a hash would raise the alarm, although the others can help.
+                throw new StoreException(StoreError.Stopped, exception);
+            }
+
             return new HistoryReport(self, null, default);
         }
     }

@@ -50,6 +50,19 @@ internal static class IdentityFile
             + "one");
     }
 
+    /// <summary>False if the file is missing or damaged on the device.</summary>
+    public static bool IsWhole(IDisk disk)
+    {
+        try
+        {
+            return Parse(IdentityHeader.Read(new Store.Host.Disk.UncachedDisk(disk))) is not null;
+        }
+        catch (StoreDamageException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Writes the file atomically and durably.</summary>
     public static void Write(IDisk disk, MemberOrigin origin)
     {

@@ -33,7 +33,11 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
                 return;
             }
 
-            logger.PublishFailed(identity.Member.ToString(), error.ToString());
+            if (!member.IsRepairing)
+            {
+                logger.PublishFailed(identity.Member.ToString(), error.ToString());
+            }
+
             // Wait, because everything is refused at once while a received snapshot is installed.
             await Task.Delay(RetryDelays.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -56,6 +60,10 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         catch (StoreException exception)
         {
             return exception.Error;
+        }
+        catch (Exception exception) when (member.Engine.Damage.Report(exception) && member.IsRepairing)
+        {
+            return StoreError.Stopped;
         }
     }
 

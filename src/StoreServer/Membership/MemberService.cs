@@ -23,6 +23,11 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <inheritdoc cref="MemberUrlChange.MayShareUrls"/>
     public bool MayShareUrls { get; init; }
 
+    /// <inheritdoc cref="Options.StoreServerOptions.ReplacesMembers"/>
+    public bool ReplacesMembers { get; init; }
+
+    public RelayedRenewals Renewals { get; } = new(member, network);
+
     /// <summary>How long a change may take, the search for a leader included.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
@@ -75,11 +80,16 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         timeout.CancelAfter(RequestTimeout);
         try
         {
-            return request.Kind == PeerRequestKind.MemberList ? ListMembers()
-                : hello.Cluster != Identity.Cluster ? PeerResponse.Of(EtcdErrors.ClusterIdMismatch)
-                : request.Kind == PeerRequestKind.HistoryHash ? await History.RespondAsync(request, timeout.Token)
-                : request.Kind == PeerRequestKind.RecentHash ? History.RespondWithRecent(request)
-                : await MakeAsync(request, timeout.Token);
+            return request.Kind switch
+            {
+                PeerRequestKind.MemberList => ListMembers(),
+                _ when hello.Cluster != Identity.Cluster => PeerResponse.Of(EtcdErrors.ClusterIdMismatch),
+                PeerRequestKind.HistoryHash => await History.RespondAsync(request, timeout.Token),
+                PeerRequestKind.RecentHash => History.RespondWithRecent(request),
+                PeerRequestKind.LeaseKeepAlive => await Renewals.RespondAsync(request, timeout.Token),
+                PeerRequestKind.MemberReplace => await ReplaceAsync(hello.From, request, timeout.Token),
+                _ => await MakeAsync(request, timeout.Token),
+            };
         }
         catch (InvalidProtocolBufferException)
         {
@@ -140,6 +150,28 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         response.Members.AddRange(result.Value.Members);
         response.Member = change.Value is MemberAddition addition ? result.Value.Find(addition.Id) : null;
         return new PeerResponse(RpcStatus.OK, result.Value.Seen, response.ToByteArray());
+    }
+
+    /// <summary>
+    /// The requester must listen at the member's address. So a second process with a living member's flags cannot evict
+    /// it, not even while that member restarts.
+    /// </summary>
+    private async Task<PeerResponse> ReplaceAsync(MemberId successor, PeerRequest request, CancellationToken timeout)
+    {
+        var old = new MemberId(MemberRemoveRequest.Parser.ParseFrom(request.Message.Span).ID);
+        if (member.Replica.Status.Role != Raft.RaftRole.Leader)
+        {
+            return PeerResponse.Of(EtcdErrors.NotLeader);
+        }
+
+        if (!ReplacesMembers)
+        {
+            return PeerResponse.Of(MemberReplacement.IsOff);
+        }
+
+        return PeerResponse.Of(await network.HasTakenAddressAsync(successor, old, timeout)
+            ? (await changes.MakeAsync(new MemberReplacement(old, successor), timeout)).Status
+            : MemberReplacement.IsAlive);
     }
 
     private PeerResponse ListMembers()

@@ -11,4 +11,7 @@ internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Othe
 
     /// <summary>Saves the peers for the next start; optional.</summary>
     public PeersFile? Memory { get; init; }
+
+    /// <summary>Null for a member without a directory.</summary>
+    public DirectoryIds? Directories { get; init; }
 }

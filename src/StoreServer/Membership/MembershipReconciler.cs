@@ -53,9 +53,9 @@ internal sealed class MembershipReconciler(
         {
             return await ReconcileAsync(stopping);
         }
-        catch (StoreException)
+        catch (Exception exception) when (exception is StoreException || member.Engine.Damage.Report(exception))
         {
-            // A snapshot from another member is being installed, so this one no longer leads.
+            // The state of another member is about to be installed, so this one no longer leads.
             return false;
         }
     }
@@ -63,7 +63,7 @@ internal sealed class MembershipReconciler(
     /// <summary>True when there is nothing to do until <see cref="Wake"/>.</summary>
     private async Task<bool> ReconcileAsync(CancellationToken stopping)
     {
-        if (member.Replica.Status.Role != RaftRole.Leader)
+        if (member.Running?.Status.Role != RaftRole.Leader)
         {
             _ends.Clear();
             return true;

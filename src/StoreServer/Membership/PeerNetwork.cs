@@ -27,6 +27,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     private readonly StoreServerOptions _options;
     private readonly PeerOptions _peers;
+    private readonly DirectoryIds? _directories;
     private readonly PeerMetrics _metrics;
     private readonly PeerTransport _transport;
     private readonly PeerCaller _caller;
@@ -38,8 +39,10 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private MemberService? _service;
 
     public PeerNetwork(
-        StoreServerOptions options, NodeIdentity identity, PeerTls tls, Meter meter, ILogger logger)
+        StoreServerOptions options, MemberStart start, PeerTls tls, Meter meter, ILogger logger)
     {
+        NodeIdentity identity = start.Origin.Identity;
+        _directories = start.Directories;
         _options = options;
         _logger = logger;
         _peers = new PeerOptions
@@ -47,6 +50,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             Cluster = identity.Cluster,
             Self = identity.Member,
             Urls = string.Join(',', options.InitialAdvertisePeerUrls),
+            Directory = _directories?.Own,
             LocalAddress = options.LocalPeerAddress,
             Random = new SystemRandom(),
             SecureOutgoing = tls.ConnectAsync,
@@ -60,6 +64,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     /// <summary>Called when a peer reports that this member was removed.</summary>
     public required Action Removed { get; init; }
+
+    /// <summary>Called with a peer that knows this member with another directory.</summary>
+    public required Action<MemberId> Distrusted { get; init; }
 
     /// <summary>Null unless the v2 API is served, which reports them.</summary>
     public AppendStatistics? Appends { get; init; }
@@ -125,7 +132,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Send(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request)
+        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
         {
             _metrics.Of(message.To).SentStates.Take(message);
         }
@@ -139,9 +146,27 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Sends a request to a member and returns its response.</summary>
     /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
     /// <exception cref="IOException">There was no response: the request may have been executed.</exception>
-    public async Task<PeerResponse> CallAsync(MemberId member, PeerRequest request, CancellationToken cancellationToken)
+    public Task<PeerResponse> CallAsync(MemberId member, PeerRequest request, CancellationToken cancellationToken) =>
+        CallAsync(member, FindUrls(member), request, cancellationToken);
+
+    /// <summary>Whether a process with a new ID listens at a member's address.</summary>
+    public async Task<bool> HasTakenAddressAsync(MemberId successor, MemberId member, CancellationToken cancellation)
     {
-        IReadOnlyList<EndpointUrl> urls = FindUrls(member);
+        try
+        {
+            await CallAsync(
+                successor, FindUrls(member), new PeerRequest(PeerRequestKind.MemberList, default), cancellation);
+            return true;
+        }
+        catch (Exception exception) when (exception is PeerUnreachableException or IOException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<PeerResponse> CallAsync(
+        MemberId member, IReadOnlyList<EndpointUrl> urls, PeerRequest request, CancellationToken cancellationToken)
+    {
         for (int number = 0; number < urls.Count; number++)
         {
             try
@@ -219,12 +244,12 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     public void Received(Message message)
     {
         Appends?.NoteReceived(message);
-        Volatile.Read(ref _member)?.Replica.Receive(message);
+        Volatile.Read(ref _member)?.Receive(message);
     }
 
     public void Received(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request)
+        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
         {
             _metrics.Of(message.From).ReceivedStates.Take(message);
         }
@@ -232,12 +257,12 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         Volatile.Read(ref _member)?.Receive(message);
     }
 
-    public void Ended(MemberId member) => Volatile.Read(ref _member)?.Replica.ReportEnded(member);
+    public void Ended(MemberId member) => Volatile.Read(ref _member)?.Running?.ReportEnded(member);
 
     public void Unreachable(MemberId member)
     {
         Appends?.NoteFailed(member);
-        Volatile.Read(ref _member)?.Replica.ReportUnreachable(member);
+        Volatile.Read(ref _member)?.Running?.ReportUnreachable(member);
     }
 
     /// <remarks>
@@ -263,6 +288,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     }
 
     public void RemovedBy(MemberId by) => Removed();
+
+    public bool Trusts(PeerHello hello) => hello.Directory is not { } id || _directories is null
+        || _directories.Admits(hello.From, id, Volatile.Read(ref _member)?.Running?.HasEntries != false);
+
+    public void DistrustedBy(MemberId by) => Distrusted(by);
 
     public Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
@@ -301,6 +331,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     {
         Peer[] others = [.. Others()];
         _memory?.Keep(others);
+        _memory?.Members =
+        [
+            .. others.Select(static other => other.Id)
+                .Where(id => _roster.Find(id) is not { } member || QuorumRules.IsStarted(member) || IsVoter(id)),
+        ];
         if (others.Length > 0)
         {
             Listen();
@@ -308,6 +343,8 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
         _transport.SetPeers(others);
     }
+
+    private bool IsVoter(MemberId member) => _roster.Configuration?.Configuration.IsVoter(member) != false;
 
     private IReadOnlyList<EndpointUrl> FindUrls(MemberId member)
     {

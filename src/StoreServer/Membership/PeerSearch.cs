@@ -22,7 +22,7 @@ internal sealed class PeerSearch(
         while (!stopping.IsCancellationRequested)
         {
             await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!stopping.IsCancellationRequested && member.Replica.Status.Leader.Value == 0)
+            if (!stopping.IsCancellationRequested && member.Running is null or { Status.Leader.Value: 0 })
             {
                 await Task.WhenAll(
                     network.ListUrls().Union(options.Introducers).Select(url => AskAsync(url, stopping)));

@@ -14,14 +14,21 @@ namespace Keelson.StoreServer.Membership;
 /// leader. If all members crashed soon after one was added, none would know where the others are, and no leader could
 /// ever be elected.
 /// </summary>
-internal sealed class PeersFile(string directory, ILogger logger)
+/// <param name="start">The first value of <see cref="Members"/>.</param>
+/// <param name="copy">See <see cref="Options.StoreServerOptions.PeersCopy"/>.</param>
+internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILogger logger, string? copy = null)
 {
-    private string _written = TextOf(Read(directory));
+    private string? _written;
+
+    /// <summary>The other members that may have data, also while no state says who they are. Any thread.</summary>
+    public IReadOnlyList<MemberId> Members { get; set; } = [.. start.Select(static peer => peer.Id)];
+
+    public static IReadOnlyList<Peer> Read(string directory) => ReadFile(PathIn(directory));
 
     /// <summary>The file is only a hint, so a damaged line is skipped.</summary>
-    public static IReadOnlyList<Peer> Read(string directory) =>
+    public static IReadOnlyList<Peer> ReadFile(string? path) =>
     [
-        .. from line in File.Exists(PathIn(directory)) ? File.ReadAllLines(PathIn(directory)) : []
+        .. from line in File.Exists(path) ? File.ReadAllLines(path) : []
            let words = line.Split(' ')
            let id = ulong.TryParse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong value)
                ? value
@@ -32,15 +39,15 @@ internal sealed class PeersFile(string directory, ILogger logger)
     ];
 
     /// <summary>Durable when it returns. Not for several threads at once.</summary>
-    public void Keep(IEnumerable<Peer> peers)
+    public void Keep(IReadOnlyList<Peer> peers)
     {
         string text = TextOf(peers);
         try
         {
             if (text != _written)
             {
-                PrivateFiles.Write(PathIn(directory), text);
-                SnapshotRestore.Sync(directory);
+                WriteIfChanged(PathIn(directory), text);
+                WriteIfChanged(copy, text);
                 _written = text;
             }
         }
@@ -48,6 +55,15 @@ internal sealed class PeersFile(string directory, ILogger logger)
         {
             logger.LogWarnings(
                 [$"the addresses of the members could not be kept for the next start: {exception.Message}"]);
+        }
+    }
+
+    private static void WriteIfChanged(string? path, string text)
+    {
+        if (path is not null && TextOf(ReadFile(path)) != text)
+        {
+            PrivateFiles.Write(path, text);
+            SnapshotRestore.Sync(Path.GetDirectoryName(path)!);
         }
     }
 

@@ -5,7 +5,6 @@ using Google.Protobuf;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
-using Keelson.Store.Host;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 
@@ -20,8 +19,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     /// <summary>Members count as healthy only after five seconds, and an election may happen meanwhile.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
-
+    private readonly OutsideCaller _cluster = new(options, tls);
     private readonly string[] _urls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
 
     /// <summary>Returns the members, among them one for this member's URLs that has never run.</summary>
@@ -33,7 +31,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         string problem = "";
         while (Stopwatch.GetElapsedTime(started) < JoinTimeout)
         {
-            (MemberListResponse? existing, problem) = await ListAsync(options.Introducers, cancellation);
+            (MemberListResponse? existing, problem) = await _cluster.ListAsync(options.Introducers, cancellation);
             Member? here = existing is null ? null : ExistingMembers.FindAt(existing, options);
             if (here is not null && !QuorumRules.IsStarted(here))
             {
@@ -86,7 +84,8 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
                 + "remove it first, or choose another name");
         }
 
-        if (here is not null && (await ListAsync(options.InitialAdvertisePeerUrls, cancellation)).List is not null)
+        if (here is not null
+            && (await _cluster.ListAsync(options.InitialAdvertisePeerUrls, cancellation)).List is not null)
         {
             throw new IOException($"the member {here.Name} runs at {string.Join(", ", _urls)}: choose another address");
         }
@@ -94,56 +93,8 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         PeerRequest request = here is null
             ? new(PeerRequestKind.MemberAdd, new MemberAddRequest { PeerURLs = { _urls } }.ToByteArray())
             : new(PeerRequestKind.MemberRemove, new MemberRemoveRequest { ID = here.ID }.ToByteArray());
-        // Only the leader makes changes; the others reply that they do not lead.
-        PeerCaller caller = CallerOf(new ClusterId(existing.Header.ClusterId));
-        PeerResponse[] responses = await Task.WhenAll(
-            from member in existing.Members
-            where member != here
-            select AskAsync(caller, new MemberId(member.ID), PeerUrls.Read(member.PeerURLs)[0], request, cancellation));
-        return responses.Select(static response => response.Status).FirstOrDefault(
-            static status => status != EtcdErrors.NotLeader && status.Code != StatusCode.Aborted, EtcdErrors.NotLeader);
-    }
-
-    /// <summary>The most recent list, or why there is none.</summary>
-    private async Task<(MemberListResponse? List, string Obstacle)> ListAsync(
-        IReadOnlyList<EndpointUrl> urls, CancellationToken cancellation)
-    {
-        PeerCaller caller = CallerOf(default);
-        var request = new PeerRequest(PeerRequestKind.MemberList, default);
-        PeerResponse[] responses =
-            await Task.WhenAll(urls.Select(url => AskAsync(caller, default, url, request, cancellation)));
-        return (
-            responses.Where(static response => response.Status.IsOK)
-                .OrderByDescending(static response => response.Index)
-                .Select(static response => MemberListResponse.Parser.ParseFrom(response.Message.Span)).FirstOrDefault(),
-            string.Join("; ", responses.Select(static response => response.Status.Message)));
-    }
-
-    /// <summary>Uses a made-up member id, because a caller that names the cluster needs one.</summary>
-    private PeerCaller CallerOf(ClusterId cluster) => new(new PeerOptions
-    {
-        Cluster = cluster,
-        Self = cluster.Value == 0 ? default : NodeIdentity.MemberOf(_urls, nameof(SelfIntroduction)),
-        LocalAddress = options.LocalPeerAddress,
-        Random = new SystemRandom(),
-        ConnectTimeout = RequestTimeout,
-        SecureOutgoing = tls.ConnectAsync,
-    });
-
-    /// <summary>Aborted means no response. The next member list shows whether the change was made anyway.</summary>
-    private static async Task<PeerResponse> AskAsync(
-        PeerCaller caller, MemberId to, EndpointUrl url, PeerRequest request, CancellationToken cancellation)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(2 * RequestTimeout);
-        try
-        {
-            return await caller.CallAsync(to, url, request, timeout.Token);
-        }
-        catch (Exception exception) when (exception is PeerUnreachableException or IOException
-            || (exception is OperationCanceledException && !cancellation.IsCancellationRequested))
-        {
-            return PeerResponse.Of(new RpcStatus(StatusCode.Aborted, exception.Message));
-        }
+        // A caller that names the cluster needs a member ID, so one is made up.
+        MemberId self = NodeIdentity.MemberOf(_urls, nameof(SelfIntroduction));
+        return await _cluster.AskLeaderAsync(existing, self, request, cancellation);
     }
 }

@@ -27,4 +27,19 @@ internal sealed class UsersMark(MemberOrigin origin)
             }
         }
     }
+
+    /// <summary>Writes the identity file again if it is missing or damaged, and returns whether it was.</summary>
+    public bool Mend(Base.Seams.IDisk disk)
+    {
+        lock (_lock)
+        {
+            if (IdentityFile.IsWhole(disk))
+            {
+                return false;
+            }
+
+            IdentityFile.Write(disk, origin with { HasUsers = _isSet });
+            return true;
+        }
+    }
 }

@@ -68,5 +68,11 @@ internal static class ClusterFlags
         Flag.Served("force-new-cluster", FlagKind.Boolean, "false",
             "Continue as a single-member cluster. The other members must never run again.",
             static (options, value) => options with { ForceNewCluster = value.Boolean }),
+        Flag.Served("force-new-cluster-bump-amount", FlagKind.Unsigned, "0",
+            "With --force-new-cluster: raise the revision by this much and compact it.",
+            static (options, value) => options with { ForcedRevisionBump = value.Number }),
+        Flag.Served("auto-replace", FlagKind.Boolean, "true",
+            "Replace a member that has lost its log or its disk by a new one.",
+            static (options, value) => options with { ReplacesMembers = value.Boolean }),
     ];
 }

@@ -34,6 +34,11 @@ internal static class OptionRules
             yield return $"unexpected clusterState \"{options.InitialClusterState}\"";
         }
 
+        if (options.ForcedRevisionBump is < 0 or > Store.RestoreOptions.RevisionBumpMax)
+        {
+            yield return $"--force-new-cluster-bump-amount must be at most {Store.RestoreOptions.RevisionBumpMax}";
+        }
+
         if (options.ListenClientUrls.Count == 0)
         {
             yield return "--listen-client-urls must name at least one URL";

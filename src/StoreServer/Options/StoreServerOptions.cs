@@ -70,11 +70,32 @@ public sealed record StoreServerOptions
     /// <summary>For tests: the name server to ask instead of the machine's.</summary>
     internal System.Net.IPEndPoint? DiscoveryNameServer { get; init; }
 
+    /// <summary>For tests: the system calls of the member's files.</summary>
+    internal Store.Host.Disk.IFileCalls FileCalls { get; init; } = Store.Host.Disk.LinuxFileCalls.Instance;
+
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 
     public string InitialClusterState { get; init; } = "new";
 
     public bool ForceNewCluster { get; init; }
+
+    /// <summary>
+    /// With <see cref="ForceNewCluster"/>: how far the revision is raised and compacted, so that those of lost writes
+    /// are not used again.
+    /// </summary>
+    public long ForcedRevisionBump { get; init; }
+
+    /// <summary>Whether a member that has lost its log is replaced by a new one without an operator.</summary>
+    public bool ReplacesMembers { get; init; } = true;
+
+    /// <summary>How often all files are read and checked; zero for never.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// A file outside the data directory that also gets the other members' addresses. With it, a member whose flags
+    /// name no others still finds its cluster after it has lost that directory.
+    /// </summary>
+    public string? PeersCopy { get; init; }
 
     /// <summary>
     /// Peer URLs of a running cluster. With an empty directory this member asks them to add it, replacing a lost one at

@@ -29,6 +29,14 @@ internal interface IPeerEvents
     /// <summary>The given member reports that this one was removed from the cluster.</summary>
     void RemovedBy(MemberId by);
 
+    /// <summary>False if a member of this cluster has connected from another directory before.</summary>
+    bool Trusts(PeerHello hello) => true;
+
+    /// <summary>The given member refuses this one for that reason.</summary>
+    void DistrustedBy(MemberId by)
+    {
+    }
+
     /// <summary>Responds to a request; <paramref name="hello"/> identifies the sender.</summary>
     Task<PeerResponse> RespondAsync(PeerHello hello, PeerRequest request, CancellationToken cancellationToken);
 }

@@ -167,6 +167,10 @@ internal sealed class PeerConnection
             case PeerRefusal.Removed when response.Cluster == Options.Cluster && response.Member == _member:
                 _outage.ReportRemoved();
                 break;
+            case PeerRefusal.Directory:
+                _logger.RefusedForDirectory(_member.ToString());
+                _outage.ReportForgetful();
+                break;
             default:
                 _logger.RefusedForMember(
                     _member.ToString(), response.Member.ToString(), response.Refusal.ToString());
@@ -214,6 +218,7 @@ internal sealed class PeerConnection
             PeerFrameLayout.ProtocolVersion, _lane, Options.Cluster, Options.Self, _member)
         {
             Urls = Options.Urls,
+            Directory = Options.Directory,
         };
         await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
         PeerFrame frame = await reader.ReadAsync(cancellationToken)

@@ -16,12 +16,22 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     /// </summary>
     public string Urls { get; init; } = "";
 
+    /// <summary>
+    /// The ID of the sender's directory, or 0 if it has none. Null for requests, and from releases before 0.5.
+    /// </summary>
+    public ulong? Directory { get; init; }
+
     public byte[] Encode()
     {
         byte[] urls = Encoding.UTF8.GetBytes(Urls ?? "");
         urls = urls.Length <= UrlsBytesMax ? urls : [];
-        var payload = new byte[PeerFrameLayout.HelloBytes + urls.Length];
+        var payload = new byte[PeerFrameLayout.HelloBytes + urls.Length + (Directory is null ? 0 : sizeof(ulong))];
         urls.CopyTo(payload, PeerFrameLayout.HelloBytes);
+        if (Directory is { } directory)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(^sizeof(ulong)), directory);
+        }
+
         BinaryPrimitives.WriteUInt16LittleEndian(
             payload.AsSpan(PeerFrameLayout.HelloUrlsLengthOffset), (ushort)urls.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(
@@ -53,6 +63,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
             return false;
         }
 
+        ReadOnlySpan<byte> rest = payload[(PeerFrameLayout.HelloBytes + urls)..];
         hello = new PeerHello(
             BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.HelloVersionOffset..]),
             (PeerLane)payload[PeerFrameLayout.HelloLaneOffset],
@@ -61,6 +72,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
             new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.HelloToOffset..])))
         {
             Urls = Encoding.UTF8.GetString(payload.Slice(PeerFrameLayout.HelloBytes, urls)),
+            Directory = rest.Length < sizeof(ulong) ? null : BinaryPrimitives.ReadUInt64LittleEndian(rest),
         };
         return true;
     }

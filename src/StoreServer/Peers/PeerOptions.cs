@@ -15,6 +15,9 @@ internal sealed record PeerOptions
     /// <summary>This member's advertised peer URLs, separated by commas.</summary>
     public string Urls { get; init; } = "";
 
+    /// <inheritdoc cref="PeerHello.Directory"/>
+    public ulong? Directory { get; init; }
+
     /// <summary>From where this member connects to others; null lets the platform choose.</summary>
     public IPAddress? LocalAddress { get; init; }
 

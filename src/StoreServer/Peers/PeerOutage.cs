@@ -67,5 +67,8 @@ internal sealed class PeerOutage(MemberId member, IPeerEvents events, PeerContex
     /// <summary>The member reports that this one was removed from the cluster.</summary>
     public void ReportRemoved() => events.RemovedBy(member);
 
+    /// <summary>The member knows this one with another directory.</summary>
+    public void ReportForgetful() => events.DistrustedBy(member);
+
     private void Report() => events.Unreachable(member);
 }

@@ -65,7 +65,17 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
 
         Hello = hello;
         PeerRefusal refusal = hello.Validate(context.Options.Cluster, context.Options.Self);
-        return refusal == PeerRefusal.None && !events.Admits(hello) ? PeerRefusal.Removed : refusal;
+        if (refusal != PeerRefusal.None)
+        {
+            return refusal;
+        }
+
+        if (!events.Admits(hello))
+        {
+            return PeerRefusal.Removed;
+        }
+
+        return events.Trusts(hello) ? PeerRefusal.None : PeerRefusal.Directory;
     }
 
     /// <summary>Answers the hello. The connection is used only without a refusal.</summary>

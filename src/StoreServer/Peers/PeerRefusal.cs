@@ -23,4 +23,7 @@ internal enum PeerRefusal
 
     /// <summary>The sender was removed from the cluster, for ever.</summary>
     Removed = 6,
+
+    /// <summary>The sender has run in another directory before, and so has lost its log.</summary>
+    Directory = 7,
 }

@@ -25,4 +25,10 @@ internal enum PeerRequestKind
 
     /// <summary>For any member: the hash that it remembers of a revision, in the messages of etcd's HashKV.</summary>
     RecentHash = 8,
+
+    /// <summary>For the leader: the sender takes the place of the member that a MemberRemoveRequest names.</summary>
+    MemberReplace = 9,
+
+    /// <summary>For the leader, from a member whose disk is late: etcd's LeaseKeepAlive.</summary>
+    LeaseKeepAlive = 10,
 }

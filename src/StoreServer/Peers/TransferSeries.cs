@@ -49,7 +49,7 @@ internal sealed class TransferSeries
     {
         lock (_lock)
         {
-            if (response.Kind == StateMessageKind.Gone)
+            if (response.Kind != StateMessageKind.Piece)
             {
                 Fail();
                 return;

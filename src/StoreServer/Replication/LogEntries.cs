@@ -62,8 +62,9 @@ internal static class LogEntries
             || header.Kind != LogRecordKind.Entry || header.Index != index)
         {
             string name = LogSegmentName.Of(location.Segment);
-            throw new DiskException(
+            var cause = new DiskException(
                 DiskError.Failed, $"{name} at {location.Offset}: expected entry {index}, found {reader.Error}");
+            throw new Store.UnreadableFileException(name, location.Offset, cause);
         }
 
         var id = new EntryId(header.Index, header.Term);

@@ -87,6 +87,11 @@ internal sealed class Replica
 
     public AppliedHashes Hashes { get; }
 
+    public WriteLatency Latency { get; } = new();
+
+    /// <summary>Whether this member has ever had a log entry. Set by the commit loop.</summary>
+    public bool HasEntries { get; set; }
+
     /// <summary>Messages for the commit loop.</summary>
     public MessageInbox Inbox { get; } = new();
 
@@ -160,8 +165,7 @@ internal sealed class Replica
     }
 
     /// <summary>
-    /// Transfers leadership because this member cannot read what a lagging member needs. That member would stay behind
-    /// as long as this one leads.
+    /// Transfers leadership, if this member has it, because its disk is damaged or stalls. Returns at once.
     /// </summary>
     public void YieldLeadership()
     {
@@ -198,10 +202,13 @@ internal sealed class Replica
     public void Quarantine()
     {
         _isOutvoted = true;
-        NoteStatus(_status with { Role = RaftRole.Follower, Leader = default, IsAlone = false });
+        Withdraw();
         _options.Outvoted(Hashes.Last);
         Close();
     }
+
+    /// <summary>Called when this member takes no part in consensus any more. Commit loop, or after its end.</summary>
+    public void Withdraw() => NoteStatus(_status with { Role = RaftRole.Follower, Leader = default, IsAlone = false });
 
     /// <summary>The apply loop: a root was published.</summary>
     public void Published(StoreState state)

@@ -60,6 +60,9 @@ internal sealed record ReplicaOptions
     /// </summary>
     public Action<MemberId> Outdated { get; init; } = static _ => { };
 
+    /// <summary>Called when this leader hands over because its disk is slow; on the commit loop.</summary>
+    public Action YieldsAsSlow { get; init; } = static () => { };
+
     /// <summary>
     /// Returns the entry after which the log is needed for a state transfer; null when there is none.
     /// </summary>

@@ -80,7 +80,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _committed = new CommittedEntries(_own, context.Batches, context.Parts.State.AppliedTerm);
         _lastTimeMilliseconds = Math.Max(start.LastTimeMilliseconds, context.Parts.State.ClusterTimeMilliseconds);
         _tickedMilliseconds = context.Clock.LocalMilliseconds;
-        Replica = new Replica(options, context, TakeStatus());
+        Replica = new Replica(options, context, TakeStatus()) { HasEntries = _core.Last.Index.Value > 0 };
         _corruptionCheck = new CorruptionCheck(options.Self, Replica.Hashes, options.Send);
     }
 
@@ -188,6 +188,18 @@ internal sealed class ReplicaOrder : IBatchOrder
     public void Abandon(Exception failure)
     {
         _loader.End();
+        if (failure is not Store.StoreException && _core.HandOver(mayBeBehind: true))
+        {
+            // The store has failed, but its process may go on, so the others would wait for an election timeout.
+            _options.Send(new Message
+            {
+                Kind = MessageKind.TimeoutNow,
+                From = _options.Self,
+                To = _core.Transferee,
+                Term = _core.Term,
+            });
+        }
+
         _own.Fail(failure);
         Replica.Close();
     }
@@ -207,6 +219,11 @@ internal sealed class ReplicaOrder : IBatchOrder
     {
         while (Replica.Inbox.TryTake(out Message? message))
         {
+            if (_core.ProvesLoss(message))
+            {
+                throw ExplainLoss(message);
+            }
+
             if (message.Kind is MessageKind.StateHash or MessageKind.StateHashResponse)
             {
                 _corruptionCheck.Take(message, _core.Configuration);
@@ -240,6 +257,16 @@ internal sealed class ReplicaOrder : IBatchOrder
         }
     }
 
+    private IOException ExplainLoss(Message heartbeat)
+    {
+        string cause = $"member {_options.Self} has acknowledged entry {heartbeat.Commit}, but its log ends with entry "
+            + $"{_core.Last.Index}";
+        // A restored store has one entry, in both roots. A replacement would bring back the data that was to go.
+        return _core.Last.Index.Value == 1 && _context.Parts.Roots is [_, { State.AppliedIndex.Value: 1 }]
+            ? new IOException($"{cause}: it was restored while its cluster runs. Stop all members, and restore each")
+            : new LostLogException(cause);
+    }
+
     /// <summary>
     /// A member with a corrupt state must not vote or acknowledge anything. It behaves as if partitioned until it has
     /// received the leader's state.
@@ -265,8 +292,9 @@ internal sealed class ReplicaOrder : IBatchOrder
     {
         while (Replica.Transfers.TryDequeue(out TransferRequest? transfer))
         {
-            MemberId target = transfer.Target.Value != 0 ? transfer.Target : _core.FindSuccessor(transfer.MayBeBehind);
-            transfer.Respond(_core.TransferLeadership(target));
+            transfer.Respond(transfer.Target.Value == 0
+                ? _core.HandOver(transfer.MayBeBehind)
+                : _core.TransferLeadership(transfer.Target));
         }
     }
 
@@ -292,6 +320,12 @@ internal sealed class ReplicaOrder : IBatchOrder
 
         _tickedMilliseconds = isLate ? now : NextTickMilliseconds;
         _core.Tick();
+        if (_core.Role == RaftRole.Leader && Replica.Latency.TakeHandover(_core.Term, now)
+            && _core.HandOver(mayBeBehind: false))
+        {
+            _options.YieldsAsSlow();
+        }
+
         _dispatch.ResendOverdue();
         if (++_ticks % _options.ElectionTicks == 0)
         {
@@ -369,6 +403,10 @@ internal sealed class ReplicaOrder : IBatchOrder
 
         NoteUnsentCommits();
         NoteStatus();
+        if (Replica.Latency.IsSampling)
+        {
+            Replica.Latency.Observe(_core.Durable, _core.Committed, _context.Clock.LocalMilliseconds);
+        }
     }
 
     private void NoteUnsentCommits() =>
@@ -382,6 +420,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         {
             _writtenMilliseconds = _context.Clock.LocalMilliseconds;
             NoteTime(ready.Entries);
+            NoteWrite(ready.Entries);
             _log.Add(ready);
         }
 
@@ -410,6 +449,21 @@ internal sealed class ReplicaOrder : IBatchOrder
         foreach (RefusedProposal refused in ready.Refused)
         {
             _dispatch.TakeRefused(refused);
+        }
+    }
+
+    private void NoteWrite(IReadOnlyList<Entry> entries)
+    {
+        if (entries.Count == 0)
+        {
+            return;
+        }
+
+        Replica.HasEntries = true;
+        Replica.Latency.Begin(entries[^1].Index, _core.Term, _writtenMilliseconds);
+        if (_core.Role == RaftRole.Leader)
+        {
+            _context.Clock.Expect(entries[^1].Index);
         }
     }
 

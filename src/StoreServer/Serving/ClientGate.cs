@@ -1,7 +1,6 @@
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
-using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Replication;
 
@@ -10,22 +9,31 @@ namespace Keelson.StoreServer.Serving;
 /// <summary>
 /// Rejects calls that this member cannot serve. Clients may require a leader with <c>hasleader: true</c>; their open
 /// streams end after three election timeouts without one, because reopening them is expensive (etcd 3.5,
-/// v3rpc/interceptor.go). While this member's state is corrupt, all data requests are rejected.
+/// v3rpc/interceptor.go). While this member's state is corrupt or its disk stalls, data requests are rejected.
 /// </summary>
 internal sealed class ClientGate(
-    MemberEngine member, ClientRequests requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
+    ServedStore store, ClientRequests requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
 {
     private const string LeaderKey = "hasleader";
+    private const string WatchService = "etcdserverpb.Watch";
     private const int ElectionTimeoutsMax = 3;
 
     private readonly Lock _lock = new();
     private readonly HashSet<RpcCall> _streams = [];
+    private readonly HashSet<RpcCall> _watches = [];
     private int _electionTimeouts;
 
     public RpcStatus Enter(RpcRoute route, RpcCall call)
     {
         requests.Count(route, call);
-        Replica replica = member.Replica;
+        // Renewals have ways around a stalled disk: see LeaseRenewals.
+        if (store.Outage is { } outage && IsDataCall(route)
+            && (outage != Outages.Stalled || route.Method != "LeaseKeepAlive"))
+        {
+            return outage;
+        }
+
+        Replica replica = store.Replica;
         bool hasLeader = replica.Status.Leader.Value != 0;
         // Unary calls need no checks while there is a leader.
         if (hasLeader && route.Stream is null)
@@ -38,19 +46,23 @@ internal sealed class ClientGate(
             return EtcdErrors.Corrupt;
         }
 
-        if (call.GetMetadata(LeaderKey) != "true")
-        {
-            return RpcStatus.OK;
-        }
-
-        if (!hasLeader)
+        bool needsLeader = call.GetMetadata(LeaderKey) == "true";
+        if (needsLeader && !hasLeader)
         {
             return EtcdErrors.NoLeader;
         }
 
         lock (_lock)
         {
-            _streams.Add(call);
+            if (needsLeader)
+            {
+                _streams.Add(call);
+            }
+
+            if (route.Service == WatchService)
+            {
+                _watches.Add(call);
+            }
         }
 
         return RpcStatus.OK;
@@ -61,8 +73,11 @@ internal sealed class ClientGate(
         lock (_lock)
         {
             _streams.Remove(call);
+            _watches.Remove(call);
         }
     }
+
+    public void EndWatches(RpcStatus reason) => End(_watches, reason);
 
     /// <summary>Checks for a leader once per election timeout until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -70,26 +85,26 @@ internal sealed class ClientGate(
         using var timer = new PeriodicTimer(electionTimeout, time);
         while (await timer.WaitForNextTickAsync(stopping))
         {
-            _electionTimeouts = member.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;
+            _electionTimeouts = store.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;
             if (_electionTimeouts == ElectionTimeoutsMax)
             {
-                EndStreams();
+                End(_streams, EtcdErrors.NoLeader);
             }
         }
     }
 
     /// <summary>Status requests are always allowed.</summary>
     private static bool IsDataCall(RpcRoute route) => route.Method == "Snapshot"
-        || route.Service is "etcdserverpb.KV" or "etcdserverpb.Watch" or "etcdserverpb.Lease";
+        || route.Service is "etcdserverpb.KV" or WatchService or "etcdserverpb.Lease";
 
-    private void EndStreams()
+    private void End(HashSet<RpcCall> calls, RpcStatus reason)
     {
         lock (_lock)
         {
             // A copy, because a cancelled call may remove itself from the set.
-            foreach (RpcCall call in _streams.ToList())
+            foreach (RpcCall call in calls.ToList())
             {
-                call.Cancel(EtcdErrors.NoLeader);
+                call.Cancel(reason);
             }
         }
     }

@@ -30,7 +30,7 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
 
         string self = store.Identity.Member.ToString();
         logger.CheckingHistory(self);
-        (IReadOnlyList<HistoryReport> reports, _) = await CompareAsync(default, stopping);
+        IReadOnlyList<HistoryReport> reports = await CompareAfterRepairAsync(stopping);
         bool isAlone = reports[0].Hash is null || reports.Any(other => other.Hash is not null
             && other.Hash != reports[0].Hash && other.CompactRevision == reports[0].CompactRevision);
         if (isAlone)
@@ -49,6 +49,21 @@ internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogge
             store.Options.ChecksCompactedHistory ? store.Options.CompactHashCheckTime : TimeSpan.Zero,
             FindCompaction,
             stopping)));
+
+    private async Task<IReadOnlyList<HistoryReport>> CompareAfterRepairAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            try
+            {
+                return (await CompareAsync(default, stopping)).Reports;
+            }
+            catch (StoreException exception) when (exception.Error == StoreError.Stopped)
+            {
+                await Task.Delay(RetryDelays.AfterFailure, time, stopping);
+            }
+        }
+    }
 
     /// <summary>The compact revision, if it has not been compared.</summary>
     private Revision? FindCompaction(StoreState state)

@@ -29,6 +29,10 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
 
     public bool IsStalled => store.Engine.IsOutOfSpace && store.Cluster.Roster.Members.Count > 1;
 
+    public bool HasDiskOutage => store.HasDiskOutage;
+
+    public CancellationToken NextDiskOutage => store.Disk.NextOutage;
+
     public StoreRoom Room
     {
         get

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// The status for a call whose data cannot be read. Damage also raises the CORRUPT alarm for this member, as etcd's
-/// checks do, so that health probes and operators learn of it.
+/// The status for a call whose data cannot be read. Damage starts a repair. If none is possible, it raises the CORRUPT
+/// alarm for this member, as etcd's checks do, so that health probes and operators learn of it.
 /// </summary>
 internal sealed class ReadErrors(MemberEngine member, MemberId self, long timeoutMilliseconds, ILogger logger)
 {
@@ -23,6 +23,16 @@ internal sealed class ReadErrors(MemberEngine member, MemberId self, long timeou
     /// <summary>Null if the exception is not about the disk.</summary>
     public RpcStatus? Explain(Exception exception)
     {
+        if (exception is StoreException { Error: StoreError.Stopped })
+        {
+            return Etcd.EtcdErrors.ServerStopped;
+        }
+
+        if (member.Engine.Damage.Report(exception) && (member.IsRepairing || !member.IsServing))
+        {
+            return Outages.Repairing;
+        }
+
         if (exception is StoreDamageException)
         {
             logger.FoundDamage(self.ToString(), exception.Message);
@@ -42,7 +52,8 @@ internal sealed class ReadErrors(MemberEngine member, MemberId self, long timeou
         return null;
     }
 
-    private async Task RaiseAsync()
+    /// <summary>Raises the alarm, unless the cluster has one.</summary>
+    public async Task RaiseAsync()
     {
         if (member.Engine.State.Alarms.HasFlag(AlarmFlags.Corrupt) || Interlocked.Exchange(ref _isRaising, 1) == 1)
         {
@@ -56,7 +67,7 @@ internal sealed class ReadErrors(MemberEngine member, MemberId self, long timeou
             var timeout = new ProposalTimeout(timeoutMilliseconds, default);
             await member.Engine.ProposeAsync(RequestKind.Alarm, request.WrittenMemory, null, timeout: timeout);
         }
-        catch (Exception exception) when (exception is StoreException or DiskException)
+        catch (Exception exception) when (exception is StoreException or DiskException or StoreDamageException)
         {
             // The store has stopped, and reports the reason itself.
         }

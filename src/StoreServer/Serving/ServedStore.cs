@@ -16,6 +16,7 @@ using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Serving;
@@ -46,6 +47,27 @@ internal sealed class ServedStore
 
     /// <inheritdoc cref="MemberEngine.IsInstalling"/>
     public bool IsInstalling => _member.IsInstalling;
+
+    public required DiskHealth Disk { get; init; }
+
+    /// <summary>
+    /// Why clients should use another member; null if they need not. Those of a single member wait for its disk.
+    /// </summary>
+    public RpcStatus? Outage
+    {
+        get
+        {
+            if (!_member.IsServing)
+            {
+                return _member.IsRepairing ? Outages.Repairing : EtcdErrors.ServerStopped;
+            }
+
+            return Disk.IsStalled && Cluster.Roster.Members.Count > 1 ? Outages.Stalled : null;
+        }
+    }
+
+    /// <inheritdoc cref="IStoreSpace.HasDiskOutage"/>
+    public bool HasDiskOutage => Outage is { } outage && outage != EtcdErrors.ServerStopped;
 
     public StoreServerOptions Options { get; }
 
@@ -151,7 +173,7 @@ internal sealed class ServedStore
     /// <summary>The alarms in the replicated state.</summary>
     public IReadOnlyList<AlarmMember> ReadStoredAlarms()
     {
-        if (Engine.State.Alarms == AlarmFlags.None)
+        if (Engine.State.Alarms == AlarmFlags.None || !_member.IsServing)
         {
             return [];
         }
@@ -275,7 +297,7 @@ internal sealed class ServedStore
         {
             outcome = new RequestOutcome(exception.Error, default, default);
         }
-        catch (DiskException)
+        catch (Exception exception) when (exception is DiskException or StoreDamageException or LostLogException)
         {
             outcome = new RequestOutcome(ErrorStatus.OfFailedStore, default, default);
         }
@@ -329,7 +351,7 @@ internal sealed class ServedStore
         {
             error = exception.Error;
         }
-        catch (DiskException)
+        catch (Exception exception) when (exception is DiskException or StoreDamageException or LostLogException)
         {
             error = ErrorStatus.OfFailedStore;
         }

@@ -2,10 +2,8 @@ using System.Diagnostics.Metrics;
 using Google.Protobuf;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Raft.Messages;
 using Keelson.Rpc;
 using Keelson.Store.Host;
-using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -19,7 +17,7 @@ namespace Keelson.StoreServer.Takeover;
 /// the responses of all voters, which no longer change, so no two members can both choose themselves.
 /// </summary>
 internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IReadOnlyCollection<Member> members)
-    : IPeerEvents
+    : WaitingPeer
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
@@ -60,34 +58,12 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         }
     }
 
-    public Task<PeerResponse> RespondAsync(PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
+    public override Task<PeerResponse> RespondAsync(
+        PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
         Task.FromResult(request.Kind == PeerRequestKind.EtcdPosition && hello.Cluster == identity.Cluster
             ? new PeerResponse(
                 RpcStatus.OK, new LogIndex((long)own.Index), new ResponseHeader { RaftTerm = own.Term }.ToByteArray())
             : PeerResponse.Of(EtcdErrors.NoLeader));
-
-    public bool Admits(PeerHello hello) => true;
-
-    public void Received(Message message)
-    {
-        // The cluster has begun. It sends everything again when this member has a store.
-    }
-
-    public void Received(StateMessage message)
-    {
-    }
-
-    public void Unreachable(MemberId member)
-    {
-    }
-
-    public void Ended(MemberId member)
-    {
-    }
-
-    public void RemovedBy(MemberId by)
-    {
-    }
 
     /// <summary>Null while undecided.</summary>
     private bool? Decide(MemberReport[] responses)

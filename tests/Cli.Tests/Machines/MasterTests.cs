@@ -64,6 +64,8 @@ internal sealed class MasterTests
         await machines.JoinAsync(2, "join", "--force-new-cluster");
         await WriteAsync(machines, 2, "again");
         Assert.That(await ReadAsync(machines, 2), Is.EqualTo(["again", "alone"]));
+        string version = (await machines.ClientOf(2).ListAsync<Node>()).Metadata.ResourceVersion;
+        Assert.That(version, Has.Length.GreaterThan(9), "the revisions of lost writes are skipped");
     }
 
     [Test]

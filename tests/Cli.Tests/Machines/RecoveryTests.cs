@@ -77,6 +77,23 @@ internal sealed class RecoveryTests
         await CreateAsync(machines, 1);
     }
 
+    /// <summary>The first master's flags name no other, so without its store it could found a second cluster.</summary>
+    [Test]
+    public async Task FirstMaster_WithoutItsStore_ReturnsByItself()
+    {
+        using var machines = new LoopbackMachines();
+        await StartThreeAsync(machines);
+        await machines.ExpectStatusAsync(1, 0);
+        await machines[1].KillAsync();
+        Directory.Delete(Path.Combine(machines.DirectoryOf(1), "store"), recursive: true);
+
+        await machines.UpAsync(1);
+
+        await machines.ExpectStatusAsync(1, 0, "1 repair in the last day");
+        await machines.ExpectStatusAsync(1, 0, "3 of 3 members running");
+        await CreateAsync(machines, 1);
+    }
+
     [Test]
     public async Task Master_WhoseRuntimeIsDown_Serves_AndBecomesANodeWhenItIsBack()
     {

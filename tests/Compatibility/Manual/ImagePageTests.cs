@@ -30,14 +30,8 @@ internal sealed class ImagePageTests : PageFixture
 
         const string ThirdId = "etcdctl member list | awk -F ', ' '$3 == \"keelson-store-2\" { print $1 }'";
         machine.Profile = [machine.Profile[0], $"export ETCDCTL_ENDPOINTS={AddressOf(0)}"];
-        string former = machine.Replacements["MEMBER_ID"] = machine.Run(ThirdId).Trim();
-        machine.Replacements["NAMESPACE"] = "default";
-        machine.Run(commands[6]);
-        machine.Await("kubectl get pod keelson-store-2 | grep -E 'Error|CrashLoopBackOff'");
-
-        // As in etcd, members must have been connected for some seconds before their set may change.
-        Array.ForEach(commands[5..], machine.Await);
-        machine.History.AddRange(commands[5..]);
+        string former = machine.Run(ThirdId).Trim();
+        machine.Run(commands[5..]);
         RequireData(machine, 2);
         Assert.That(machine.Run(ThirdId).Trim(), Is.Not.Empty.And.Not.EqualTo(former));
         machine.Run("keelson uninstall");

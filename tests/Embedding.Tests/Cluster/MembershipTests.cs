@@ -62,6 +62,11 @@ public sealed class MembershipTests : IDisposable
         await again.AddMemberAsync(_addresses["c"]);
         await using ClusterStore third = await StartAsync("c", all, isJoining: true);
         Assert.That($"{third.Store.Get("greeting")?.Value}", Is.EqualTo("hello"));
+
+        await third.DisposeAsync();
+        Directory.Delete(Path.Combine(_directory, "c"), recursive: true);
+        await using ClusterStore replaced = await StartAsync("c", all);
+        Assert.That($"{replaced.Store.Get("greeting")?.Value}", Is.EqualTo("hello"));
     }
 
     [Test]
@@ -110,7 +115,7 @@ public sealed class MembershipTests : IDisposable
         await members[2].DisposeAsync();
         Directory.Delete(Path.Combine(_directory, "c"), recursive: true);
         Assert.That(
-            async () => await (await StartAsync("c", all)).DisposeAsync(),
+            async () => await (await StartAsync("c", all, replaces: false)).DisposeAsync(),
             Throws.InstanceOf<IOException>().With.Message.Contains("has already been bootstrapped"));
 
         await first.RemoveMemberAsync(_addresses["c"]);
@@ -170,7 +175,8 @@ public sealed class MembershipTests : IDisposable
         await Task.WhenAll(members.Select(static member => member.DisposeAsync().AsTask()));
     }
 
-    private async Task<ClusterStore> StartAsync(string name, string[] members, bool isJoining = false)
+    private async Task<ClusterStore> StartAsync(
+        string name, string[] members, bool isJoining = false, bool replaces = true)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var options = new ClusterStoreOptions
@@ -179,6 +185,7 @@ public sealed class MembershipTests : IDisposable
             Directory = Path.Combine(_directory, name),
             Members = members.ToDictionary(static each => each, each => _addresses[each]),
             IsJoining = isJoining,
+            ReplacesMembers = replaces,
         };
         return await ClusterStore.StartAsync(options, late.Token);
     }

@@ -72,7 +72,8 @@ internal sealed class ReplicaMember(
             ElectionTicks = electionTicks,
             LogSegmentsKept = 1,
         },
-        Open = () => new EngineDependencies(Disk, new SystemClock(), new SeededRandom(seed)),
+        // Each engine needs other numbers, or the leader takes its proposals for repetitions.
+        Open = () => new EngineDependencies(Disk, new SystemClock(), new SeededRandom(seed += 1000)),
         Send = sendState,
         Installed = _ => Installations++,
         Refused = static reason => TestContext.Error.WriteLine(reason),
@@ -89,7 +90,7 @@ internal sealed class ReplicaMember(
         }
     }
 
-    public void Receive(Message message) => _member?.Replica.Receive(message);
+    public void Receive(Message message) => _member?.Receive(message);
 
     public void Receive(StateMessage message) => _member?.Receive(message);
 

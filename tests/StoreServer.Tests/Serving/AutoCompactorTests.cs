@@ -65,6 +65,7 @@ internal sealed class AutoCompactorTests
             Identity = identity,
             Access = new AccessGuard(_member, new NoTokens(), trustsCertificates: false),
             Cluster = new ClusterMember(options, start, tls, _meter, NullLogger.Instance),
+            Disk = new Keelson.StoreServer.Repairs.DiskHealth(null, NullLogger.Instance),
             Errors = new ReadErrors(_member, identity.Member, options.RequestTimeoutMilliseconds, NullLogger.Instance),
             Stopping = CancellationToken.None,
         };

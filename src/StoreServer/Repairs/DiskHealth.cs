@@ -1,0 +1,96 @@
+using System.Diagnostics.Metrics;
+using Keelson.Store;
+using Keelson.Store.Host;
+using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Scrubbing;
+using Keelson.StoreServer.CatchUp;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Repairs;
+
+/// <summary>What a member knows of its disk: records, logs and counts its repairs, scrubs and stalls.</summary>
+/// <param name="directory">Null for a store in memory.</param>
+internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposable
+{
+    private readonly RepairJournal? _journal = directory is null ? null : new(directory, TimeProvider.System, logger);
+    private long _scrubbedSeconds = directory is null ? 0 : ScrubNote.Read(directory)?.ToUnixTimeSeconds() ?? 0;
+    private long _recoveries;
+    private volatile bool _isStalled;
+    private volatile CancellationTokenSource _outage = new();
+
+    public DiskCalls Calls { get; } = new(new SystemClock());
+
+    /// <summary>Whether a call to the disk has not returned for seconds.</summary>
+    public bool IsStalled
+    {
+        get => _isStalled;
+        set => _isStalled = value;
+    }
+
+    /// <summary>Rises whenever the member is whole again, and begins at 1 if it became so before its start.</summary>
+    public long Recoveries => Volatile.Read(ref _recoveries);
+
+    /// <inheritdoc cref="Etcd.IStoreSpace.NextDiskOutage"/>
+    public CancellationToken NextOutage => _outage.Token;
+
+    public void AnnounceOutage() => _ = Interlocked.Exchange(ref _outage, new CancellationTokenSource()).CancelAsync();
+
+    public void Dispose() => _outage.Dispose();
+
+    /// <param name="isNeeded">Whether no other member has the data, so that even a retired disk must serve.</param>
+    /// <exception cref="IOException">The disk was retired.</exception>
+    public void Start(bool isNeeded)
+    {
+        _recoveries = _journal?.RecentRepairs > 0 ? 1 : 0;
+        if (!isNeeded)
+        {
+            _journal?.RequireInService();
+        }
+    }
+
+    public RepairOptions RepairsAmong(PeersFile peers, Action raiseAlarm) => new()
+    {
+        ListOthers = () => peers.Members,
+        Beginning = damage => logger.Repairing(damage.Message),
+        Dispensable = damage => _journal?.RequireWorthRepair(damage.Message),
+        Gone = () => Interlocked.Increment(ref _recoveries),
+        Repaired = NoteRepair,
+        Hopeless = damage => logger.NoSoundMember(damage.Message),
+        RaiseAlarm = raiseAlarm,
+        Remains = damage => logger.DamageRemains(damage.Message),
+    };
+
+    public void NoteRepair(StoreDamageException damage)
+    {
+        _journal?.Add(RepairEvent.Repaired, damage.Message);
+        Interlocked.Increment(ref _recoveries);
+        logger.Repaired(damage.File);
+    }
+
+    public void NoteScrub(DateTimeOffset time)
+    {
+        Volatile.Write(ref _scrubbedSeconds, time.ToUnixTimeSeconds());
+        logger.Scrubbed();
+    }
+
+    public void AddTo(Meter meter, MemberEngine member)
+    {
+        meter.CreateObservableGauge(
+            "keelson_disk_damaged", () => member.Engine.Damage.First is null ? 0L : 1, null,
+            "Whether this member has found damage that is not repaired yet.");
+        meter.CreateObservableGauge(
+            "keelson_disk_recent_repairs", () => (long)(_journal?.RecentRepairs ?? 0), null,
+            "Repairs and replacements of this member in the last day, including those before its start.");
+        meter.CreateObservableGauge(
+            "keelson_disk_last_scrub_timestamp_seconds", () => Volatile.Read(ref _scrubbedSeconds), null,
+            "When all files were last read and found whole; 0 if never.");
+        meter.CreateObservableGauge(
+            "keelson_disk_slow", () => member.Replica.Latency.IsSlow ? 1L : 0, null,
+            "Whether the latest writes to the log were slow.");
+        meter.CreateObservableGauge(
+            "keelson_disk_stalled", () => IsStalled ? 1L : 0, null,
+            "Whether a call to the disk has not returned for seconds.");
+    }
+}

@@ -1,0 +1,108 @@
+using Keelson.Base.Codec;
+using Keelson.Base.Identity;
+using Keelson.Store;
+using Keelson.Store.Mvcc;
+using Keelson.Store.Requests;
+using Keelson.StoreServer.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Serving;
+
+/// <summary>
+/// Sends a member's clients to the others while its disk stalls, and ends the alarm of a member that is whole again.
+/// </summary>
+internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvider time, ILogger logger)
+{
+    /// <summary>A disk stalls once a call is three election timeouts old, or this if that is longer.</summary>
+    public static readonly TimeSpan StallMin = TimeSpan.FromSeconds(3);
+
+    private const int StallElectionTimeouts = 3;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private bool _wasLate;
+    private long _disarmedRecoveries;
+    private Task _disarming = Task.CompletedTask;
+    private Task _suspending = Task.CompletedTask;
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(Interval, time);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            Check();
+            if (store.HasDiskOutage)
+            {
+                store.Disk.AnnounceOutage();
+            }
+
+            // This may wait for the disk, which the checks must not.
+            if (_disarming.IsCompleted && store.Disk.Recoveries > _disarmedRecoveries && store.Outage is null)
+            {
+                _disarming = Task.Run(DisarmAsync, CancellationToken.None);
+            }
+        }
+    }
+
+    private void Check()
+    {
+        // The calls of a process that was suspended look old too, but only once.
+        TimeSpan waited = store.Disk.Calls.LongestWait;
+        bool isStalled = _wasLate && waited >= StallMin
+            && waited.TotalMilliseconds >= StallElectionTimeouts * store.Options.ElectionMilliseconds;
+        _wasLate = waited >= Interval;
+        if (isStalled && !store.Disk.IsStalled)
+        {
+            store.Disk.IsStalled = true;
+            TurnClientsAway();
+            logger.DiskStalls(waited);
+        }
+        else if (!_wasLate && store.Disk.IsStalled && _suspending.IsCompleted)
+        {
+            store.Engine.Watches.Resume();
+            store.Disk.IsStalled = false;
+            logger.DiskResponds();
+        }
+    }
+
+    private void TurnClientsAway()
+    {
+        if (store.Outage is { } outage)
+        {
+            store.Replica.YieldLeadership();
+            store.Replica.Reads.Close();
+            gate.EndWatches(outage);
+            // For the watches in this process. One that reads the disk holds their lock.
+            _suspending = Task.Run(store.Engine.Watches.Suspend);
+        }
+    }
+
+    /// <summary>
+    /// Ends the alarms about this member, and about those that are gone, such as the one that it has replaced. That
+    /// happens once after each recovery, so an alarm stays that somebody raises later.
+    /// </summary>
+    private async Task DisarmAsync()
+    {
+        long recoveries = store.Disk.Recoveries;
+        try
+        {
+            bool isDone = store.Engine.Damage.First is null && await store.ReadAsync() == StoreError.None;
+            foreach (Etcd.AlarmMember alarm in isDone ? store.ReadStoredAlarms().Where(IsOver) : [])
+            {
+                var request = new ProtoBuffer();
+                RequestEncoder.Alarm(
+                    request, new AlarmRequest(AlarmAction.Deactivate, alarm.MemberID, AlarmKind.Corrupt));
+                isDone &= await store.ProposeOwnAsync(RequestKind.Alarm, request);
+            }
+
+            _disarmedRecoveries = isDone ? recoveries : _disarmedRecoveries;
+        }
+        catch (Exception exception) when (exception is StoreException || store.Engine.Damage.Report(exception))
+        {
+            // The engine is being replaced, and the next check tries again.
+        }
+    }
+
+    private bool IsOver(Etcd.AlarmMember alarm) => alarm.Alarm == Etcd.AlarmType.Corrupt
+        && (alarm.MemberID == store.Identity.Member.Value || store.Cluster.Roster.IsGone(new MemberId(alarm.MemberID)));
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using Keelson.Store.Host.Disk;
+using Microsoft.Win32.SafeHandles;
+
+namespace Keelson.StoreServer.Tests.Repairs;
+
+/// <summary>The real system calls, on a disk that a test makes stall, slow or unreadable.</summary>
+internal sealed class FaultyFileCalls : IFileCalls
+{
+    private const int InputOutputError = 5;
+
+    private static readonly IFileCalls Real = new UnsyncedFileCalls(LinuxFileCalls.Instance);
+
+    private volatile bool _stalls;
+
+    public bool Stalls
+    {
+        get => _stalls;
+        set => _stalls = value;
+    }
+
+    public TimeSpan WriteDelay { get; set; }
+
+    /// <summary>The path of a file of which no sector can be read.</summary>
+    public string? Unreadable { get; set; }
+
+    public int Open(ref byte path, int flags, int mode) => Real.Open(ref path, flags, mode);
+
+    public nint Read(SafeFileHandle file, ref byte destination, nint count, long offset)
+    {
+        if (Unreadable is not null
+            && new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget == Unreadable)
+        {
+            Marshal.SetLastPInvokeError(InputOutputError);
+            return -1;
+        }
+
+        return Real.Read(file, ref destination, count, offset);
+    }
+
+    public nint Write(SafeFileHandle file, ref byte source, nint count, long offset)
+    {
+        Thread.Sleep(WriteDelay);
+        while (_stalls)
+        {
+            Thread.Sleep(20);
+        }
+
+        return Real.Write(file, ref source, count, offset);
+    }
+
+    public int WriteBack(SafeFileHandle file) => 0;
+
+    public int SyncData(SafeFileHandle file) => 0;
+}

@@ -1,0 +1,180 @@
+using Keelson.Rpc;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Tests.Peers;
+using Keelson.Wire;
+using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
+
+namespace Keelson.StoreServer.Tests.Repairs;
+
+/// <summary>A member that has forgotten its votes returns under a new ID, and only with a healthy majority.</summary>
+[Category("Long")]
+[Parallelizable(ParallelScope.Children)]
+internal sealed class ReplacementTests
+{
+    private const string Waits = "waiting for a healthy majority";
+
+    [TestCase("an empty disk", Category = "Basic")]
+    [TestCase("a bit of the log")]
+    [TestCase("no log")]
+    [TestCase("no identity")]
+    [TestCase("only the identity")]
+    public async Task Member_WithoutItsVotes_ReturnsUnderANewId(string loss)
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember sick = cluster[0];
+        ulong id = sick.Id;
+
+        await sick.RestartAsync(loss switch
+        {
+            "an empty disk" => () => Directory.Delete(sick.Folder, recursive: true),
+            "a bit of the log" => () => sick.Flip("log-0*", Value),
+            "no log" => () => sick.Delete("log-*"),
+            "no identity" => () => sick.Delete("identity"),
+            _ => () => sick.Delete("*-*"),
+        });
+
+        await ExpectReplacedAsync(cluster, id);
+        bool hadHistory = loss is not ("an empty disk" or "only the identity");
+        Assert.That(sick.Files("damaged-1-history-*"), Has.Length.EqualTo(hadHistory ? 1 : 0));
+
+        // Its ID no longer follows from its flags.
+        id = sick.Id;
+        await sick.RestartAsync(() => sick.Delete("*"));
+        await ExpectReplacedAsync(cluster, id);
+    }
+
+    [Test]
+    public async Task Member_WithItsLogOnAnotherDisk_SurvivesTheLossOfEither([Values] bool losesLog)
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember sick = cluster[0];
+        await sick.RestartAsync(() => sick.Options = sick.Options with { LogDirectory = $"{cluster.Root}/log" });
+        ulong id = sick.Id;
+
+        await sick.RestartAsync(() => Directory.Delete(losesLog ? $"{cluster.Root}/log" : sick.Folder, true));
+
+        await ExpectReplacedAsync(cluster, id);
+    }
+
+    /// <summary>Its files are whole. Only the leader knows that it has acknowledged more.</summary>
+    [Test]
+    public async Task Member_WhoseDiskWasSetBack_IsReplaced()
+    {
+        await using DiskCluster cluster = await StartAsync(3, "--election-timeout=2000");
+        DiskMember sick = await cluster.FindAsync(isLeader: false);
+        ulong id = sick.Id;
+        Dictionary<string, byte[]> snapshot = [];
+        await sick.RestartAsync(() => snapshot = sick.Files("*").ToDictionary(path => path, File.ReadAllBytes));
+        await cluster.ExpectWholeAsync();
+
+        await sick.RestartAsync(() =>
+        {
+            sick.Delete("*");
+            snapshot.ToList().ForEach(static file => File.WriteAllBytes(file.Key, file.Value));
+        });
+
+        await ExpectReplacedAsync(cluster, id);
+    }
+
+    [Test]
+    public async Task SecondProcess_UnderAMembersName_EvictsNobody([Values] bool isMemberRestarting)
+    {
+        await using DiskCluster cluster = await StartAsync();
+        ulong id = cluster[0].Id;
+        var second = new DiskMember(cluster[0].Options with
+        {
+            DataDirectory = $"{cluster.Root}/second",
+            ListenPeerUrls = [EndpointUrl.Parse($"http://127.0.0.1:{LoopbackPort.FindFree()}", out _)!],
+        });
+        await (isMemberRestarting ? cluster[0].StopAsync() : Task.CompletedTask);
+        await cluster.FindAsync(isLeader: true);
+
+        Task starting = second.StartAsync();
+        if (isMemberRestarting)
+        {
+            await second.Log.WaitForAsync("does not reach this process");
+            await cluster[0].StartAsync();
+        }
+
+        Assert.That((await Assert.ThrowsAsync<IOException>(() => starting))!.Message, Does.Contain("second process"));
+        await cluster.ExpectWholeAsync();
+        Assert.That(cluster[1].Node.Members.List().Select(static member => member.ID), Has.Member(id));
+    }
+
+    [Test]
+    public async Task TwoEmptyMembersOfThree_Wait_AndTheSurvivorGoesOnWithOtherRevisions()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        await LoseTwoAsync(cluster);
+        Task[] starting = [cluster[0].StartAsync(), cluster[1].StartAsync()];
+        await Task.WhenAll(cluster[0].Log.WaitForAsync(Waits), cluster[1].Log.WaitForAsync(Waits));
+        Assert.That(starting, Has.None.Property(nameof(Task.IsCompleted)).True);
+        await LoseTwoAsync(cluster);
+
+        DiskMember survivor = cluster[2];
+        await survivor.RestartAsync(
+            () => survivor.Options = survivor.Options with { ForceNewCluster = true, ForcedRevisionBump = 1000 });
+
+        await survivor.ExpectAsync(Key, Value);
+        Assert.That(survivor.Node.Engine.State.CompactRevision, Is.EqualTo(1005));
+        Assert.That(await survivor.PutAsync("after", "the bump"), Is.EqualTo(RpcStatus.OK));
+        cluster[0].Options = cluster[0].Options with { Introducers = survivor.Options.InitialAdvertisePeerUrls };
+        await cluster[0].StartAsync();
+        await cluster[0].ExpectAsync(Key, Value);
+        Assert.That(cluster[0].Node.Engine.State.Revision.Value, Is.EqualTo(1006));
+    }
+
+    /// <summary>They cannot tell this from a first start, and found a cluster with the same IDs.</summary>
+    [Test]
+    public async Task TwoEmptyMembers_ThatStartWhileTheThirdIsDown_NeverOverwriteIt()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember good = cluster[2];
+        await good.StopAsync();
+        await LoseTwoAsync(cluster);
+        await Task.WhenAll(cluster[0].StartAsync(), cluster[1].StartAsync());
+        for (int write = 0; write < 30; write++)
+        {
+            await cluster[0].PutAsync(Key, "of the empty ones");
+        }
+
+        Task starting = good.StartAsync();
+        await Task.WhenAll(cluster.Members[..2].Select(static each => each.Log.WaitForAsync("share one history")));
+
+        Assert.That(starting.IsCompleted, Is.False);
+        await good.RestartAsync(() => good.Options = good.Options with { ForceNewCluster = true });
+        await good.ExpectAsync(Key, Value);
+    }
+
+    [Test]
+    public async Task Member_WithReplacementTurnedOff_DoesNotStart()
+    {
+        await using DiskCluster cluster = await StartAsync(3, "--auto-replace=false");
+
+        IOException? refusal =
+            await Assert.CatchAsync<IOException>(() => cluster[0].RestartAsync(() => cluster[0].Delete("*")));
+
+        Assert.That(refusal!.Message, Does.Contain("has already been bootstrapped"));
+    }
+
+    private static async Task LoseTwoAsync(DiskCluster cluster)
+    {
+        foreach (DiskMember lost in cluster.Members[..2])
+        {
+            await lost.StopAsync();
+            lost.Delete("*");
+        }
+    }
+
+    private static async Task ExpectReplacedAsync(DiskCluster cluster, ulong old)
+    {
+        await cluster.ExpectWholeAsync();
+        ulong[] ids = [.. cluster.Members.Select(static member => member.Id)];
+        Assert.That(ids, Has.No.Member(old));
+        Assert.That(cluster[1].Node.Members.List().Select(static member => member.ID), Is.EquivalentTo(ids));
+        await TestWait.UntilAsync(
+            () => StoreServer.Membership.MemberRoster.Read(cluster[1].Node.Engine).Configuration?.Configuration
+                is { IsJoint: false, Voters.Count: 3 },
+            "three voters");
+    }
+}
