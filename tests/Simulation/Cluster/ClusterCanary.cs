@@ -33,4 +33,7 @@ public enum ClusterCanary
 
     /// <summary>Members restart with empty disks under their old ids and so forget their votes and entries.</summary>
     ForgetsItsDisk,
+
+    /// <summary>Members go on with damage that they have found.</summary>
+    KeepsItsDamage,
 }

@@ -20,7 +20,7 @@ namespace Keelson.Simulation.Cluster;
 /// A member of a simulated cluster: the production engine and replica, connected by the simulated network. It sends its
 /// state to members that are behind, and restarts after it has installed one.
 /// </summary>
-internal sealed class ClusterNode : StoreNode
+internal sealed partial class ClusterNode : StoreNode
 {
     private readonly SimulatedNetwork<MemberMessage> _network;
     private readonly ClusterSettings _cluster;
@@ -28,6 +28,7 @@ internal sealed class ClusterNode : StoreNode
     private StateSender? _sender;
     private StateReceiver? _receiver;
     private long _yieldedAt = long.MaxValue;
+    private bool _hasFetched;
 
     public ClusterNode(
         SimulatedWorld world,
@@ -48,7 +49,7 @@ internal sealed class ClusterNode : StoreNode
     /// <summary>True once it belongs to the cluster; before that it is not started.</summary>
     public bool HasJoined { get; private set; }
 
-    public override bool MayStart => base.MayStart && HasJoined;
+    public override bool MayStart => base.MayStart && HasJoined && _repair is null;
 
     /// <summary>The planted fault.</summary>
     public ClusterCanary Canary { get; init; }
@@ -79,10 +80,12 @@ internal sealed class ClusterNode : StoreNode
         _sender?.Dispose();
         _receiver?.Dispose();
         (_sender, _receiver) = (null, null);
+        EndRepairWithProcess();
     }
 
     protected override IOrdering CreateOrdering()
     {
+        RepeatFailure();
         if (Canary == ClusterCanary.ForgetsItsDisk)
         {
             Disk.List().ToList().ForEach(Disk.Delete);
@@ -125,6 +128,13 @@ internal sealed class ClusterNode : StoreNode
             Recorder.TruncateAfter(_yieldedAt);
         }
 
+        if (_hasFetched)
+        {
+            // A repair keeps the log after its state. Entries before it may differ from those that were committed.
+            Recorder.ForgetThrough(engine.State.AppliedIndex.Value);
+        }
+
+        _hasFetched = false;
         _yieldedAt = long.MaxValue;
         Recorder.Recover(entry => Holds(new EntryId(new LogIndex(entry.Index), new Term(entry.Term))));
         _sender = new StateSender(engine, dependencies.Clock, Send) { CannotRead = () => Replica?.YieldLeadership() };
@@ -141,6 +151,10 @@ internal sealed class ClusterNode : StoreNode
             RetryMilliseconds = 5 * _cluster.ElectionTicks * _cluster.HeartbeatMilliseconds,
         });
         _network.Attach(Id, Receive);
+        if (engine.Damage.First is { } damage)
+        {
+            BeginRepair(damage);
+        }
     }
 
     private void Send(StateMessage message) => _network.Send(Id, message.To, new MemberMessage(null, message));
@@ -161,6 +175,7 @@ internal sealed class ClusterNode : StoreNode
         World.Describe(Name, message);
         if (message.Consensus is { } consensus)
         {
+            _repair?.Take(consensus);
             Replica?.Receive(consensus);
         }
         else
@@ -173,6 +188,11 @@ internal sealed class ClusterNode : StoreNode
     {
         try
         {
+            if (_repair?.TryTake(message) == true)
+            {
+                return;
+            }
+
             if (message.Kind == StateMessageKind.Request)
             {
                 _sender?.Take(message);
@@ -194,7 +214,7 @@ internal sealed class ClusterNode : StoreNode
         StoreEngine? engine = Engine;
         World.After(0, $"{Name} installs a state", () =>
         {
-            if (Engine == engine && IsServing)
+            if (Engine == engine && IsServing && _repair is null)
             {
                 Install(state);
             }

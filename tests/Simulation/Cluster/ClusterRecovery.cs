@@ -34,18 +34,23 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         stage.NetworkFaults.Stop();
         stage.Network.Settings = NetworkSettings.Good;
         stage.ClientLoad.IsOver = true;
-        ChooseCore();
         if (damaged is not null)
         {
             return damaged;
         }
 
+        ChooseCore();
         if (!stage.RunUntil(Deadline, () => FindSettled() is not null))
         {
             return FindDamage() ?? $"nobody comes to lead though nothing is wrong any more\n{Describe()}";
         }
 
         KeepMembers(FindSettled()!);
+        if (!AwaitRepairs())
+        {
+            return $"a damaged member is not repaired though a majority is sound\n{Describe()}";
+        }
+
         // A member that installs a snapshot restarts and does not answer meanwhile.
         if (!stage.RunUntil(Deadline, () => HasConverged && stage.IsQuiet))
         {
@@ -75,13 +80,22 @@ internal sealed class ClusterRecovery(ClusterStage stage)
 
     private long Deadline => stage.World.Now + LivenessMicroseconds;
 
+    /// <summary>Each member with rot must end a whole scrub that began after the last fault.</summary>
+    private bool AwaitRepairs()
+    {
+        List<(ClusterNode Node, int Scrubs)> rotten =
+            [.. from node in Core where node.HasRot select (node, node.Scrubs)];
+        return stage.RunUntil(Deadline, () => rotten.TrueForAll(static each => each.Node.Scrubs >= each.Scrubs + 2));
+    }
+
     /// <summary>Durable data may only be damaged by bit rot.</summary>
     private string? FindDamage() => stage.Nodes.Zip(stage.Faults)
         .Where(each => each.First.Damage is not null && !each.Second.HasRot)
         .Select(each => $"{each.First.Name} refuses to start: {each.First.Damage!.Message}").FirstOrDefault();
 
     /// <summary>
-    /// Excludes destroyed members and, as far as a quorum remains, some others: they are stopped or isolated.
+    /// Excludes lost members and, as far as a sound quorum remains, some others: they are stopped or isolated. No
+    /// member with rot is excused.
     /// </summary>
     private void ChooseCore()
     {
@@ -97,8 +111,8 @@ internal sealed class ClusterRecovery(ClusterStage stage)
             }
         }
 
-        Core = whole;
-        foreach (ClusterNode node in stage.Nodes.Except(whole).Where(node => node.MayStart))
+        Core = [.. whole, .. stage.Nodes.Where(node => node.HasRot && !node.IsLost)];
+        foreach (ClusterNode node in stage.Nodes.Except(Core).Where(node => node.MayStart))
         {
             if (_random.Below(2) == 0)
             {

@@ -139,6 +139,11 @@ internal sealed class MembershipChanges
         List<MemberId> members = [.. roster.Members.Select(member => new MemberId(member.ID))];
         MemberId one = members[_random.Below(members.Count)];
         ClusterNode? newcomer = _stage.Nodes.Find(node => !node.HasJoined);
+        if (newcomer is not null && _stage.Nodes.Find(node => node.IsLost && members.Contains(node.Id)) is { } lost)
+        {
+            return new MemberReplacement(lost.Id, newcomer.Id);
+        }
+
         return _random.Below(3) switch
         {
             0 when newcomer is not null =>

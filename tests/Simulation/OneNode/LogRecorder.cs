@@ -84,6 +84,16 @@ internal sealed class LogRecorder(SimulatedWorld world)
         _replaced.Clear();
     }
 
+    /// <summary>The member has another one's state as of this entry.</summary>
+    public void ForgetThrough(long index)
+    {
+        _replaced.RemoveAll(entry => entry.Index <= index);
+        for (int position = 0; position < Math.Min(index, _entries.Count); position++)
+        {
+            _entries[position] = null;
+        }
+    }
+
     /// <summary>A restart found that the log ends here.</summary>
     public void TruncateAfter(long index)
     {

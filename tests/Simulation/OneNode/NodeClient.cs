@@ -179,6 +179,7 @@ internal class NodeClient
         }
         catch (Exception exception) when (_node.MayThrow(exception))
         {
+            _node.Engine!.Damage.Report(exception);
             _world.Note($"read fails: {exception.Message}");
         }
 

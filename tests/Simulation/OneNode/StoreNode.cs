@@ -62,6 +62,9 @@ internal class StoreNode
     /// <summary>Number of starts.</summary>
     public int Boots { get; private set; }
 
+    /// <summary>Number of scrubs that found everything whole.</summary>
+    public int Scrubs { get; private set; }
+
     /// <summary>A disk call was made to fail, so the engine may stop with an error.</summary>
     public bool MayFail { get; set; }
 
@@ -104,15 +107,6 @@ internal class StoreNode
         Machine = new SimulatedMachine(_world, $"{Name} {Boots}", Settings.Schedule);
         IDisk disk = WrapDisk(new TimedDisk(Disk, _device));
         _threads = CreateThreads(Machine);
-        var options = new StoreOptions
-        {
-            LogSegmentBytes = Settings.LogSegmentBytes,
-            RequestBytesMax = Settings.Tuning.BatchBytesMax,
-            TailBytesMax = Settings.TailBytes,
-            WatchProgressInterval = TimeSpan.FromSeconds(2),
-            Failed = OnFailed,
-            Tuning = Settings.Tuning with { SleepsWhenIdle = IsEmbedded() },
-        };
         try
         {
             var dependencies = new EngineDependencies(disk, WrapClock(Clock), _random)
@@ -120,7 +114,7 @@ internal class StoreNode
                 Threads = _threads,
                 Ordering = CreateOrdering(),
             };
-            Engine = StoreEngine.Open(options, dependencies);
+            Engine = StoreEngine.Open(CreateOptions(), dependencies);
             _threads.IsOpen = true;
             Opened(Engine, dependencies);
             _world.Note($"{Name} runs, applied", Engine.State.AppliedIndex.Value);
@@ -133,8 +127,8 @@ internal class StoreNode
         }
         catch (StoreDamageException exception)
         {
-            Damage = exception;
             GoDown();
+            Damage = TryRepair(exception) ? null : exception;
         }
     }
 
@@ -181,6 +175,33 @@ internal class StoreNode
     /// Whether the store behaves as when embedded: it does no work while idle, and leaves a small log.
     /// </summary>
     protected virtual bool IsEmbedded() => _embedding.Below(2) == 0;
+
+    protected virtual StoreOptions CreateOptions() => new()
+    {
+        LogSegmentBytes = Settings.LogSegmentBytes,
+        RequestBytesMax = Settings.Tuning.BatchBytesMax,
+        TailBytesMax = Settings.TailBytes,
+        WatchProgressInterval = TimeSpan.FromSeconds(2),
+        ScrubInterval = TimeSpan.FromSeconds(10),
+        Scrubbed = _ => Scrubs++,
+        Damaged = OnDamaged,
+        Failed = OnFailed,
+        Tuning = Settings.Tuning with { SleepsWhenIdle = IsEmbedded() },
+    };
+
+    /// <summary>Called when the store does not open; false if the node stays down.</summary>
+    protected virtual bool TryRepair(StoreDamageException damage) => false;
+
+    /// <summary>
+    /// A scrub that runs beside checkpoints, reclaim and crashes must never see damage that is not there.
+    /// </summary>
+    protected virtual void OnDamaged(StoreDamageException damage)
+    {
+        if (!HasRot && !Disk.IsDead)
+        {
+            throw new NodeFailedException(damage);
+        }
+    }
 
     protected virtual IOrdering CreateOrdering() => new SingleNodeOrdering();
 
