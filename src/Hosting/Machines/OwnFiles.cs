@@ -3,6 +3,7 @@ using Keelson.ApiServer.Certificates;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
+using Keelson.Store.Log;
 
 namespace Keelson.Hosting.Machines;
 
@@ -80,7 +81,7 @@ internal static partial class OwnFiles
 
     private static bool IsStoreFile(string name) =>
         DamagedFiles.HasData(DamagedFiles.FindOriginal(name) ?? name) || SplitDisk.IsOfLog(name)
-        || MemberFile().IsMatch(name);
+        || LogReach.IsFileName(name) || MemberFile().IsMatch(name);
 
     private static bool IsKeyFile(string name) => CertificateFiles.SharedFiles.Contains(name)
         || name == SecretsKeyFile.Name || KeyFile().IsMatch(name);

@@ -38,6 +38,12 @@ internal sealed partial class LogAppender
     /// <summary>The number of the oldest segment in use; 0 without one.</summary>
     public long FirstSegment => _segments.Count == 0 ? 0 : _segments[0].Number;
 
+    /// <summary>
+    /// The current segment, once this process has a durable record behind its start; otherwise 0. A recovery may begin
+    /// a segment again that has only its start.
+    /// </summary>
+    public long ReachedSegment => HasBegun && Durable.Sequence > CurrentSegment.First ? CurrentSegment.Number : 0;
+
     public LogOutline Outline => new([.. _segments], Durable.Sequence, _tail);
 
     /// <summary>The number of them that recovery would read, as of the last reclaim.</summary>

@@ -64,8 +64,10 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
 
     public LogDamage? Run()
     {
+        long reached = 0;
         foreach (string name in disk.List())
         {
+            reached = Math.Max(reached, LogReach.NumberOf(name));
             if (LogSegmentName.TryParse(name, out long number))
             {
                 _numbers.Add(number);
@@ -80,7 +82,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         }
 
         return FindMissingBeforeEnd() ?? FindLaterWatermark() ?? FindMissingApplied() ?? FindCutOff()
-            ?? FindMissingRoots();
+            ?? FindMissingRoots() ?? FindMissingSegment(reached);
     }
 
     /// <summary>Everything before the position in the clean shutdown marker was durable.</summary>
@@ -315,6 +317,17 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         Chain.Count == 0 && _numbers.Exists(number => StartOf(number)?.Sequence == LogTail.Empty.Next)
             ? Damage(Expected(), "only later ones")
             : null;
+
+    private LogDamage? FindMissingSegment(long reached)
+    {
+        if (reached <= (Chain.Count == 0 ? 0 : Chain[^1].Number))
+        {
+            return null;
+        }
+
+        string expected = $"records, as {LogReach.FileName(reached)} says";
+        return new LogDamage(LogSegmentName.Of(reached), 0, Tail.Next, expected, "a log that ends before this segment");
+    }
 
     private string Expected() => Chain.Count == 0
         ? $"a segment that begins at or below index {point.OlderApplied}"

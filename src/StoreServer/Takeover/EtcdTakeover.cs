@@ -7,6 +7,7 @@ using Keelson.Store;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Log;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -67,7 +68,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
 
     private static bool IsOfStore(string name) =>
         name == IdentityFile.FileName || RootSlots.IsFileName(name) || RootRecord.MayName(name)
-        || SplitDisk.IsOfLog(name);
+        || SplitDisk.IsOfLog(name) || LogReach.IsFileName(name);
 
     private async Task TakeAsync(EtcdDirectory etcd, PeerTls tls, CancellationToken stopping)
     {

@@ -38,6 +38,7 @@ internal static class DamagedFiles
     public static void SetAllAside(IDisk disk)
     {
         CleanShutdownMarker.Delete(disk);
+        LogReach.Delete(disk);
         SetAside(disk, disk.List());
     }
 

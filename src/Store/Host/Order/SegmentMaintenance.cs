@@ -38,6 +38,8 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     private double _usedShare;
     private LogSegmentWork? _unfinished;
     private long _firstSegment;
+    private long _reachedSegment;
+    private long _notedSegment;
     private volatile bool _isOutlineWanted;
     private volatile LogOutline? _outline;
 
@@ -88,6 +90,12 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     /// <summary>Does the requested work. Maintenance thread.</summary>
     public void Run()
     {
+        long reached = Volatile.Read(ref _reachedSegment);
+        if (reached > _notedSegment && LogReach.TryAdvance(disk, reached))
+        {
+            _notedSegment = reached;
+        }
+
         LogSegmentWork? waiting = SetWaiting(null) ?? _unfinished;
         _unfinished = null;
         while (_wanted.TryDequeue(out LogSegmentWork? work))
@@ -137,6 +145,12 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
         Volatile.Write(ref _fullInUse, log.FullSegmentsNeeded);
         Volatile.Write(ref _usedShare, log.UsedShare);
         Volatile.Write(ref _firstSegment, log.FirstSegment);
+        if (log.ReachedSegment > _reachedSegment)
+        {
+            Volatile.Write(ref _reachedSegment, log.ReachedSegment);
+            _wakeMaintenance();
+        }
+
         if (_isOutlineWanted)
         {
             _isOutlineWanted = false;

@@ -56,7 +56,7 @@ internal static class StateInstallation
         long last = 0;
         foreach (string name in disk.List())
         {
-            last = LogSegmentName.TryParse(name, out long number) ? Math.Max(last, number) : last;
+            last = Math.Max(last, LogSegmentName.TryParse(name, out long number) ? number : LogReach.NumberOf(name));
             if (LogSegmentName.IsPrewrite(name))
             {
                 disk.Delete(name);
