@@ -20,29 +20,29 @@ internal static class CanaryReport
         bool areFound = true;
         foreach (Canary canary in Enum.GetValues<Canary>().Except([Canary.None]))
         {
-            areFound &= Report($"{canary}", seed => new OneNodeRun(seed, canary).Run());
+            areFound &= Report($"{canary}", seed => new OneNodeRun(seed, canary).Run().Violation);
         }
 
         foreach (ClusterCanary canary in Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]))
         {
-            areFound &= Report($"{canary} (cluster)", seed => new ClusterRun(seed, canary).Run());
+            areFound &= Report($"{canary} (cluster)", seed => BadDiskScenarios.Plant(seed, canary));
         }
 
         foreach (ControllerFault fault in Enum.GetValues<ControllerFault>().Except([ControllerFault.None]))
         {
             areFound &= Report(
-                $"{fault} (control plane)", seed => new ControlPlaneRun(seed) { Fault = fault }.Run());
+                $"{fault} (control plane)", seed => new ControlPlaneRun(seed) { Fault = fault }.Run().Violation);
         }
 
         foreach (WatchFault fault in Enum.GetValues<WatchFault>().Except([WatchFault.None]))
         {
-            areFound &= Report($"{fault} (watches)", seed => new WatchRun(seed, fault).Run());
+            areFound &= Report($"{fault} (watches)", seed => new WatchRun(seed, fault).Run().Violation);
         }
 
         return areFound ? 0 : 1;
     }
 
-    private static bool Report(string name, Func<ulong, SeedReport> run)
+    private static bool Report(string name, Func<ulong, string?> run)
     {
         int[] needed = new int[Attempts];
         string error = "";
@@ -51,7 +51,7 @@ internal static class CanaryReport
             string? found = null;
             while (found is null && needed[attempt] < SeedsMax)
             {
-                found = run((ulong)((attempt * SeedsMax) + ++needed[attempt])).Violation;
+                found = run((ulong)((attempt * SeedsMax) + ++needed[attempt]));
             }
 
             error = found?.Split('\n')[0] ?? error;

@@ -11,6 +11,7 @@ internal sealed class SimulatedDevice
     private DiskTiming _timing;
     private long _slowUntil;
     private long _busyUntil;
+    private long _stalledUntil;
 
     public SimulatedDevice(SimulatedWorld world, string name, DiskTiming timing)
     {
@@ -37,6 +38,13 @@ internal sealed class SimulatedDevice
         _slowUntil = 0;
     }
 
+    /// <summary>No call that begins from now on ends within this time.</summary>
+    public void Stall(long microseconds) => _stalledUntil = _world.Now + microseconds;
+
+    /// <summary>From now on a durable write takes about this long.</summary>
+    public void SlowDown(long microseconds) =>
+        _timing = _timing with { Durable = new Distribution(microseconds, microseconds + 1000) };
+
     /// <summary>The duration of a call.</summary>
     public long Draw(DiskCallKind kind)
     {
@@ -48,6 +56,7 @@ internal sealed class SimulatedDevice
             _ => _timing.Write,
         };
         long duration = spread.Draw(_random) * (IsSlow ? _timing.SlowFactor : 1);
+        duration += Math.Max(0, _stalledUntil - _world.Now);
         _busyUntil = Math.Max(_busyUntil, _world.Now + duration);
         return duration;
     }

@@ -17,6 +17,8 @@ internal static class BrokenMessages
             message with { Commit = new LogIndex(message.Previous.Index.Value + message.Entries.Count) },
         (ClusterCanary.ChangesEntries, MessageKind.Append) when message.To.Value == 1 =>
             message with { Entries = [.. message.Entries.Select(Change)] },
+        (ClusterCanary.NeverHandsOver, MessageKind.TimeoutNow) =>
+            message with { Term = new Term(message.Term.Value - 1) },
         _ => message,
     };
 

@@ -36,4 +36,22 @@ public enum ClusterCanary
 
     /// <summary>Members go on with damage that they have found.</summary>
     KeepsItsDamage,
+
+    /// <summary>Members do not look for damage in what nobody reads.</summary>
+    NeverScrubs,
+
+    /// <summary>A repair takes another member's state, and drops the entries that were acknowledged after it.</summary>
+    RepairDropsTheLog,
+
+    /// <summary>A repair begins a new log without the member's vote.</summary>
+    RepairForgetsTheVote,
+
+    /// <summary>A log without its newest segment passes for whole.</summary>
+    OverlooksALostSegment,
+
+    /// <summary>A leader never tells a successor to take over.</summary>
+    NeverHandsOver,
+
+    /// <summary>Leases age while the disk keeps renewals from being written.</summary>
+    AgesLeasesInAStall,
 }

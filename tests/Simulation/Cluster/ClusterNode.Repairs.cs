@@ -1,6 +1,7 @@
 using Keelson.Base.Seams;
 using Keelson.Simulation.Disk;
 using Keelson.Store;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Repair;
 using Keelson.Store.Log;
@@ -26,8 +27,14 @@ internal sealed partial class ClusterNode
     protected override StoreOptions CreateOptions()
     {
         StoreOptions options = base.CreateOptions();
-        return options with { Tuning = options.Tuning.ForRealTime() };
+        return options with
+        {
+            Tuning = Canary == ClusterCanary.AgesLeasesInAStall ? options.Tuning : options.Tuning.ForRealTime(),
+            ScrubInterval = Canary == ClusterCanary.NeverScrubs ? null : options.ScrubInterval,
+        };
     }
+
+    protected override IDisk WrapDisk(TimedDisk disk) => new WatchedDisk(disk, new DiskCalls(Clock));
 
     protected override void OnDamaged(StoreDamageException damage)
     {
@@ -43,8 +50,20 @@ internal sealed partial class ClusterNode
             return false;
         }
 
+        LogOutline log;
+        try
+        {
+            SurvivingLog.RequireNoNote(Disk);
+            log = SurvivingLog.Read(Disk);
+        }
+        catch (StoreDamageException lost)
+        {
+            World.Note($"{Name} must be replaced: {lost.Message}");
+            return false;
+        }
+
         BeginRepair(damage);
-        Fetch(SurvivingLog.Read(Disk));
+        Fetch(log);
         return true;
     }
 
@@ -73,7 +92,7 @@ internal sealed partial class ClusterNode
             Store = CreateOptions(),
             Replica = Options,
             Repair = new RepairOptions { ListOthers = () => [.. _cluster.All.Where(member => member != Id)] },
-            Open = () => new EngineDependencies(new TimedDisk(Disk, Device), Clock, RepairRandom),
+            Open = () => new EngineDependencies(WrapDisk(new TimedDisk(Disk, Device)), Clock, RepairRandom),
             Send = Send,
             Refused = fault => World.Note($"{Name} refuses a state: {fault}"),
         };
@@ -149,7 +168,14 @@ internal sealed partial class ClusterNode
     {
         _hasFetched = true;
         _network.Attach(Id, Receive);
-        _repair?.Stopped(log);
+        LogTail tail = Canary switch
+        {
+            ClusterCanary.RepairDropsTheLog => log.Tail with { Index = default },
+            ClusterCanary.RepairForgetsTheVote =>
+                log.Tail with { HardState = log.Tail.HardState with { Vote = default } },
+            _ => log.Tail,
+        };
+        _repair?.Stopped(log with { Tail = tail });
     }
 
     private void EndRepairWithProcess()

@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Raft.Log;
 using Keelson.Raft.Membership;
+using Keelson.Raft.Messages;
 using Keelson.Simulation.Disk;
 using Keelson.Simulation.Network;
 using Keelson.Simulation.OneNode;
@@ -9,7 +10,9 @@ using Keelson.Simulation.World;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Order;
+using Keelson.Store.Host.Repair;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Replication;
@@ -29,6 +32,7 @@ internal sealed partial class ClusterNode : StoreNode
     private StateReceiver? _receiver;
     private long _yieldedAt = long.MaxValue;
     private bool _hasFetched;
+    private bool _isConnected;
 
     public ClusterNode(
         SimulatedWorld world,
@@ -76,6 +80,7 @@ internal sealed partial class ClusterNode : StoreNode
     /// <summary>After the process ended: closes its connections and abandons snapshots.</summary>
     public void Disconnect()
     {
+        _isConnected = false;
         _network.Detach(Id);
         _sender?.Dispose();
         _receiver?.Dispose();
@@ -86,11 +91,18 @@ internal sealed partial class ClusterNode : StoreNode
     protected override IOrdering CreateOrdering()
     {
         RepeatFailure();
+        SurvivingLog.RequireNoNote(Disk);
+        if (Canary == ClusterCanary.OverlooksALostSegment)
+        {
+            LogReach.Delete(Disk);
+        }
+
         if (Canary == ClusterCanary.ForgetsItsDisk)
         {
             Disk.List().ToList().ForEach(Disk.Delete);
         }
 
+        _isConnected = true;
         return _ordering = new ReplicaOrdering(Options);
     }
 
@@ -100,8 +112,7 @@ internal sealed partial class ClusterNode : StoreNode
         Bootstrap = Canary == ClusterCanary.DecidesAlone ? Configuration.Of(Id)
             : IsInitialMember ? Configuration.Of(_cluster.Members)
             : Configuration.Empty,
-        Send = message => _network.Send(
-            Id, message.To, new MemberMessage(BrokenMessages.Of(Canary, message), null)),
+        Send = Send,
         Behind = leader => _receiver?.Want(leader),
         CaughtUp = () => _receiver?.Cancel(),
         LogNeededAfter = () => _sender?.ReleaseIfIdle(),
@@ -154,6 +165,15 @@ internal sealed partial class ClusterNode : StoreNode
         if (engine.Damage.First is { } damage)
         {
             BeginRepair(damage);
+        }
+    }
+
+    /// <summary>An engine that is killed here takes that for a failure, and would still hand over.</summary>
+    private void Send(Message message)
+    {
+        if (_isConnected)
+        {
+            _network.Send(Id, message.To, new MemberMessage(BrokenMessages.Of(Canary, message), null));
         }
     }
 

@@ -3,6 +3,7 @@ using Keelson.Raft.Membership;
 using Keelson.Simulation.Checking;
 using Keelson.Simulation.Model;
 using Keelson.Simulation.Network;
+using Keelson.Store.Host.Checks;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.Simulation.Cluster;
@@ -39,18 +40,42 @@ internal sealed class ClusterRecovery(ClusterStage stage)
             return damaged;
         }
 
+        return RestoreMembers() ?? RequireProgress() ?? FindRemainingRot();
+    }
+
+    private long Deadline => stage.World.Now + LivenessMicroseconds;
+
+    /// <summary>Each member whose disk has suffered must be repaired or replaced.</summary>
+    private string? RestoreMembers()
+    {
+        List<ClusterNode> hit = stage.Nodes.FindAll(static node => node.HasRot || node.IsLost);
         ChooseCore();
         if (!stage.RunUntil(Deadline, () => FindSettled() is not null))
         {
             return FindDamage() ?? $"nobody comes to lead though nothing is wrong any more\n{Describe()}";
         }
 
-        KeepMembers(FindSettled()!);
+        Configuration members = FindSettled()!;
+        KeepMembers(members);
         if (!AwaitRepairs())
         {
             return $"a damaged member is not repaired though a majority is sound\n{Describe()}";
         }
 
+        Core.RemoveAll(static node => node.IsDownForGood);
+        foreach (ClusterNode lost in hit.FindAll(node => node.IsDownForGood && members.Contains(node.Id)))
+        {
+            if (!new ClusterReplacement(stage, Core, lost.Id).Run(Deadline))
+            {
+                return $"{lost.Name} is not replaced though a majority is sound\n{Describe()}";
+            }
+        }
+
+        return null;
+    }
+
+    private string? RequireProgress()
+    {
         // A member that installs a snapshot restarts and does not answer meanwhile.
         if (!stage.RunUntil(Deadline, () => HasConverged && stage.IsQuiet))
         {
@@ -78,15 +103,27 @@ internal sealed class ClusterRecovery(ClusterStage stage)
             : $"the members do not come to the same state\n{Describe()}";
     }
 
-    private long Deadline => stage.World.Now + LivenessMicroseconds;
-
-    /// <summary>Each member with rot must end a whole scrub that began after the last fault.</summary>
+    /// <summary>
+    /// Each member with rot must end a whole scrub that began after the last fault, or find that its log is lost.
+    /// </summary>
     private bool AwaitRepairs()
     {
         List<(ClusterNode Node, int Scrubs)> rotten =
-            [.. from node in Core where node.HasRot select (node, node.Scrubs)];
-        return stage.RunUntil(Deadline, () => rotten.TrueForAll(static each => each.Node.Scrubs >= each.Scrubs + 2));
+        [
+            .. from node in Core
+               where node is { HasRot: true, Canary: not ClusterCanary.NeverScrubs }
+               select (node, node.Scrubs),
+        ];
+        return stage.RunUntil(
+            Deadline,
+            () => rotten.TrueForAll(static each => each.Node.IsDownForGood || each.Node.Scrubs >= each.Scrubs + 2));
     }
+
+    /// <summary>Checks the disks with other code than the scrub's.</summary>
+    private string? FindRemainingRot() => Core.Where(static node => node.HasRot)
+        .SelectMany(node => StoreVerification.Run(node.Disk.Clone(_random), static _ => { })
+            .Select(damage => $"{node.Name} keeps damage: {damage}"))
+        .FirstOrDefault();
 
     /// <summary>Durable data may only be damaged by bit rot.</summary>
     private string? FindDamage() => stage.Nodes.Zip(stage.Faults)
@@ -131,7 +168,8 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         ClusterNode? leader = Core.Find(node => node.IsServing && node.Replica!.Status.Role == RaftRole.Leader);
         return leader?.Replica!.Status is { Configuration.IsJoint: false } status
             && leader.Engine!.State.AppliedTerm == status.Term && leader.Engine.State.AppliedIndex >= status.Since
-            && Core.Where(node => status.Configuration.Contains(node.Id)).All(node => Follows(node, status))
+            && Core.Where(node => status.Configuration.Contains(node.Id) && !node.IsDownForGood)
+                .All(node => Follows(node, status))
             ? status.Configuration
             : null;
     }

@@ -64,7 +64,7 @@ internal sealed record ClusterSettings(
         {
             ClusterCanary.AcknowledgesBeforeDurable => [],
             ClusterCanary.LeasesByWallClock => [NodeFault.WallJump],
-            ClusterCanary.KeepsItsDamage => [NodeFault.Rot, NodeFault.Pause],
+            ClusterCanary.KeepsItsDamage or ClusterCanary.NeverScrubs => [NodeFault.Rot, NodeFault.Pause],
             _ => [NodeFault.Kill, NodeFault.Pause],
         },
         Disk = Disk.DiskTiming.Good with { Durable = new Distribution(10_000, 100_000) },

@@ -12,11 +12,13 @@ internal sealed class ClusterStage
 {
     private readonly ClusterInvariants _invariants;
     private readonly LogMatching _logs = new();
+    private readonly ClusterCanary _canary;
 
     /// <param name="seed">Determines everything.</param>
     /// <param name="hasLoad">Whether there are clients and watches, and changes of the members.</param>
     public ClusterStage(ulong seed, ClusterCanary canary, bool hasLoad = true)
     {
+        _canary = canary;
         World = new SimulatedWorld(seed);
         SeededRandom random = World.RandomOf("settings");
         Settings = ClusterSettings.Draw(random);
@@ -33,11 +35,7 @@ internal sealed class ClusterStage
             NodeSettings machine = ClusterSettings.Member(random);
             machine = canary == ClusterCanary.None ? machine : ClusterSettings.Member(canary, machine);
             HasTimelyExpiry &= machine.Disk.SlowIntervalMean == 0;
-            var node = new ClusterNode(World, machine, Settings, Network, id) { Ended = Lose, Canary = canary };
-            node.Recorder.Written = (entry, previous) =>
-                _logs.Observe(entry.Index, entry.Term, entry.Hash, previous);
-            Nodes.Add(node);
-            Faults.Add(new FaultPlan(World, node, machine) { MayDestroy = () => MayDestroy(node) });
+            AddNode(id, machine);
         }
 
         if (random.Below(3) == 0 || canary == ClusterCanary.AcknowledgesBeforeDurable)
@@ -106,6 +104,16 @@ internal sealed class ClusterStage
     /// <summary>The member runs, or can be restarted.</summary>
     public bool IsIntact(MemberId member) =>
         Nodes.Zip(Faults).Any(each => each.First.Id == member && each.First.HasJoined && !each.Second.IsDestroyed);
+
+    /// <summary>Adds a machine, which starts once it has joined.</summary>
+    public ClusterNode AddNode(MemberId id, NodeSettings machine)
+    {
+        var node = new ClusterNode(World, machine, Settings, Network, id) { Ended = Lose, Canary = _canary };
+        node.Recorder.Written = (entry, previous) => _logs.Observe(entry.Index, entry.Term, entry.Hash, previous);
+        Nodes.Add(node);
+        Faults.Add(new FaultPlan(World, node, machine) { MayDestroy = () => MayDestroy(node), HasPeers = true });
+        return node;
+    }
 
     /// <summary>Runs until a time or condition is reached, and checks the invariants after each event.</summary>
     public bool RunUntil(long time, Func<bool> isReached)

@@ -8,6 +8,8 @@ public sealed class ClusterTests
     private static IEnumerable<ClusterCanary> PlantedFaults =>
         Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]);
 
+    private static IEnumerable<ClusterCanary> Scenarios => BadDiskScenarios.All.Keys;
+
     [Seeds(1, 60, basicCount: 6)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
@@ -21,6 +23,11 @@ public sealed class ClusterTests
     /// </summary>
     [TestCase(10685)]
     public void Run_ASeedThatOnceFailed_KeepsAllPromises(int seed) => Run_ASeed_KeepsAllPromises(seed);
+
+    [Test]
+    public void Scenario_WithoutItsPlantedBug_KeepsAllPromises(
+        [ValueSource(nameof(Scenarios))] ClusterCanary bug, [Range(1, 4)] int seed) =>
+        Assert.That(BadDiskScenarios.All[bug]((ulong)seed, ClusterCanary.None), Is.Null);
 
     [Test]
     public void Run_TheSameSeedTwice_DoesTheSame([Values(1, 2)] int seed)
@@ -37,7 +44,7 @@ public sealed class ClusterTests
     {
         for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
         {
-            if (new ClusterRun(seed, canary).Run().Violation is { } error)
+            if (BadDiskScenarios.Plant(seed, canary) is { } error)
             {
                 TestContext.Out.WriteLine($"found with seed {seed}: {error}");
                 return;

@@ -32,6 +32,9 @@ internal sealed class MembershipChanges
     /// <summary>Number of changes.</summary>
     public int Made { get; private set; }
 
+    public static FirstMembers ListFounders(ClusterSettings cluster) =>
+        new([.. cluster.Members.Select(id => new InitialMember(id, $"{id}", UrlsOf(id)))]);
+
     private void PlanNext() => _world.After(_interval.Draw(_random), "members change", () =>
     {
         if (!_stage.ClientLoad.IsOver)
@@ -132,8 +135,7 @@ internal sealed class MembershipChanges
     {
         if (roster.Members.Count == 0)
         {
-            return new FirstMembers(
-                [.. _stage.Settings.Members.Select(id => new InitialMember(id, $"{id}", UrlsOf(id)))]);
+            return ListFounders(_stage.Settings);
         }
 
         List<MemberId> members = [.. roster.Members.Select(member => new MemberId(member.ID))];

@@ -1,7 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Simulation.Disk;
 using Keelson.Simulation.World;
-using Keelson.Store.Log;
 
 namespace Keelson.Simulation.OneNode;
 
@@ -43,6 +42,9 @@ internal sealed class FaultPlan
 
     /// <summary>Whether the node may be damaged beyond repair: a cluster needs a quorum.</summary>
     public Func<bool> MayDestroy { get; set; } = static () => true;
+
+    /// <summary>Whether others have the node's data, so that its log and whole files may rot too.</summary>
+    public bool HasPeers { get; init; }
 
     /// <summary>The node cannot be expected to work again.</summary>
     public bool IsDestroyed => HasRot || _node.IsDownForGood;
@@ -169,7 +171,7 @@ internal sealed class FaultPlan
                 FillDisk();
                 break;
             default:
-                Rot();
+                new DiskRot(_world, _node, _random).Strike(HasPeers);
                 break;
         }
     }
@@ -265,25 +267,6 @@ internal sealed class FaultPlan
             _node.Disk.CapacityBytes = long.MaxValue;
         });
     }
-
-    /// <summary>
-    /// Not in the log: a store alone cannot distinguish a damaged last record from an incomplete write, and may discard
-    /// it.
-    /// </summary>
-    private void Rot()
-    {
-        List<string> files = [.. _node.Disk.List().Where(name => !IsLog(name) && LengthOf(name) > 0)];
-        if (files.Count > 0)
-        {
-            _node.HasRot = true;
-            string file = files[_random.Below(files.Count)];
-            long offset = (long)(_random.Next() % (ulong)LengthOf(file));
-            _world.Note($"rot in {file} at", offset);
-            _node.Disk.FlipBit(file, offset, _random.Below(8));
-        }
-    }
-
-    private static bool IsLog(string name) => LogSegmentName.TryParse(name, out _) || LogSegmentName.IsPrewrite(name);
 
     private long LengthOf(string name)
     {

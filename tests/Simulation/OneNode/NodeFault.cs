@@ -36,7 +36,7 @@ internal enum NodeFault
     /// <summary>The clock runs faster or slower from now on.</summary>
     Drift,
 
-    /// <summary>A bit of a stored file flips.</summary>
+    /// <summary>A bit of a stored file flips. In a cluster, a file may be truncated or deleted instead.</summary>
     Rot,
 
     /// <summary>The machine and its disk are lost.</summary>

@@ -1,6 +1,7 @@
 using Keelson.Base.Seams;
 using Keelson.Simulation.Disk;
 using Keelson.Simulation.World;
+using Keelson.Store;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Log;
 
@@ -35,7 +36,7 @@ internal sealed class SimulatedLogWriters(
 
         _writes.Begin(write.SegmentName, write.Offset, write.Bytes, failure =>
         {
-            _failure ??= failure;
+            _failure ??= Explain(failure, write);
             completed(write, _failure);
         });
     }
@@ -45,6 +46,12 @@ internal sealed class SimulatedLogWriters(
         failure = Perform(write);
         return true;
     }
+
+    /// <summary>A member's disk names the file that is gone, but these writes go past it.</summary>
+    private static Exception? Explain(Exception? failure, LogWrite write) =>
+        failure is DiskException { Error: DiskError.NotFound } cause
+            ? new UnreadableFileException(write.SegmentName, 0, cause)
+            : failure;
 
     private Exception? Perform(LogWrite write)
     {
@@ -68,7 +75,7 @@ internal sealed class SimulatedLogWriters(
         }
         catch (DiskException exception)
         {
-            return _failure = exception;
+            return _failure = Explain(exception, write);
         }
     }
 

@@ -125,16 +125,16 @@ internal class StoreNode
             _world.Note($"{Name} does not start: {exception.Message}");
             GoDown();
         }
-        catch (StoreDamageException exception)
+        catch (Exception exception) when (StoreDamageException.Find(exception) is { } damage)
         {
             GoDown();
-            Damage = TryRepair(exception) ? null : exception;
+            Damage = TryRepair(damage) ? null : damage;
         }
     }
 
     /// <summary>Whether an exception of the engine has an external cause.</summary>
     public bool MayThrow(Exception exception) =>
-        exception is StoreDamageException ? HasRot : exception is DiskException && MayFail;
+        (HasRot && StoreDamageException.Find(exception) is not null) || (MayFail && exception is DiskException);
 
     /// <summary>Ends the process; with a power failure unsynced data may be lost.</summary>
     public void Crash(bool losesPower)
