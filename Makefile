@@ -3,7 +3,7 @@
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
+.PHONY: bench-disks bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
 
 ##@ Build and run
 
@@ -76,7 +76,7 @@ simulate: ## Simulate clusters in virtual time, continuing from the last run
 ## SECONDS=60 KIND=name SEED=n WORKERS=n
 	@eng/simulate.sh "$(or $(SECONDS),60)" "$(KIND)" "$(SEED)" "$(WORKERS)"
 
-chaos: ## Kill, pause and partition store members, and check the clients' results
+chaos: ## Break store members, their links and their disks, and check the clients' results
 ## SECONDS=60 SEED=n SERVER=path
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
 
@@ -165,6 +165,12 @@ bench-network: build ## Measure how soon Services become reachable (needs root)
 bench-sets: build ## Measure StatefulSets, DaemonSets and idle load on simulated nodes
 ## NODES=1000
 	@eng/bench-sets.sh "$(or $(NODES),1000)"
+
+bench-disks: ## Compare with etcd what each fault of a disk costs (needs root)
+## MIB=1024
+	@eng/peers.sh
+	@eng/chaos.sh "" "" "" --measure-disks "$(or $(MIB),1024)"
+	@eng/chaos.sh "" "" .peers/bin/etcd --measure-disks "$(or $(MIB),1024)"
 
 bench-masters: ## Measure joining and master failover (needs root)
 ## ROUNDS=5 NODES=3

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Kills, pauses and cuts off the members of a real cluster, and checks what its clients saw.
+# Causes faults of processes, links and disks in a real cluster, and checks what its clients saw.
 # usage: eng/chaos.sh [seconds] [seed] [server: another program with etcd's flags] [more options]
 source "$(dirname "$0")/environment.sh"
 

@@ -11,6 +11,12 @@ internal sealed record ChaosOptions
     /// <summary>Another server version. Members alternate between the two versions each time they restart.</summary>
     public IReadOnlyList<string>? OtherServer { get; init; }
 
+    /// <summary>Flags for all members, besides their names and addresses.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>Whether each member gets a <see cref="Servers.MachineDisk"/>.</summary>
+    public bool HasDisks { get; init; }
+
     public int Members { get; init; } = 3;
 
     public int Clients { get; init; } = 12;

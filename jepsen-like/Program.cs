@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Chaos;
+using Keelson.Chaos.Disks;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters;
 using Keelson.Chaos.Overload;
@@ -34,10 +35,11 @@ Option<FaultKind[]> faults = new("--fault")
 Option<bool> staleReads = new("--stale-reads") { Description = "plant an error: the verdict has to be one" };
 Option<bool> forced = new("--forced-deletions") { Description = "plant an error: pods of an ordinal overlap" };
 Option<bool> overload = new("--overload") { Description = "no faults, but far more clients than can be served" };
-RootCommand root = new("chaos: kills, pauses and cuts off the members of a cluster, and checks what clients saw")
+Option<int> disks = new("--measure-disks") { Description = "time each fault of a disk, with this many MiB of data" };
+RootCommand root = new("chaos: causes faults of processes, links and disks in a cluster, and checks what clients saw")
 {
     server, other, members, clients, seconds, seed, faults, staleReads,
-    overload,
+    overload, disks,
 };
 ChaosOptions ReadShared(ParseResult line) => new()
 {
@@ -67,9 +69,12 @@ root.SetAction(async (line, stopping) =>
     string? fault;
     try
     {
-        fault = line.GetValue(overload)
-            ? await new OverloadRun(options, Console.WriteLine).RunAsync(stopping)
-            : await new ChaosRun(options, Console.WriteLine).RunAsync(stopping);
+        fault = await ((line.GetValue(overload), line.GetValue(disks)) switch
+        {
+            (true, _) => new OverloadRun(options, Console.WriteLine).RunAsync(stopping),
+            (_, > 0 and var mebibytes) => new DiskBench(options, mebibytes, Console.WriteLine).RunAsync(stopping),
+            _ => new ChaosRun(options, Console.WriteLine).RunAsync(stopping),
+        });
     }
     catch (MemberEndedException exception)
     {
@@ -79,7 +84,7 @@ root.SetAction(async (line, stopping) =>
 
     if (fault is null)
     {
-        Console.WriteLine("all guarantees hold");
+        Console.WriteLine(line.GetValue(disks) > 0 ? "no acknowledged put was lost" : "all guarantees hold");
         Directory.Delete(folder, recursive: true);
     }
     else

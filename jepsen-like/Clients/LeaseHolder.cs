@@ -72,7 +72,8 @@ internal sealed class LeaseHolder(int number, IReadOnlyList<MemberCalls> members
             long requestedAt = Stopwatch.GetTimestamp();
             RpcResult<LeaseReply> renewed = await ClientOf(members[_random.Next(members.Count)])
                 .LeaseKeepAliveAsync(id, CancellationToken.None);
-            if (renewed.IsOK && renewed.Value.TtlSeconds > 0)
+            // A leader whose disk stalls responds with the time that is left, which promises nothing new.
+            if (renewed.IsOK && renewed.Value.TtlSeconds >= lease.TimeToLive.TotalSeconds)
             {
                 lease.RenewedAt = requestedAt;
             }

@@ -40,6 +40,9 @@ internal sealed class StoreWorkload : IDisposable
             next, LeaseHolders, number => new LeaseHolder(number, _members, _recorder, options.Seed + number));
     }
 
+    /// <summary>The checker must know every write, so other clients record theirs here too.</summary>
+    public Recorder Recorder => _recorder;
+
     public override string ToString()
     {
         int unknown = _recorder.Calls.Count(static call => call.Outcome == CallOutcome.Unknown);

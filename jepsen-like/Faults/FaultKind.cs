@@ -34,4 +34,22 @@ internal enum FaultKind
 
     /// <summary>All machines lose their power at once.</summary>
     RebootAll,
+
+    /// <summary>A bit flips in a file of one member.</summary>
+    FlippedBit,
+
+    /// <summary>A file of one member loses its end.</summary>
+    TruncatedFile,
+
+    /// <summary>A file of one member disappears.</summary>
+    DeletedFile,
+
+    /// <summary>One member is killed, and starts with an empty directory.</summary>
+    LostDisk,
+
+    /// <summary>The disk of one member takes no writes.</summary>
+    StalledDisk,
+
+    /// <summary>The disk of one member takes writes only twice a second.</summary>
+    SlowDisk,
 }

@@ -12,6 +12,13 @@ internal static class FaultPlan
     public static IReadOnlyList<FaultKind> Outages { get; } =
         [FaultKind.FullDisk, FaultKind.FullQuota, FaultKind.NewAddress, FaultKind.DeadRuntime, FaultKind.RebootAll];
 
+    /// <summary>The faults from which a member returns only if it can repair itself.</summary>
+    public static IReadOnlyList<FaultKind> Damage { get; } =
+        [FaultKind.FlippedBit, FaultKind.TruncatedFile, FaultKind.DeletedFile, FaultKind.LostDisk];
+
+    /// <summary>The faults for which members need disks of their own.</summary>
+    public static IReadOnlyList<FaultKind> Delays { get; } = [FaultKind.StalledDisk, FaultKind.SlowDisk];
+
     /// <param name="options">Seed, time, kinds, and how many members there are.</param>
     /// <param name="canCut">Otherwise members are only killed and paused.</param>
     /// <param name="timeScale">Returns the factor by which the next fault's times are scaled.</param>
@@ -25,7 +32,7 @@ internal static class FaultPlan
         var random = new Random(options.Seed);
         FaultKind[] kinds =
         [
-            .. options.Faults.Except(Outages).Where(kind =>
+            .. options.Faults.Except([.. Outages, .. Damage, .. Delays]).Where(kind =>
                 kind == FaultKind.PowerLoss ? areNodes : canCut || kind is FaultKind.Kill or FaultKind.Pause),
         ];
         List<Fault> faults = [];

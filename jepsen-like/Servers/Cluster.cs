@@ -72,6 +72,23 @@ internal sealed class Cluster : IDisposable
         }
     }
 
+    /// <summary>Waits until all members serve, and returns the leader or a follower.</summary>
+    public async Task<Member> FindAsync(bool isLeader)
+    {
+        while (true)
+        {
+            await WaitUntilReadyAsync();
+            double?[] leads =
+                await Task.WhenAll(Members.Select(static member => member.ReadMetricAsync("etcd_server_is_leader")));
+            if (Array.IndexOf(leads, 1) is >= 0 and var leader)
+            {
+                return Members[isLeader ? leader : (leader + 1) % Members.Count];
+            }
+
+            await Task.Delay(PollInterval);
+        }
+    }
+
     public void Dispose()
     {
         foreach (Member member in Members)

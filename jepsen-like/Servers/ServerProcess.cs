@@ -17,6 +17,8 @@ internal sealed class ServerProcess(string name, string log, Func<string[]> comm
 
     public int Id => _process!.Id;
 
+    public bool HasExited => _process!.HasExited;
+
     /// <summary>Whether it has printed the line "ready" since its last start.</summary>
     public bool HasLoggedReady => _hasLoggedReady;
 

@@ -21,6 +21,9 @@ internal static class Tool
         return exitCode == 0;
     }
 
+    /// <summary>What it printed, even if it failed.</summary>
+    public static string ReadOutput(string program, params string[] arguments) => Start(program, arguments, out _);
+
     private static string Start(string program, string[] arguments, out int exitCode)
     {
         var start = new ProcessStartInfo(program, arguments)

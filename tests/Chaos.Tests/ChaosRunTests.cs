@@ -40,6 +40,24 @@ public sealed class ChaosRunTests
     }
 
     [Test]
+    [Category("Native")]
+    public async Task Run_WithBadDisks_KeepsAllPromises_AndAllMembers()
+    {
+        Assume.That(MachineDisk.IsSupported, "disks of the members' own need root, loop devices and mkfs.ext4");
+        ChaosOptions options = Options with { Faults = [.. FaultPlan.Damage, .. FaultPlan.Delays] };
+        Assert.That(await RunAsync(options), Is.Null);
+    }
+
+    [Test]
+    [Category("System")]
+    public async Task Run_WithAMemberThatStaysAway_IsABrokenPromise()
+    {
+        ChaosOptions options =
+            Options with { Server = [.. Program, "--auto-replace=false"], Faults = [FaultKind.LostDisk] };
+        Assert.That(await RunAsync(options), Does.StartWith("after LostDisk").And.Contain("ended by itself"));
+    }
+
+    [Test]
     [Category("System")]
     public async Task Run_WithStaleReads_IsABrokenPromise()
     {

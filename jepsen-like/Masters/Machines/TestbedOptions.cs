@@ -8,7 +8,7 @@ internal sealed record TestbedOptions(IReadOnlyList<string> Program, int Nodes)
     /// <summary>How many masters, counted from the last, run containers too.</summary>
     public int MasterNodes { get; init; }
 
-    /// <summary>Whether each machine has a <see cref="MachineDisk"/>.</summary>
+    /// <summary>Whether each machine has a <see cref="Servers.MachineDisk"/>.</summary>
     public bool HasDisks { get; init; }
 
     /// <summary>Further flags of the cluster.</summary>

@@ -6,7 +6,6 @@ using Keelson.Simulation.Network;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.World;
 using Keelson.Store.Host.Proposals;
-using Keelson.Store.Mvcc;
 
 namespace Keelson.Simulation.Cluster;
 

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using Keelson.Chaos.Clients;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Servers;
+
+namespace Keelson.Chaos.Disks;
+
+/// <summary>Causes a fault of one member's disk, and waits until that member is whole, or will not be.</summary>
+internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorder)
+{
+    private const int ExitsMax = 3;
+
+    /// <summary>A member of Keelson that has had this many repairs stays out at the next damage.</summary>
+    private const int RepairsMax = 3;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The probes go on for this long, so that they see the end of a pause that outlasts the member.</summary>
+    private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(3);
+
+    /// <param name="isWhole">
+    /// Examines a member that is ready; false if it stops serving meanwhile. It throws an
+    /// <see cref="InvalidDataException"/> for a wrong value.
+    /// </param>
+    public async Task<DiskOutcome> RunAsync(DiskFault fault, Func<CancellationToken, Task<bool>> isWhole)
+    {
+        using var probing = new CancellationTokenSource();
+        Task<TimeSpan[]> pauses = Task.WhenAll(
+            cluster.Members.Except([member]).Select(other => WriteProbe.RunAsync(other, recorder, probing.Token)));
+        DiskOutcome outcome;
+        try
+        {
+            await CauseAsync(fault);
+            outcome = await AwaitReturnAsync(isWhole);
+            await Task.Delay(outcome.Failure is null ? TimeSpan.Zero : Aftermath);
+        }
+        finally
+        {
+            await probing.CancelAsync();
+        }
+
+        outcome = outcome with { Pause = (await pauses).Max() };
+        if (outcome.Failure is null && await member.ReadMetricAsync("keelson_disk_recent_repairs") >= RepairsMax)
+        {
+            await member.Process.StopAsync();
+            File.Delete(Path.Combine(member.DataFolder, "repairs"));
+            member.Process.Start();
+            await cluster.WaitUntilReadyAsync();
+        }
+
+        return outcome;
+    }
+
+    private static void Damage(FaultKind kind, string path, long offset)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            if (kind == FaultKind.FlippedBit)
+            {
+                byte[] one = [0];
+                RandomAccess.Read(file, one, offset);
+                RandomAccess.Write(file, [(byte)(one[0] ^ 1)], offset);
+            }
+            else if (kind == FaultKind.TruncatedFile)
+            {
+                RandomAccess.SetLength(file, offset);
+            }
+            else
+            {
+                File.Delete(path);
+            }
+        }
+        catch (FileNotFoundException)
+        {
+            // The member has removed the file since it was chosen, so the damage would have had no effect.
+        }
+    }
+
+    private async Task CauseAsync(DiskFault fault)
+    {
+        if (fault.IsDown)
+        {
+            member.Process.Kill();
+        }
+
+        foreach ((string file, long offset) in fault.Places)
+        {
+            Damage(fault.Kind, file, offset);
+        }
+
+        if (fault.Kind == FaultKind.LostDisk)
+        {
+            Directory.Delete(member.DataFolder, recursive: true);
+        }
+
+        for (var time = Stopwatch.StartNew(); time.Elapsed < fault.Length;)
+        {
+            await member.Disk!.StallAsync(fault.Kind == FaultKind.SlowDisk ? SlowWrite : fault.Length);
+        }
+
+        if (fault.IsDown)
+        {
+            member.Process.Start();
+        }
+    }
+
+    private async Task<DiskOutcome> AwaitReturnAsync(Func<CancellationToken, Task<bool>> isWhole)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        var time = Stopwatch.StartNew();
+        int exits = 0;
+        while (!patience.IsCancellationRequested)
+        {
+            try
+            {
+                bool isReady = await member.IsReadyAsync();
+                TimeSpan away = time.Elapsed;
+                if (isReady && await isWhole(patience.Token))
+                {
+                    return new DiskOutcome(default, away, exits, Failure: null);
+                }
+            }
+            catch (MemberEndedException) when (exits < ExitsMax)
+            {
+                exits++;
+                member.Process.Start();
+            }
+            catch (Exception exception) when (exception is MemberEndedException or InvalidDataException)
+            {
+                return new DiskOutcome(default, time.Elapsed, exits, exception.Message);
+            }
+
+            await Task.Delay(PollInterval);
+        }
+
+        return new DiskOutcome(default, time.Elapsed, exits, $"it is not whole after {Patience.TotalSeconds} s");
+    }
+}
