@@ -49,7 +49,7 @@ internal sealed class ChaosRun(ChaosOptions options, Action<string> report)
             ChaosOptions round = options with { Seed = seed, Duration = FaultsPerRound };
             await runner.RunAsync(FaultPlan.Make(round, cluster.Network.CanCut), over.Token);
             await Task.Delay(Rest, over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            failure = await disks.RunRoundAsync(over.Token);
+            failure = await disks.RunRoundAsync(over.Token, stopping);
         }
 
         return failure;

@@ -76,6 +76,12 @@ root.SetAction(async (line, stopping) =>
             _ => new ChaosRun(options, Console.WriteLine).RunAsync(stopping),
         });
     }
+    catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+    {
+        await Console.Error.WriteLineAsync("stopped before anything was checked");
+        Directory.Delete(folder, recursive: true);
+        return 1;
+    }
     catch (MemberEndedException exception)
     {
         await Console.Error.WriteLineAsync(exception.Message);

@@ -22,10 +22,10 @@ internal sealed class Ballast(int mebibytes)
     /// <summary>Returns the beginning of an old value, which is in no cache and is checked first.</summary>
     public string MarkNext() => MarkOf(KeyOf(++_marked, 0));
 
-    public async Task WriteAsync(Member member)
+    public async Task WriteAsync(Member member, CancellationToken stopping)
     {
         using var calls = new MemberCalls(member.Plan, hasStaleReads: false);
-        await Parallel.ForAsync(0, _pages, async (page, _) =>
+        await Parallel.ForAsync(0, _pages, stopping, async (page, _) =>
         {
             IEnumerable<string> keys = Enumerable.Range(0, KeysPerPage).Select(number => KeyOf(page, number));
             var puts = new Operation.Txn([], [.. keys.Select(static key => new Operation.Put(key, ValueOf(key)))], []);

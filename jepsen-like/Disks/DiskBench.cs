@@ -17,17 +17,17 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
     /// <summary>The clients write for this long before each fault.</summary>
     private static readonly TimeSpan RunUp = TimeSpan.FromSeconds(1);
 
-    private static readonly (string Name, DiskFault Fault, bool? IsInLog)[] Cases =
+    private static readonly DiskCase[] Cases =
     [
-        ("a bit of a value flips", new(FaultKind.FlippedBit), false),
-        ("a data file is truncated", new(FaultKind.TruncatedFile), false),
-        ("a data file is deleted", new(FaultKind.DeletedFile) { IsDown = true }, false),
-        ("a bit of the log flips", new(FaultKind.FlippedBit) { IsDown = true }, true),
-        ("the log is truncated", new(FaultKind.TruncatedFile) { IsDown = true }, true),
-        ("the newest log file is deleted", new(FaultKind.DeletedFile) { IsDown = true }, true),
-        ("the disk is lost", new(FaultKind.LostDisk) { IsDown = true }, null),
-        ("the disk stalls", new(FaultKind.StalledDisk) { Length = Delay }, null),
-        ("the disk is slow", new(FaultKind.SlowDisk) { Length = Delay }, null),
+        new("a bit of a value flips", new(FaultKind.FlippedBit), IsInLog: false),
+        new("a data file is truncated", new(FaultKind.TruncatedFile), IsInLog: false),
+        new("a data file is deleted", new(FaultKind.DeletedFile) { IsDown = true }, IsInLog: false),
+        new("a bit of the log flips", new(FaultKind.FlippedBit) { IsDown = true }, IsInLog: true),
+        new("the log is truncated", new(FaultKind.TruncatedFile) { IsDown = true }, IsInLog: true),
+        new("the newest log file is deleted", new(FaultKind.DeletedFile) { IsDown = true }, IsInLog: true),
+        new("the disk is lost", new(FaultKind.LostDisk) { IsDown = true }),
+        new("the disk stalls", new(FaultKind.StalledDisk) { Length = Delay }),
+        new("the disk is slow", new(FaultKind.SlowDisk) { Length = Delay }),
     ];
 
     private readonly RunClock _clock = new(report);
@@ -43,16 +43,17 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
 
         using Cluster cluster = await Cluster.StartAsync(options with { HasDisks = true });
         _clock.Log($"writing {mebibytes} MiB to {string.Join(' ', options.Server)}");
-        await _ballast.WriteAsync(await cluster.FindAsync(isLeader: true));
+        await _ballast.WriteAsync(await cluster.FindAsync(isLeader: true), stopping);
         var trials = from each in Cases
                      where options.Faults.Contains(each.Fault.Kind)
                      from isLeader in (bool[])[false, true]
                      select (each, isLeader);
-        foreach (var (each, isLeader) in trials.TakeWhile(_ => !stopping.IsCancellationRequested))
+        foreach (var (each, isLeader) in trials)
         {
+            stopping.ThrowIfCancellationRequested();
             Member member = await cluster.FindAsync(isLeader);
             var recorder = new Recorder();
-            DiskOutcome outcome = await MeasureAsync(cluster, member, recorder, each.Fault, each.IsInLog);
+            DiskOutcome outcome = await MeasureAsync(cluster, member, recorder, each, stopping);
             _clock.Log($"{each.Name}, {(isLeader ? "leader" : "follower")}: {outcome}");
             if (outcome.Failure is not null)
             {
@@ -63,11 +64,6 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
             {
                 return $"{member.Plan.Name} does not have {lost}";
             }
-        }
-
-        if (stopping.IsCancellationRequested)
-        {
-            return null;
         }
 
         _clock.Log("reading all data through each member");
@@ -95,7 +91,7 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
     }
 
     private async Task<DiskOutcome> MeasureAsync(
-        Cluster cluster, Member member, Recorder recorder, DiskFault fault, bool? isInLog)
+        Cluster cluster, Member member, Recorder recorder, DiskCase measured, CancellationToken stopping)
     {
         MemberCalls[] all = [.. cluster.Members.Select(static each => new MemberCalls(each.Plan, false))];
         using var ended = new CancellationTokenSource();
@@ -105,14 +101,15 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
         {
             string recent = $"{Guid.NewGuid():N}";
             await all[0].CallAsync(new Operation.Put("recent", recent), Timeout);
-            await Task.Delay(RunUp);
-            if (isInLog is { } inLog)
+            await Task.Delay(RunUp, stopping);
+            DiskFault fault = measured.Fault;
+            if (measured.IsInLog is { } inLog)
             {
                 string text = inLog ? recent : _ballast.MarkNext();
                 fault = fault with { Places = StoredText.Find(member.DataFolder, text, inLog) };
             }
 
-            return await new DiskTrial(cluster, member, recorder)
+            return await new DiskTrial(cluster, member, recorder, stopping)
                 .RunAsync(fault, _ => _ballast.CheckAsync(member, isSample: true));
         }
         finally
@@ -122,4 +119,7 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
             Array.ForEach(all, static calls => calls.Dispose());
         }
     }
+
+    /// <param name="IsInLog">Whether a recent write in the log is hit, or an old value; null if no file is.</param>
+    private sealed record DiskCase(string Name, DiskFault Fault, bool? IsInLog = null);
 }

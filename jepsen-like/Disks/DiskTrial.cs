@@ -6,7 +6,8 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Disks;
 
 /// <summary>Causes a fault of one member's disk, and waits until that member is whole, or will not be.</summary>
-internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorder)
+/// <param name="stopping">Abandons the trial with an <see cref="OperationCanceledException"/>.</param>
+internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorder, CancellationToken stopping)
 {
     private const int ExitsMax = 3;
 
@@ -109,7 +110,8 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
 
     private async Task<DiskOutcome> AwaitReturnAsync(Func<CancellationToken, Task<bool>> isWhole)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        patience.CancelAfter(Patience);
         var time = Stopwatch.StartNew();
         int exits = 0;
         while (!patience.IsCancellationRequested)
@@ -136,6 +138,7 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
             await Task.Delay(PollInterval);
         }
 
+        stopping.ThrowIfCancellationRequested();
         return new DiskOutcome(default, time.Elapsed, exits, $"it is not whole after {Patience.TotalSeconds} s");
     }
 }

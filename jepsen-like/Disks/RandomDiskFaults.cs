@@ -45,18 +45,18 @@ internal sealed class RandomDiskFaults(ChaosOptions options, Cluster cluster, Re
     /// <summary>
     /// Causes each kind once, while there is time. Describes the first that a member did not survive.
     /// </summary>
-    public async Task<string?> RunRoundAsync(CancellationToken stopping)
+    public async Task<string?> RunRoundAsync(CancellationToken over, CancellationToken stopping)
     {
         FaultKind[] kinds = [.. options.Faults.Intersect([.. FaultPlan.Damage, .. FaultPlan.Delays])];
         _random.Shuffle(kinds);
-        foreach (FaultKind kind in kinds.TakeWhile(_ => !stopping.IsCancellationRequested))
+        foreach (FaultKind kind in kinds.TakeWhile(_ => !over.IsCancellationRequested))
         {
             await CreateCheckpointsAsync();
             bool isLeader = _random.Next(2) == 0;
             Member member = await cluster.FindAsync(isLeader);
             DiskFault fault = Draw(kind, member);
             clock.Log($"{fault} at the {(isLeader ? "leader" : "follower")} {member.Plan.Name}");
-            DiskOutcome outcome = await new DiskTrial(cluster, member, recorder).RunAsync(
+            DiskOutcome outcome = await new DiskTrial(cluster, member, recorder, stopping).RunAsync(
                 fault, async patience => FaultPlan.Delays.Contains(kind) || await AwaitScrubAsync(member, patience));
             clock.Log($"  {outcome}");
             _outcomes.Add((kind, outcome));

@@ -16,6 +16,7 @@ internal sealed class ScriptedCluster : IDisposable
 
     private readonly SimulatedWorld _world;
     private readonly SimulatedNetwork<MemberMessage> _network;
+    private ValueTask<RequestOutcome> _outcome;
 
     public ScriptedCluster(ulong seed, ClusterCanary canary, int size = 3)
     {
@@ -63,15 +64,21 @@ internal sealed class ScriptedCluster : IDisposable
     }
 
     /// <summary>Sends a request to the leader, if there is one, and ignores the outcome.</summary>
-    public void Send(Operation request) => _ = Leader is null ? default : Propose(request).IsCompleted;
+    public void Send(Operation request)
+    {
+        if (Leader is not null)
+        {
+            Propose(request);
+        }
+    }
 
     /// <summary>Returns when the leader has acknowledged the request.</summary>
     public void Call(Operation request)
     {
         Require(() => Leader is not null, "a member leads");
-        ValueTask<RequestOutcome> outcome = Propose(request);
-        Require(() => outcome.IsCompleted, $"{request} is answered");
-        Assert.That(outcome.Result.Error, Is.EqualTo(Store.StoreError.None));
+        Propose(request);
+        Require(() => _outcome.IsCompleted, $"{request} is answered");
+        Assert.That(_outcome.Result.Error, Is.EqualTo(Store.StoreError.None));
     }
 
     public void Wait(long microseconds) => _world.RunUntil(_world.Now + microseconds);
@@ -82,8 +89,11 @@ internal sealed class ScriptedCluster : IDisposable
 
     public void Dispose() => Nodes.ForEach(static node => node.Crash(losesPower: false));
 
-    private ValueTask<RequestOutcome> Propose(Operation request) =>
-        Leader!.Engine!.ProposeAsync(EngineCalls.KindOf(request), Model.RequestEncoder.Encode(request), null);
+    private void Propose(Operation request) =>
+        Keep(Leader!.Engine!.ProposeAsync(EngineCalls.KindOf(request), RequestEncoder.Encode(request), null));
+
+    /// <summary>The outcome is polled, since a continuation could run on another thread.</summary>
+    private void Keep(ValueTask<RequestOutcome> outcome) => _outcome = outcome;
 
     private bool RunUntil(Func<bool> condition, long microseconds)
     {
