@@ -53,6 +53,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             if (outcome.Error == StoreError.None)
             {
                 await WaitUntilListedAsync(stopping);
+                await WaitUntilVotingAsync(stopping);
             }
 
             return outcome.Error;
@@ -78,6 +79,23 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             await Task.Delay(PollInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>
+    /// Whoever sees an added member serve may take another one away, so it should count in the majority by then. One
+    /// that does not keep up with the leader serves after a while all the same.
+    /// </summary>
+    private async Task WaitUntilVotingAsync(CancellationToken stopping)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        patience.CancelAfter(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds));
+        while (!patience.IsCancellationRequested && AwaitsPromotion(MemberRoster.Read(member.Engine)))
+        {
+            await Task.Delay(PollInterval, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private bool AwaitsPromotion(MemberRoster roster) => roster.Find(identity.Member) is { IsLearner: false }
+        && roster.Configuration?.Configuration is { } applied && (applied.IsJoint || !applied.IsVoter(identity.Member));
 
     private bool IsListed(MemberRoster roster) => roster.Find(identity.Member) is not null && !roster.Lost.Any();
 }

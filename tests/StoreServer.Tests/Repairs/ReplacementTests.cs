@@ -44,6 +44,21 @@ internal sealed class ReplacementTests
     }
 
     [Test]
+    public async Task Members_ThatLoseTheirDisksInTurn_AsSoonAsTheLastServes_AreAllReplaced()
+    {
+        await using DiskCluster cluster = await StartAsync(3, "--heartbeat-interval=200", "--election-timeout=1000");
+
+        foreach (DiskMember member in cluster.Members)
+        {
+            await member.RestartAsync(() => member.Delete("*"));
+            var roster = StoreServer.Membership.MemberRoster.Read(member.Node.Engine);
+            Assert.That(roster.Configuration?.Configuration.Voters, Has.Count.EqualTo(3));
+        }
+
+        await cluster.ExpectWholeAsync();
+    }
+
+    [Test]
     public async Task Member_WithItsLogOnAnotherDisk_SurvivesTheLossOfEither([Values] bool losesLog)
     {
         await using DiskCluster cluster = await StartAsync();
