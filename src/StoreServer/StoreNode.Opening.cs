@@ -131,7 +131,7 @@ public sealed partial class StoreNode
         new LostLog(directory, _options).Check();
         var log = new LogPlacement(directory, _options.LogDirectory);
         MemberStart start = await FindMemberAsync(directory, PeerSecurity);
-        IReadOnlyList<Peer> known = start.HasData && !_options.ForceNewCluster ? PeersFile.Read(directory) : [];
+        IReadOnlyList<Peer> known = start.HasData && !_options.ForceNewCluster ? RecallPeers(directory, start) : [];
         start = start with
         {
             Origin = log.Move(start.Origin, _logger),
@@ -143,6 +143,11 @@ public sealed partial class StoreNode
         OpenMember(
             start, PeerSecurity, () => new WatchedDisk(LogDirectory.Open(directory, FileCalls), _disk.Calls), started);
     }
+
+    /// <summary>A member that has lost the file of its peers must not take itself for the only one.</summary>
+    private IReadOnlyList<Peer> RecallPeers(string directory, MemberStart start) => PeersFile.Exists(directory)
+        ? PeersFile.Read(directory)
+        : [.. PeersFile.ReadFile(_options.PeersCopy).UnionBy(start.Others, static peer => peer.Id)];
 
     private DirectoryIds OpenDirectoryIds(string directory, NodeIdentity identity)
     {

@@ -82,7 +82,7 @@ internal static class AddressChoice
     private static IEnumerable<string> MastersOf(MachineFile machine, string directory) =>
     [
         .. HintFile.Contacts.Read(directory),
-        .. MemberProbe.ReadKnown(Path.Combine(directory, "store"))
+        .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, OwnFiles.StorePeers))
         .Select(member => new Uri(member.PeerURLs[0]).Authority),
         .. HintFile.Masters.Read(directory),
         .. machine.Servers,

@@ -145,7 +145,7 @@ internal sealed class StoreSurvey(
         Member[] known =
         [
             new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
-            .. MemberProbe.ReadKnown(Path.Combine(directory, "store")),
+            .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, OwnFiles.StorePeers)),
         ];
         (MemberListResponse? Response, string? Error)[] responses =
             await Task.WhenAll(known.Select(member => QueryAsync(member.PeerURLs[0])));

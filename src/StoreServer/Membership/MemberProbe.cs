@@ -26,9 +26,12 @@ public sealed class MemberProbe(TransportSecurity security)
     /// <summary>
     /// The ids and peer URLs of the peers that a member knew last, read from its directory. It need not be running.
     /// </summary>
-    public static IReadOnlyList<Member> ReadKnown(string directory) =>
+    public static IReadOnlyList<Member> ReadKnown(string directory) => ReadKnown(directory, copy: null);
+
+    /// <summary>The same, with <see cref="StoreServerOptions.PeersCopy"/> for a directory that is lost.</summary>
+    public static IReadOnlyList<Member> ReadKnown(string directory, string? copy) =>
     [
-        .. from peer in PeersFile.Read(directory)
+        .. from peer in PeersFile.Exists(directory) ? PeersFile.Read(directory) : PeersFile.ReadFile(copy)
            select new Member { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } },
     ];
 

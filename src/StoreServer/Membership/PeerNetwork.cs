@@ -28,6 +28,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private readonly StoreServerOptions _options;
     private readonly PeerOptions _peers;
     private readonly DirectoryIds? _directories;
+    private readonly FirstVoteGuard? _firstVote;
     private readonly PeerMetrics _metrics;
     private readonly PeerTransport _transport;
     private readonly PeerCaller _caller;
@@ -60,6 +61,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         _metrics.AddKnown(identity.Member, static () => true);
         _transport = new PeerTransport(_peers, this, _metrics, logger);
         _caller = new PeerCaller(_peers);
+        if (start.Origin.FirstMembers.Contains(identity.Member))
+        {
+            var timeout = TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds);
+            _firstVote = new FirstVoteGuard(this, identity.Member, timeout);
+        }
     }
 
     /// <summary>Called when a peer reports that this member was removed.</summary>
@@ -244,7 +250,13 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     public void Received(Message message)
     {
         Appends?.NoteReceived(message);
-        Volatile.Read(ref _member)?.Receive(message);
+        MemberEngine? member = Volatile.Read(ref _member);
+        // Once this member has had a leader, the cluster may know it from this very start.
+        bool isNew = member?.Running is { HasEntries: false, LeaderChanges: 0 };
+        if (!isNew || _firstVote?.Allows(message) != false)
+        {
+            member?.Receive(message);
+        }
     }
 
     public void Received(StateMessage message)

@@ -23,6 +23,8 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
     /// <summary>The other members that may have data, also while no state says who they are. Any thread.</summary>
     public IReadOnlyList<MemberId> Members { get; set; } = [.. start.Select(static peer => peer.Id)];
 
+    public static bool Exists(string directory) => File.Exists(PathIn(directory));
+
     public static IReadOnlyList<Peer> Read(string directory) => ReadFile(PathIn(directory));
 
     /// <summary>The file is only a hint, so a damaged line is skipped.</summary>

@@ -34,6 +34,15 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
         }
 
         using var disk = RealDisk.Open(directory);
+        // With etcd's files, the takeover decides who the member is.
+        bool isOfEtcd = Directory.Exists(Path.Combine(directory, "member")) && !disk.List().Any(DamagedFiles.HasData);
+        if (options.ForceNewCluster && !isOfEtcd && !disk.List().Any(DamagedFiles.HasData))
+        {
+            throw new IOException(
+                $"expected data in {directory} to force a new cluster from, found none. Start without "
+                + "--force-new-cluster if most other members are left; otherwise force another, or restore a backup");
+        }
+
         if (options.ForceNewCluster)
         {
             // The members that relied on this one's promises never run again.
@@ -46,8 +55,6 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
             throw new LostLogException(string.Join(' ', cause));
         }
 
-        // With etcd's files, the takeover decides who the member is.
-        bool isOfEtcd = Directory.Exists(Path.Combine(directory, "member")) && !disk.List().Any(DamagedFiles.HasData);
         if (!isOfEtcd && !IdentityFile.IsWhole(disk))
         {
             throw new LostLogException($"this member's file \"{IdentityFile.FileName}\" is missing or damaged");

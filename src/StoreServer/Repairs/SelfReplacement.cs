@@ -99,8 +99,11 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
             throw new IOException($"{loss.Cause}, but a member runs at {urls}: is this a second process for it?");
         }
 
-        return ExistingMembers.FindAt(existing, options) ?? throw new IOException(
-            $"{loss.Cause}, and the cluster has no member at {urls}: {options.Names.Addition} comes first");
+        string advice = options.IsUnattended
+            ? "move this master's data directory away, and join it again with `keelson token create --master`"
+            : $"{options.Names.Addition} comes first";
+        return ExistingMembers.FindAt(existing, options)
+            ?? throw new IOException($"{loss.Cause}, and the cluster has no member at {urls}: {advice}");
     }
 
     /// <summary>Listens as the successor while the leader decides. Returns the obstacle, or nothing.</summary>

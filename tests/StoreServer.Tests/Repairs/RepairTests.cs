@@ -199,4 +199,16 @@ internal sealed class RepairTests
         };
         spoil();
     }
+
+    [Test]
+    public async Task Member_WithoutItsTreesAndItsPeers_IsRepairedByThoseOfItsFlags()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        ulong id = cluster[0].Id;
+
+        await cluster[0].RestartAsync(() => Array.ForEach(["tree-*", "peers"], cluster[0].Delete));
+
+        await cluster.ExpectWholeAsync();
+        Assert.That(cluster[0].Id, Is.EqualTo(id));
+    }
 }

@@ -161,6 +161,45 @@ internal sealed class ReplacementTests
         await good.ExpectAsync(Key, Value);
     }
 
+    /// <summary>A member that has just been upgraded knows no directories.</summary>
+    [Test]
+    public async Task EmptyMember_DoesNotElectOneThatIsBehind_AndKnowsNoDirectories()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        (DiskMember good, DiskMember empty, DiskMember behind) = (cluster[0], cluster[1], cluster[2]);
+        ulong id = empty.Id;
+        await behind.StopAsync();
+        behind.Delete("directories");
+        await good.ExpectAsync(Key, Value);
+        Assert.That(await good.PutAsync("last", "acknowledged"), Is.EqualTo(RpcStatus.OK));
+        await Task.WhenAll(good.StopAsync(), empty.StopAsync());
+        empty.Delete("*");
+
+        Task starting = empty.StartAsync();
+        await TestWait.UntilAsync(() => empty.Files("identity").Length > 0, "its old identity");
+        starting = Task.WhenAll(starting, behind.StartAsync());
+        await empty.Log.WaitForAsync(Waits);
+        await Task.WhenAll(starting, good.StartAsync());
+
+        await ExpectReplacedAsync(cluster, id);
+        await behind.ExpectAsync("last", "acknowledged");
+    }
+
+    [Test]
+    public async Task ForceNewCluster_OnAMemberThatHasLostItsData_IsRefused()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember lost = cluster[0];
+        await lost.RestartAsync(() => lost.Options = lost.Options with { PeersCopy = $"{cluster.Root}/peers" });
+        lost.Options = lost.Options with { ForceNewCluster = true };
+
+        IOException? refusal = await Assert.CatchAsync<IOException>(() => lost.RestartAsync(() => lost.Delete("*")));
+
+        Assert.That(refusal!.Message, Does.Contain("to force a new cluster from, found none"));
+        Assert.That(
+            StoreServer.Membership.MemberProbe.ReadKnown(lost.Folder, lost.Options.PeersCopy), Has.Count.EqualTo(2));
+    }
+
     [Test]
     public async Task Member_WithReplacementTurnedOff_DoesNotStart()
     {

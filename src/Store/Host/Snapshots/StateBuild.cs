@@ -195,7 +195,10 @@ internal sealed class StateBuild : IDisposable
             }
         }
 
-        return _hasSpace() ? null : "the disk has no room for a second state";
+        return _hasSpace()
+            ? null
+            : "the disk has no room for a second state, beside which at least "
+                + $"{_options.Tuning.DiskReserveBytesMin >> 20} MiB must stay free";
     }
 
     /// <summary>Adds at most one portion of frames.</summary>

@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Raft.Messages;
+using Keelson.StoreServer.Peers;
+
+namespace Keelson.StoreServer.Membership;
+
+/// <summary>
+/// Keeps a first member that starts empty from voting in a cluster in which it has run before. Before it hears a
+/// candidate that has entries, it asks that one for the members. <see cref="DirectoryIds"/> does not suffice: a
+/// candidate that runs an earlier release, or has just been upgraded, knows no directories. Any thread.
+/// </summary>
+internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpan timeout)
+{
+    /// <summary>True for a candidate that does not know this member; false while it is asked, or if it does.</summary>
+    private readonly ConcurrentDictionary<MemberId, bool> _cleared = new();
+
+    /// <summary>False if the message must be dropped. Candidates ask again.</summary>
+    public bool Allows(Message message)
+    {
+        if (message.Kind is not (MessageKind.PreVote or MessageKind.Vote) || message.Previous.Index.Value == 0)
+        {
+            return true;
+        }
+
+        if (_cleared.TryAdd(message.From, false))
+        {
+            _ = AskAsync(message.From);
+        }
+
+        return _cleared.GetValueOrDefault(message.From);
+    }
+
+    private async Task AskAsync(MemberId candidate)
+    {
+        if (await ListMembersAsync(candidate) is not { } list)
+        {
+            _cleared.TryRemove(candidate, out _);
+        }
+        else if (list.Members.Any(member => member.ID == self.Value && QuorumRules.IsStarted(member)))
+        {
+            network.DistrustedBy(candidate);
+        }
+        else
+        {
+            _cleared[candidate] = true;
+        }
+    }
+
+    private async Task<MemberListResponse?> ListMembersAsync(MemberId candidate)
+    {
+        using var deadline = new CancellationTokenSource(timeout);
+        try
+        {
+            var request = new PeerRequest(PeerRequestKind.MemberList, default);
+            PeerResponse response = await network.CallAsync(candidate, request, deadline.Token);
+            return response.Status.IsOK ? MemberListResponse.Parser.ParseFrom(response.Message.Span) : null;
+        }
+        catch (Exception exception) when (exception
+            is PeerUnreachableException or IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}
