@@ -223,12 +223,16 @@ public sealed partial class StoreNode
             : (_options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default).ForRealTime(),
     }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The engine has checked its own files; the identity is the server's.</summary>
+    /// <summary>The engine has checked its own files; the others are the server's.</summary>
     private void EndScrub(DateTimeOffset time)
     {
-        if (_member is { IsServing: true } && _cluster!.MendIdentity(Engine.Disk))
+        if (_member is { IsServing: true })
         {
-            _logger.MendedIdentity();
+            _cluster!.MendPeerFiles();
+            if (_cluster.MendIdentity(Engine.Disk))
+            {
+                _logger.MendedIdentity();
+            }
         }
 
         _disk.NoteScrub(time);

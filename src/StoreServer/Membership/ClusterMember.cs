@@ -174,6 +174,9 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <inheritdoc cref="UsersMark.Mend"/>
     public bool MendIdentity(Base.Seams.IDisk disk) => _users.Mend(disk);
 
+    /// <inheritdoc cref="PeerNetwork.MendFiles"/>
+    public void MendPeerFiles() => _network.MendFiles();
+
     /// <summary>Null while the member is being repaired.</summary>
     private static MemberRoster? TryReadRoster(MemberEngine member)
     {

@@ -83,6 +83,16 @@ internal sealed class DirectoryIds
         }
     }
 
+    /// <summary>Writes the file again, whatever has become of it.</summary>
+    public void Mend()
+    {
+        lock (_lock)
+        {
+            _isWritten = _ids.Count == 0;
+            TryWrite();
+        }
+    }
+
     private static string ChecksumOf(string[] lines) =>
         $"{Crc32C.Compute(Encoding.UTF8.GetBytes(string.Join('\n', lines))):x8}";
 

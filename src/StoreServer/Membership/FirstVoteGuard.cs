@@ -19,7 +19,8 @@ internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpa
     /// <summary>False if the message must be dropped. Candidates ask again.</summary>
     public bool Allows(Message message)
     {
-        if (message.Kind is not (MessageKind.PreVote or MessageKind.Vote) || message.Previous.Index.Value == 0)
+        if (message.Kind is not (MessageKind.PreVote or MessageKind.Vote) || message.Previous.Index.Value == 0
+            || !network.IsEmpty)
         {
             return true;
         }
@@ -38,7 +39,7 @@ internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpa
         {
             _cleared.TryRemove(candidate, out _);
         }
-        else if (list.Members.Any(member => member.ID == self.Value && QuorumRules.IsStarted(member)))
+        else if (network.IsEmpty && list.Members.Any(each => each.ID == self.Value && QuorumRules.IsStarted(each)))
         {
             network.DistrustedBy(candidate);
         }

@@ -47,13 +47,22 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     {
         try
         {
+            // The others take a member that they know as started, and that is empty, for one that has lost its disk.
+            if (!await WaitWhileAsync(() => member.Running is { HasEntries: false }, stopping))
+            {
+                return StoreError.TimedOut;
+            }
+
             var timeout = new ProposalTimeout(options.RequestTimeoutMilliseconds, stopping);
             RequestOutcome outcome = await member.Engine.ProposeAsync(
                 RequestKind.Settings, request, null, ContinuesOn.OwnThread, timeout);
             if (outcome.Error == StoreError.None)
             {
                 await WaitUntilListedAsync(stopping);
-                await WaitUntilVotingAsync(stopping);
+
+                // Whoever sees an added member serve may take another one away, so it should vote by then. One that
+                // does not keep up with the leader serves all the same.
+                await WaitWhileAsync(() => AwaitsPromotion(MemberRoster.Read(member.Engine)), stopping);
             }
 
             return outcome.Error;
@@ -80,18 +89,17 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         }
     }
 
-    /// <summary>
-    /// Whoever sees an added member serve may take another one away, so it should count in the majority by then. One
-    /// that does not keep up with the leader serves after a while all the same.
-    /// </summary>
-    private async Task WaitUntilVotingAsync(CancellationToken stopping)
+    /// <summary>False if the condition holds for as long as a request may take.</summary>
+    private async Task<bool> WaitWhileAsync(Func<bool> condition, CancellationToken stopping)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         patience.CancelAfter(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds));
-        while (!patience.IsCancellationRequested && AwaitsPromotion(MemberRoster.Read(member.Engine)))
+        while (!patience.IsCancellationRequested && condition())
         {
             await Task.Delay(PollInterval, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        return !patience.IsCancellationRequested;
     }
 
     private bool AwaitsPromotion(MemberRoster roster) => roster.Find(identity.Member) is { IsLearner: false }

@@ -77,6 +77,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Null unless the v2 API is served, which reports them.</summary>
     public AppendStatistics? Appends { get; init; }
 
+    /// <summary>Whether this member runs, and has never had an entry.</summary>
+    public bool IsEmpty => Volatile.Read(ref _member)?.Running is { HasEntries: false };
+
     /// <summary>Listens for peers, whether they are known or not.</summary>
     /// <exception cref="IOException">The peer port cannot be listened on.</exception>
     public void Listen()
@@ -120,6 +123,16 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             }
 
             Connect();
+        }
+    }
+
+    /// <summary>Restores the files about the other members, which a start with other damage would need.</summary>
+    public void MendFiles()
+    {
+        _directories?.Mend();
+        lock (_lock)
+        {
+            _memory?.Mend([.. Others()]);
         }
     }
 
@@ -250,12 +263,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     public void Received(Message message)
     {
         Appends?.NoteReceived(message);
-        MemberEngine? member = Volatile.Read(ref _member);
-        // Once this member has had a leader, the cluster may know it from this very start.
-        bool isNew = member?.Running is { HasEntries: false, LeaderChanges: 0 };
-        if (!isNew || _firstVote?.Allows(message) != false)
+        if (_firstVote?.Allows(message) != false)
         {
-            member?.Receive(message);
+            Volatile.Read(ref _member)?.Receive(message);
         }
     }
 

@@ -60,6 +60,13 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
         }
     }
 
+    /// <summary>Like <see cref="Keep"/>, for files that may have changed since they were written.</summary>
+    public void Mend(IReadOnlyList<Peer> peers)
+    {
+        _written = null;
+        Keep(peers);
+    }
+
     private static void WriteIfChanged(string? path, string text)
     {
         if (path is not null && TextOf(ReadFile(path)) != text)

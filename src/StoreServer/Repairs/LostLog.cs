@@ -28,7 +28,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
             throw new LostLogException("this member has a log, but its data directory is empty");
         }
 
-        if (KnownPeers.Count == 0)
+        if (KnownPeers.Count == 0 && NoteFile.Read(directory, FileName) is null)
         {
             return;
         }
@@ -36,7 +36,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
         using var disk = RealDisk.Open(directory);
         // With etcd's files, the takeover decides who the member is.
         bool isOfEtcd = Directory.Exists(Path.Combine(directory, "member")) && !disk.List().Any(DamagedFiles.HasData);
-        if (options.ForceNewCluster && !isOfEtcd && !disk.List().Any(DamagedFiles.HasData))
+        if (options.ForceNewCluster && !isOfEtcd && !disk.List().Any(MayHaveWrites))
         {
             throw new IOException(
                 $"expected data in {directory} to force a new cluster from, found none. Start without "
@@ -91,4 +91,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
         DamageNote.Delete(disk);
         NoteFile.Delete(disk, FileName);
     }
+
+    private static bool MayHaveWrites(string name) =>
+        name == LogLink.InData || (DamagedFiles.HasData(name) && name != IdentityFile.FileName);
 }

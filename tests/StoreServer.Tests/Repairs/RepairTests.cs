@@ -211,4 +211,18 @@ internal sealed class RepairTests
         await cluster.ExpectWholeAsync();
         Assert.That(cluster[0].Id, Is.EqualTo(id));
     }
+
+    [Test]
+    public async Task Scrub_WithoutTheFilesAboutPeers_WritesThemAgain()
+    {
+        await using DiskCluster cluster = await StartAsync(3, "--scrub-interval=1s");
+        string[] paths = [cluster[0].PathOf("peers"), cluster[0].PathOf("directories")];
+        string[] texts = Array.ConvertAll(paths, File.ReadAllText);
+
+        Array.ForEach(paths, File.Delete);
+
+        await TestWait.UntilAsync(() => paths.All(File.Exists), "both files");
+        Assert.That(await File.ReadAllTextAsync(paths[0]), Is.EqualTo(texts[0]));
+        Assert.That(await File.ReadAllTextAsync(paths[1]), Does.StartWith(texts[1].Split('\n')[0]));
+    }
 }

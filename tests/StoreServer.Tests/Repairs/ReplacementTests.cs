@@ -186,14 +186,14 @@ internal sealed class ReplacementTests
     }
 
     [Test]
-    public async Task ForceNewCluster_OnAMemberThatHasLostItsData_IsRefused()
+    public async Task ForceNewCluster_OnAMemberThatHasLostItsData_IsRefused([Values("*", "*-*")] string gone)
     {
         await using DiskCluster cluster = await StartAsync();
         DiskMember lost = cluster[0];
         await lost.RestartAsync(() => lost.Options = lost.Options with { PeersCopy = $"{cluster.Root}/peers" });
         lost.Options = lost.Options with { ForceNewCluster = true };
 
-        IOException? refusal = await Assert.CatchAsync<IOException>(() => lost.RestartAsync(() => lost.Delete("*")));
+        IOException? refusal = await Assert.CatchAsync<IOException>(() => lost.RestartAsync(() => lost.Delete(gone)));
 
         Assert.That(refusal!.Message, Does.Contain("to force a new cluster from, found none"));
         Assert.That(
