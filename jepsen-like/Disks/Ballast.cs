@@ -14,6 +14,9 @@ internal sealed class Ballast(int mebibytes)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>A member that lets a read wait for longer does not count as serving yet.</summary>
+    private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(2);
+
     private readonly int _pages = mebibytes * PagesPerMebibyte;
 
     /// <summary>The page that a check begins with.</summary>
@@ -44,10 +47,11 @@ internal sealed class Ballast(int mebibytes)
     public async Task<bool> CheckAsync(Member member, bool isSample)
     {
         using var calls = new MemberCalls(member.Plan, hasStaleReads: false);
+        TimeSpan timeout = isSample ? SampleTimeout : Timeout;
         for (int page = isSample ? _marked : 0; page < _pages; page += isSample ? PagesPerSample : 1)
         {
             OperationResult? result =
-                await calls.CallAsync(new Operation.Range(KeyOf(page, 0), KeyOf(page + 1, 0)), Timeout);
+                await calls.CallAsync(new Operation.Range(KeyOf(page, 0), KeyOf(page + 1, 0)), timeout);
             if (result?.Error != EtcdError.None)
             {
                 return false;

@@ -33,7 +33,7 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
     private readonly RunClock _clock = new(report);
     private readonly Ballast _ballast = new(mebibytes);
 
-    /// <summary>Describes an acknowledged write that the cluster has lost; null if there is none.</summary>
+    /// <summary>Describes a lost write, or a repair that failed; null if there is none.</summary>
     public async Task<string?> RunAsync(CancellationToken stopping)
     {
         if (!MachineDisk.IsSupported)
@@ -55,6 +55,11 @@ internal sealed class DiskBench(ChaosOptions options, int mebibytes, Action<stri
             var recorder = new Recorder();
             DiskOutcome outcome = await MeasureAsync(cluster, member, recorder, each, stopping);
             _clock.Log($"{each.Name}, {(isLeader ? "leader" : "follower")}: {outcome}");
+            if (outcome.Failure is not null && RandomDiskFaults.Repairs(options.Server))
+            {
+                return $"{each.Name}: {outcome.Failure}";
+            }
+
             if (outcome.Failure is not null)
             {
                 await ManualReplacement.RunAsync(cluster, member);

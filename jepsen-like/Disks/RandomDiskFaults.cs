@@ -79,7 +79,8 @@ internal sealed class RandomDiskFaults(ChaosOptions options, Cluster cluster, Re
         }
     }
 
-    private static bool Repairs(IReadOnlyList<string> server) =>
+    /// <summary>Whether a server is meant to repair itself.</summary>
+    public static bool Repairs(IReadOnlyList<string> server) =>
         Tool.ReadOutput(server[0], [.. server.Skip(1), "--help"]).Contains(ScrubFlag, StringComparison.Ordinal);
 
     /// <summary>Of two scrubs that end from now on, the second has begun after the damage.</summary>

@@ -40,7 +40,7 @@ internal sealed class ClusterRecovery(ClusterStage stage)
             return damaged;
         }
 
-        return RestoreMembers() ?? RequireProgress() ?? FindRemainingRot();
+        return RestoreMembers() ?? RequireProgress();
     }
 
     private long Deadline => stage.World.Now + LivenessMicroseconds;
@@ -57,7 +57,14 @@ internal sealed class ClusterRecovery(ClusterStage stage)
 
         Configuration members = FindSettled()!;
         KeepMembers(members);
-        if (!AwaitRepairs())
+        bool areScrubbed = AwaitRepairs();
+        if ((FindDamage() ?? FindRemainingRot()) is { } damage)
+        {
+            return damage;
+        }
+
+        // Members that never scrub must be found out by their damage.
+        if (!areScrubbed && Core[0].Canary != ClusterCanary.NeverScrubs)
         {
             return $"a damaged member is not repaired though a majority is sound\n{Describe()}";
         }
@@ -109,26 +116,21 @@ internal sealed class ClusterRecovery(ClusterStage stage)
     private bool AwaitRepairs()
     {
         List<(ClusterNode Node, int Scrubs)> rotten =
-        [
-            .. from node in Core
-               where node is { HasRot: true, Canary: not ClusterCanary.NeverScrubs }
-               select (node, node.Scrubs),
-        ];
+            [.. from node in Core where node.HasRot select (node, node.Scrubs)];
         return stage.RunUntil(
             Deadline,
             () => rotten.TrueForAll(static each => each.Node.IsDownForGood || each.Node.Scrubs >= each.Scrubs + 2));
     }
 
     /// <summary>Checks the disks with other code than the scrub's.</summary>
-    private string? FindRemainingRot() => Core.Where(static node => node.HasRot)
+    private string? FindRemainingRot() => Core.Where(static node => node is { HasRot: true, IsDownForGood: false })
         .SelectMany(node => StoreVerification.Run(node.Disk.Clone(_random), static _ => { })
             .Select(damage => $"{node.Name} keeps damage: {damage}"))
         .FirstOrDefault();
 
-    /// <summary>Durable data may only be damaged by bit rot.</summary>
-    private string? FindDamage() => stage.Nodes.Zip(stage.Faults)
-        .Where(each => each.First.Damage is not null && !each.Second.HasRot)
-        .Select(each => $"{each.First.Name} refuses to start: {each.First.Damage!.Message}").FirstOrDefault();
+    /// <summary>Only rot in its log may keep a member from starting.</summary>
+    private string? FindDamage() => stage.Nodes.Where(static node => node is { Damage: not null, HasRottenLog: false })
+        .Select(static node => $"{node.Name} refuses to start: {node.Damage!.Message}").FirstOrDefault();
 
     /// <summary>
     /// Excludes lost members and, as far as a sound quorum remains, some others: they are stopped or isolated. No

@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Simulation.Disk;
 using Keelson.Simulation.World;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Log;
 
 namespace Keelson.Simulation.OneNode;
@@ -23,6 +24,7 @@ internal sealed class DiskRot(SimulatedWorld world, StoreNode node, SeededRandom
 
         node.HasRot = true;
         (string name, long length) = files.ElementAt(random.Below(files.Count));
+        node.HasRottenLog |= SplitDisk.IsOfLog(name);
         long offset = (long)(random.Next() % (ulong)length);
         switch (hasPeers ? random.Below(4) : -1)
         {

@@ -71,6 +71,9 @@ internal class StoreNode
     /// <summary>Stored bits were flipped; only then may durable data be damaged.</summary>
     public bool HasRot { get; set; }
 
+    /// <summary>The rot has hit the log; only then may a member give up its ID.</summary>
+    public bool HasRottenLog { get; set; }
+
     /// <summary>The reported damage of durable data, after which the node does not start again.</summary>
     public StoreDamageException? Damage { get; private set; }
 
