@@ -5,7 +5,7 @@ namespace Keelson.Chaos.Faults;
 /// <summary>Injects faults one at a time, and heals each.</summary>
 /// <param name="servers">In the order of the network's members.</param>
 /// <param name="network">The network between them.</param>
-internal sealed class FaultRunner(IReadOnlyList<ServerProcess> servers, MemberNetwork network, RunClock clock)
+internal sealed class FaultRunner(IReadOnlyList<SupervisedProcess> servers, MemberNetwork network, RunClock clock)
 {
     private readonly List<FaultSpan> _spans = [];
 

@@ -19,7 +19,7 @@ internal sealed class Member : IDisposable
         Flags = options.Flags;
         int starts = 0;
         Plan = plan;
-        Process = new ServerProcess(plan.Name, $"{Folder}.log", () =>
+        Process = new SupervisedProcess(plan.Name, $"{Folder}.log", () =>
         [
             .. prefix,
             .. starts++ % 2 == 0 ? options.Server : options.OtherServer ?? options.Server,
@@ -41,7 +41,7 @@ internal sealed class Member : IDisposable
     /// <summary>Further flags of its next start.</summary>
     public IReadOnlyList<string> Flags { get; set; }
 
-    public ServerProcess Process { get; }
+    public SupervisedProcess Process { get; }
 
     /// <summary>Whether it serves linearizable reads.</summary>
     public async Task<bool> IsReadyAsync()

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Keelson.Processes;
 
 namespace Keelson.Architecture;
 
@@ -58,10 +58,8 @@ public sealed class SkipReportTests
             File.WriteAllLines(trx, results);
             string strict = expected is null ? "strict=" : "strict=1";
             string[] arguments = ["-v", strict, "-f", Path.Combine(Repository.Root, "eng/skips.awk"), list, trx];
-            using var awk = Process.Start(new ProcessStartInfo("awk", arguments) { RedirectStandardOutput = true })!;
-            string output = awk.StandardOutput.ReadToEnd();
-            awk.WaitForExit();
-            return (awk.ExitCode, output);
+            ProcessResult awk = Subprocess.Run("awk", arguments);
+            return (awk.ExitCode, awk.Output);
         }
         finally
         {

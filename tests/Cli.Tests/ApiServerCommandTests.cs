@@ -56,7 +56,7 @@ internal sealed class ApiServerCommandTests
         using KeelsonProcess process = KeelsonProcess.Start(
             "apiserver", "--data-dir", _directory, "--etcd-servers", "http://127.0.0.1:1");
         Assert.That(await process.WaitForLineAsync("waiting for the store"), Does.Contain("http://127.0.0.1:1"));
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.That(await process.WaitForExitAsync(), Is.Zero);
     }
 
@@ -79,10 +79,10 @@ internal sealed class ApiServerCommandTests
                 () => Directory.Exists(Path.Combine(_directory, "server", "pki")), TimeSpan.FromMinutes(1)),
             Is.True);
         await Task.Delay(milliseconds);
-        await store.SignalAsync("STOP");
-        await server.TerminateAsync();
+        store.Signal("STOP");
+        server.Terminate();
         int code = await server.WaitForExitAsync();
-        await store.SignalAsync("CONT");
+        store.Signal("CONT");
         Assert.That(code, Is.Zero, server.Text);
     }
 
@@ -126,7 +126,7 @@ internal sealed class ApiServerCommandTests
         await server.WaitForLineAsync("Ctrl+C stops it");
         string kubeconfig = await File.ReadAllTextAsync(Path.Combine(_directory, "admin.kubeconfig"));
         Assert.That(kubeconfig, Does.Match("server: https://127.0.0.9:[0-9]+\n"));
-        await server.TerminateAsync();
+        server.Terminate();
         Assert.That(await server.WaitForExitAsync(), Is.Zero);
     }
 }

@@ -166,7 +166,7 @@ internal sealed class StoreCommandTests
                 "--initial-cluster", $"a={Self},b=http://127.0.0.1:1,c=http://127.0.0.1:2",
             ]);
         await process.WaitForLineAsync("PreCandidate");
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
         Assert.That(process.Text, Does.Contain("received signal before the member served"));
     }
@@ -181,7 +181,7 @@ internal sealed class StoreCommandTests
         string address = line.GetProperty("addresses")[0].GetString()!;
         using var http = new HttpClient();
         string version = await http.GetStringAsync(new Uri(address + "/version"));
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.Multiple(async () =>
         {
             Assert.That(
@@ -197,7 +197,7 @@ internal sealed class StoreCommandTests
         using KeelsonProcess process = KeelsonProcess.StartWrapped(
             "sh", [.. WithoutErrors, .. KeelsonProcess.Program, .. ServeArguments, "--log-outputs", "stderr,stdout"]);
         await process.WaitForLineAsync("ready to serve client requests");
-        await process.SignalAsync("HUP");
+        process.Signal("HUP");
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
         Assert.That(process.Text, Does.Contain("hangup"));
     }
@@ -224,7 +224,7 @@ internal sealed class StoreCommandTests
         int length = await socket.ReceiveAsync(message, timeout.Token);
         Assert.That(System.Text.Encoding.ASCII.GetString(message, 0, length), Is.EqualTo("READY=1"));
         await process.WaitForLineAsync("ready to serve client requests");
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
         Assert.That(socket.Available, Is.Zero);
     }
@@ -235,7 +235,7 @@ internal sealed class StoreCommandTests
         using KeelsonProcess process = KeelsonProcess.StartWrapped(
             "env", [$"NOTIFY_SOCKET={_directory}/nobody", .. KeelsonProcess.Program, .. ServeArguments]);
         await process.WaitForLineAsync("systemd was not told");
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
     }
 
@@ -306,7 +306,7 @@ internal sealed class StoreCommandTests
     {
         using KeelsonProcess process = KeelsonProcess.Start("up", "--data-dir", _directory, "--api-port", "0");
         await process.WaitForLineAsync("Ctrl+C stops it");
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.Multiple(async () =>
         {
             // Warnings about a slow disk may precede the line.

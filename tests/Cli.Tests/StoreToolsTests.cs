@@ -56,7 +56,7 @@ internal sealed class StoreToolsTests
             [.. arguments.Select(word => word == "copy" ? copy : word), $"unix://{address}"]);
         Assert.That(
             () => Directory.EnumerateFiles(_directory, "*.part"), Is.Not.Empty.After(30_000, 10), () => process.Text);
-        await process.TerminateAsync();
+        process.Terminate();
         Assert.That(await process.WaitForExitAsync(), Is.EqualTo(1), process.Text);
         Assert.That(Directory.EnumerateFileSystemEntries(_directory, "copy*"), Is.Empty);
     }

@@ -34,7 +34,7 @@ public sealed partial class WebSampleTests : IDisposable
         string line = await sample.WaitForLineAsync("Now listening on");
         using var client = new HttpClient { BaseAddress = new Uri(Address().Match(line).Value) };
         await use(client);
-        await sample.TerminateAsync();
+        sample.Terminate();
         Assert.That(await sample.WaitForExitAsync(), Is.Zero, () => sample.Text);
     }
 

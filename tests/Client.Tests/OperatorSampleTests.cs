@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Keelson.Objects.CoreV1;
@@ -14,25 +13,17 @@ public sealed partial class OperatorSampleTests
     {
         await using TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
-        using Process sample = Start("NamespaceOperator", server.KubeconfigPath);
-        try
-        {
-            Namespace fleet = await client.GetAsync<Namespace>("", "default");
-            fleet.Metadata.Labels = new Dictionary<string, string> { ["greeting"] = "ahoy" };
-            await client.UpdateAsync(fleet);
-            ConfigMap map = await FindAsync(client, "ahoy");
-            map.Data!["text"] = "good day";
-            await client.UpdateAsync(map);
-            await FindAsync(client, "ahoy");
-            await client.DeleteAsync(map);
-            await FindAsync(client, "ahoy");
-            Assert.That(sample.HasExited, Is.False);
-        }
-        finally
-        {
-            sample.Kill();
-            await sample.WaitForExitAsync();
-        }
+        using var sample = KeelsonProcess.StartSample("NamespaceOperator", server.KubeconfigPath);
+        Namespace fleet = await client.GetAsync<Namespace>("", "default");
+        fleet.Metadata.Labels = new Dictionary<string, string> { ["greeting"] = "ahoy" };
+        await client.UpdateAsync(fleet);
+        ConfigMap map = await FindAsync(client, "ahoy");
+        map.Data!["text"] = "good day";
+        await client.UpdateAsync(map);
+        await FindAsync(client, "ahoy");
+        await client.DeleteAsync(map);
+        await FindAsync(client, "ahoy");
+        Assert.That(sample.HasExited, Is.False);
     }
 
     [Test]
@@ -41,32 +32,24 @@ public sealed partial class OperatorSampleTests
         await using TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        using Process sample = Start("Operator", server.KubeconfigPath);
-        try
+        using var sample = KeelsonProcess.StartSample("Operator", server.KubeconfigPath);
+        while (!(await client.DiscoverAsync(limit.Token)).Any(static kind => kind.Name == nameof(Greeting)))
         {
-            while (!(await client.DiscoverAsync(limit.Token)).Any(static kind => kind.Name == nameof(Greeting)))
-            {
-                await Task.Delay(20, limit.Token);
-            }
-
-            Greeting created = await client.CreateAsync(
-                new Greeting { Metadata = { Namespace = "default", Name = "greeting" }, Spec = new("crew") });
-            ConfigMap map = await FindAsync(client, "ahoy, crew");
-            Assert.That(map.Metadata.OwnerReferences![0].Uid, Is.EqualTo(created.Metadata.Uid));
-            map.Data!["text"] = "good day";
-            await client.UpdateAsync(map);
-            await FindAsync(client, "ahoy, crew");
-            await client.PatchAsync(created, """{"spec":{"word":"hello"}}"""u8.ToArray(), PatchType.Merge);
-            await FindAsync(client, "hello, crew");
-            while ((await client.GetAsync<Greeting>("default", "greeting", limit.Token)).Status?.Said != "hello, crew")
-            {
-                await Task.Delay(20, limit.Token);
-            }
+            await Task.Delay(20, limit.Token);
         }
-        finally
+
+        Greeting created = await client.CreateAsync(
+            new Greeting { Metadata = { Namespace = "default", Name = "greeting" }, Spec = new("crew") });
+        ConfigMap map = await FindAsync(client, "ahoy, crew");
+        Assert.That(map.Metadata.OwnerReferences![0].Uid, Is.EqualTo(created.Metadata.Uid));
+        map.Data!["text"] = "good day";
+        await client.UpdateAsync(map);
+        await FindAsync(client, "ahoy, crew");
+        await client.PatchAsync(created, """{"spec":{"word":"hello"}}"""u8.ToArray(), PatchType.Merge);
+        await FindAsync(client, "hello, crew");
+        while ((await client.GetAsync<Greeting>("default", "greeting", limit.Token)).Status?.Said != "hello, crew")
         {
-            sample.Kill();
-            await sample.WaitForExitAsync();
+            await Task.Delay(20, limit.Token);
         }
     }
 
@@ -93,15 +76,6 @@ public sealed partial class OperatorSampleTests
 
             await Task.Delay(20, limit.Token);
         }
-    }
-
-    /// <summary>From where it was built.</summary>
-    private static Process Start(string sample, string kubeconfig)
-    {
-        var folder = new DirectoryInfo(TestContext.CurrentContext.TestDirectory);
-        string project = $"Keelson.Samples.{sample}";
-        string program = Path.Combine(folder.Parent!.Parent!.FullName, project, folder.Name, $"{project}.dll");
-        return Process.Start("dotnet", [program, kubeconfig]);
     }
 
     private static string Root([CallerFilePath] string file = "") =>

@@ -71,7 +71,7 @@ public sealed class ClusterLoadTests
         Assert.That(_acknowledged.Zip(after, (now, then) => now - then), Is.All.Positive);
         for (int number = 0; number < Writers; number++)
         {
-            CommandResult read = cluster.Etcdctl([number % 3], "get", $"w{number}", "--print-value-only");
+            ProcessResult read = cluster.Etcdctl([number % 3], "get", $"w{number}", "--print-value-only");
             Assert.That(read.Output.Trim(), Is.EqualTo($"{_acknowledged[number]}"), read.Errors);
         }
 

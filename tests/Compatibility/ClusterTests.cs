@@ -62,7 +62,7 @@ public sealed partial class ClusterTests
         }
 
         killing.GetAwaiter().GetResult();
-        CommandResult read = cluster.Etcdctl([others[0]], "get", "k", "-w", "json");
+        ProcessResult read = cluster.Etcdctl([others[0]], "get", "k", "-w", "json");
         Assert.That(read.Output, Does.Contain("\"version\":11"), "each put happened once");
         cluster.Start(leader);
         Assert.That(
@@ -108,9 +108,9 @@ public sealed partial class ClusterTests
             cluster.Start(member);
         }
 
-        CommandResult health = cluster.Etcdctl("endpoint", "health");
+        ProcessResult health = cluster.Etcdctl("endpoint", "health");
         Assert.That(health.ExitCode, Is.Zero, health.Errors);
-        CommandResult all = cluster.Etcdctl([2], "get", "k", "--prefix", "--keys-only");
+        ProcessResult all = cluster.Etcdctl([2], "get", "k", "--prefix", "--keys-only");
         Assert.That(all.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.Length.EqualTo(3));
     }
 
@@ -123,10 +123,10 @@ public sealed partial class ClusterTests
         int next = (leader + 1) % 3;
         string target = members.Single(line => line.Contains(cluster.Endpoints[next], StringComparison.Ordinal))
             .Split(',')[0];
-        CommandResult moved = cluster.Etcdctl("move-leader", target);
+        ProcessResult moved = cluster.Etcdctl("move-leader", target);
         Assert.That(moved.ExitCode, Is.Zero, moved.Errors);
         Assert.That(cluster.FindLeader(), Is.EqualTo(next));
-        CommandResult refused = cluster.Etcdctl([leader], "move-leader", target);
+        ProcessResult refused = cluster.Etcdctl([leader], "move-leader", target);
         Assert.That(refused.Errors, Does.Contain("no leader endpoint given"));
     }
 
@@ -138,11 +138,11 @@ public sealed partial class ClusterTests
         cluster.Etcdctl([0], "get", "k").RequireSuccess();
         cluster.Kill(1);
         cluster.Kill(2);
-        CommandResult old = cluster.Etcdctl([0], "get", "k", "--consistency", "s", "--print-value-only");
+        ProcessResult old = cluster.Etcdctl([0], "get", "k", "--consistency", "s", "--print-value-only");
         Assert.That(old.Output.Trim(), Is.EqualTo("v"));
-        CommandResult read = cluster.Etcdctl([0], "get", "k", "--command-timeout", "2s");
+        ProcessResult read = cluster.Etcdctl([0], "get", "k", "--command-timeout", "2s");
         Assert.That(read.ExitCode, Is.Not.Zero, "nobody can say that it is not old");
-        CommandResult put = cluster.Etcdctl([0], "put", "k", "w", "--command-timeout", "2s");
+        ProcessResult put = cluster.Etcdctl([0], "put", "k", "w", "--command-timeout", "2s");
         Assert.That(put.ExitCode, Is.Not.Zero);
         Assert.That(cluster.Etcdctl([0], "endpoint", "health", "--command-timeout", "2s").ExitCode, Is.Not.Zero);
     }

@@ -42,8 +42,8 @@ public sealed class ConfigurationFileTests
     public void File_ThatEtcdRefuses_IsRefused(string text)
     {
         string path = Write(text);
-        CommandResult etcd = RunningCommand.Run(PeerPrograms.Etcd, ["--config-file", path]);
-        CommandResult ours = KeelsonTool.Run("store", "--config-file", path);
+        ProcessResult etcd = RunningCommand.Run(PeerPrograms.Etcd, ["--config-file", path]);
+        ProcessResult ours = KeelsonTool.Run("store", "--config-file", path);
         Assert.Multiple(() =>
         {
             Assert.That(etcd.ExitCode, Is.Not.Zero, etcd.Errors);

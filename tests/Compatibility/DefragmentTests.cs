@@ -17,7 +17,7 @@ public sealed class DefragmentTests
     {
         using EtcdProcess etcd = EtcdProcess.StartNew();
         using StoreProcess store = StoreProcess.StartNew();
-        foreach (ServerProcess server in new ServerProcess[] { etcd, store })
+        foreach (EtcdApiProcess server in new EtcdApiProcess[] { etcd, store })
         {
             string value = new('v', ValueBytes);
             for (int key = 0; key < Keys; key++)
@@ -35,10 +35,10 @@ public sealed class DefragmentTests
         }
     }
 
-    private static string Name(ServerProcess server) => server.GetType().Name;
+    private static string Name(EtcdApiProcess server) => server.GetType().Name;
 
     /// <summary>dbSize in the status.</summary>
-    private static long SizeOf(ServerProcess server)
+    private static long SizeOf(EtcdApiProcess server)
     {
         string status = server.Etcdctl("endpoint", "status", "-w", "json").RequireSuccess();
         return JsonDocument.Parse(status).RootElement[0].GetProperty("Status").GetProperty("dbSize").GetInt64();

@@ -223,7 +223,7 @@ public sealed class EdgeRequestTests
         Assert.That(await ErrorsAsync(store, alarm), Is.EqualTo(await ErrorsAsync(etcd, alarm)));
     }
 
-    private static async Task<string> ErrorsAsync(ServerProcess server, int alarm)
+    private static async Task<string> ErrorsAsync(EtcdApiProcess server, int alarm)
     {
         using var connection = new EtcdConnection(server.Endpoint);
         await connection.CallAsync(

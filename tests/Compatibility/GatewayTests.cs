@@ -102,7 +102,7 @@ public sealed class GatewayTests
         Assert.That(expected, Has.Count.EqualTo(4));
     }
 
-    private static async Task<string> MoveToItselfAsync(ServerProcess server)
+    private static async Task<string> MoveToItselfAsync(EtcdApiProcess server)
     {
         JsonNode status = JsonNode.Parse(server.Etcdctl("endpoint", "status", "-w", "json").RequireSuccess())!;
         string leader = status[0]!["Status"]!["leader"]!.ToJsonString();
@@ -133,7 +133,7 @@ public sealed class GatewayTests
         return messages;
     }
 
-    private static async Task<HttpStatusCode> GetStatusAsync(ServerProcess server)
+    private static async Task<HttpStatusCode> GetStatusAsync(EtcdApiProcess server)
     {
         var address = new Uri($"http://{server.Endpoint}/v3/kv/range");
         using HttpResponseMessage response = await GatewayClient.Http.GetAsync(address);

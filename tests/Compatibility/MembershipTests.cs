@@ -16,13 +16,13 @@ public sealed class MembershipTests
         using var puts = new SteadyPuts(cluster, 0);
         cluster.Join(0, 1);
         cluster.Join(1, 2);
-        CommandResult status = cluster.Etcdctl("endpoint", "status");
+        ProcessResult status = cluster.Etcdctl("endpoint", "status");
         Assert.That(status.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.Length.EqualTo(3));
         Assert.That(cluster.Etcdctl("endpoint", "health").ExitCode, Is.Zero);
         foreach (int member in new[] { 2, 1 })
         {
             cluster.Persist(0, "member", "remove", cluster.IdOf(0, member));
-            CommandResult end = cluster.WaitForEnd(member);
+            ProcessResult end = cluster.WaitForEnd(member);
             Assert.That(end.ExitCode, Is.Zero);
             Assert.That(end.Errors, Does.Contain(RemovedText));
         }
@@ -46,7 +46,7 @@ public sealed class MembershipTests
         cluster.Persist(gone, "member", "remove", cluster.IdOf(other, gone));
         Assert.That(cluster.WaitForEnd(gone).ExitCode, Is.Zero);
         cluster.Etcdctl([other], "put", "k", "w").RequireSuccess();
-        CommandResult again = cluster.StartExpectingExit(gone);
+        ProcessResult again = cluster.StartExpectingExit(gone);
         Assert.That(again.ExitCode, Is.Zero);
         Assert.That(again.Errors, Does.Contain(RemovedText).And.Not.Contain("ready to serve"));
     }
@@ -63,7 +63,7 @@ public sealed class MembershipTests
         string id = cluster.IdOf(0, 2);
         cluster.Kill(2);
         cluster.Empty(2);
-        CommandResult refused = cluster.StartExpectingExit(2, "--auto-replace=false");
+        ProcessResult refused = cluster.StartExpectingExit(2, "--auto-replace=false");
         Assert.That(refused.ExitCode, Is.Not.Zero);
         Assert.That(refused.Errors, Does.Contain($"member {id} has already been bootstrapped"));
         cluster.Persist(0, "member", "remove", id);
@@ -94,7 +94,7 @@ public sealed class MembershipTests
     {
         using ClusterProcesses cluster = ClusterProcesses.StartFirst(ClusterProcesses.FreeEndpoints(3));
         cluster.Etcdctl([0], "put", "k", "v").RequireSuccess();
-        CommandResult refused = cluster.StartExpectingExit(1);
+        ProcessResult refused = cluster.StartExpectingExit(1);
         Assert.That(refused.ExitCode, Is.EqualTo(1));
         Assert.That(refused.Errors, Does.Contain("cluster ID mismatch").And.Contain("member add` comes first"));
         cluster.Join(0, 1);
@@ -132,7 +132,7 @@ public sealed class MembershipTests
         string others = cluster.DirectoryOf(2);
         Directory.Move(own, $"{own}.own");
         Directory.Move(others, own);
-        CommandResult refused = cluster.StartExpectingExit(1);
+        ProcessResult refused = cluster.StartExpectingExit(1);
         Assert.That(refused.ExitCode, Is.EqualTo(1));
         Assert.That(refused.Errors, Does.Contain("is the directory of member m2").And.Contain("those of member m1"));
         Directory.Move(own, others);
@@ -180,7 +180,7 @@ public sealed class MembershipTests
         cluster.Start(0, "--force-new-cluster");
         Assert.That(cluster.Etcdctl([0], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("v"));
         Assert.That(cluster.Etcdctl([0], "member", "list").Output.Trim().Split('\n'), Has.Length.EqualTo(1));
-        CommandResult lost = cluster.StartExpectingExit(1);
+        ProcessResult lost = cluster.StartExpectingExit(1);
         Assert.That(lost.Errors, Does.Contain(RemovedText));
         cluster.Join(0, 1);
         Assert.That(cluster.Etcdctl([1], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("v"));
@@ -198,7 +198,7 @@ public sealed class MembershipTests
 
         using ClusterProcesses cluster = ClusterProcesses.StartRestored(ClusterProcesses.FreeEndpoints(3), backup);
         cluster.Etcdctl([1], "put", "k", "w").RequireSuccess();
-        CommandResult old = cluster.Etcdctl([2], "get", "k", "--rev", "2", "--print-value-only");
+        ProcessResult old = cluster.Etcdctl([2], "get", "k", "--rev", "2", "--print-value-only");
         Assert.That(old.Output.Trim(), Is.EqualTo("v"));
         // Each hashes what it has applied; a linearizable read waits until that is the put.
         cluster.Etcdctl([0], "get", "k").RequireSuccess();

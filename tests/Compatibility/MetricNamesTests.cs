@@ -81,9 +81,9 @@ public sealed class MetricNamesTests
         Assert.That(RangesOf(store), Is.GreaterThan(first[1]));
     }
 
-    private static double RangesOf(ServerProcess server) => CountedBy(server)["etcd_mvcc_range_total"];
+    private static double RangesOf(EtcdApiProcess server) => CountedBy(server)["etcd_mvcc_range_total"];
 
-    private static Dictionary<string, double> CountedBy(ServerProcess server)
+    private static Dictionary<string, double> CountedBy(EtcdApiProcess server)
     {
         string[] names =
         [
@@ -99,7 +99,7 @@ public sealed class MetricNamesTests
     }
 
     /// <summary>Labelled histograms appear with the first observation, so both servers get a put first.</summary>
-    private static async Task<Dictionary<string, string>> ScrapeTypesAsync(ServerProcess server)
+    private static async Task<Dictionary<string, string>> ScrapeTypesAsync(EtcdApiProcess server)
     {
         server.Etcdctl("put", "key", "value").RequireSuccess();
         using var client = new HttpClient();

@@ -21,7 +21,7 @@ public sealed class MirrorTests
         Assert.That(Mirror(store, emptyEtcd, options), Is.EqualTo(expected), "ours to etcd");
     }
 
-    private static string Mirror(ServerProcess source, ServerProcess target, string options)
+    private static string Mirror(EtcdApiProcess source, EtcdApiProcess target, string options)
     {
         source.Etcdctl("put", "a/kept", "1").RequireSuccess();
         source.Etcdctl("put", "a/gone", "1").RequireSuccess();
@@ -38,7 +38,7 @@ public sealed class MirrorTests
         return Content(target);
     }
 
-    private static string Content(ServerProcess server)
+    private static string Content(EtcdApiProcess server)
     {
         string[] lines = server.Etcdctl("get", "", "--prefix").RequireSuccess()
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -44,7 +44,7 @@ public sealed class MovingTests
     }
 
     /// <summary>Every key with its value, lease, version and revisions.</summary>
-    private static string[] Content(ServerProcess server)
+    private static string[] Content(EtcdApiProcess server)
     {
         string json = server.Etcdctl("get", "", "--prefix", "-w", "json").RequireSuccess();
         return

@@ -27,10 +27,10 @@ public sealed class OutputFormatTests
         });
     }
 
-    private static string Print(ServerProcess server, string command)
+    private static string Print(EtcdApiProcess server, string command)
     {
         string line = $"{PeerPrograms.Etcdctl} -w protobuf {command} | od -An -v -tx1";
-        CommandResult result = RunningCommand.Run("sh", ["-c", line], environment: server.ClientEnvironment);
+        ProcessResult result = RunningCommand.Run("sh", ["-c", line], environment: server.ClientEnvironment);
         byte[] message = Convert.FromHexString(string.Concat(result.Output.Where(char.IsAsciiHexDigit)));
         return $"{WireResponse.Comparably(message)} {result.Errors}";
     }

@@ -56,7 +56,7 @@ public sealed class PasswordClientTests
         Assert.That(Run(program, _store!), Is.EqualTo(expected));
     }
 
-    private void Protect(ServerProcess server)
+    private void Protect(EtcdApiProcess server)
     {
         string[] connection = ["--endpoints", server.ClientUrl, "--cacert", _files.AuthorityFile];
         foreach (string line in Setup)
@@ -65,7 +65,7 @@ public sealed class PasswordClientTests
         }
     }
 
-    private string Run(string program, ServerProcess server)
+    private string Run(string program, EtcdApiProcess server)
     {
         string path = PeerPrograms.TestData($"passwords/{program}");
         string[] arguments = [server.Endpoint, _files.AuthorityFile];

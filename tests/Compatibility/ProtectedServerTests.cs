@@ -93,7 +93,7 @@ public sealed class ProtectedServerTests
     private Dictionary<string, string> Certificates =>
         new(new TlsSetting(_files).ClientEnvironment);
 
-    private static void Protect(ServerProcess server)
+    private static void Protect(EtcdApiProcess server)
     {
         server.Etcdctl("user", "add", Root).RequireSuccess();
         server.Etcdctl("user", "grant-role", "root", "root").RequireSuccess();
@@ -101,7 +101,7 @@ public sealed class ProtectedServerTests
     }
 
     /// <summary>The tokens of two users, of whom one may read a key.</summary>
-    private Dictionary<string, string> LogIn(ServerProcess server)
+    private Dictionary<string, string> LogIn(EtcdApiProcess server)
     {
         server.ClientSettings = Certificates;
         server.Etcdctl("user", "add", "ann:secret").RequireSuccess();
@@ -116,13 +116,13 @@ public sealed class ProtectedServerTests
             ["token"]!.GetValue<string>();
     }
 
-    private string Post(ServerProcess server, string path, string body, string token) =>
+    private string Post(EtcdApiProcess server, string path, string body, string token) =>
         GatewayClient.Comparable(Curl(server, path, body, token).Output);
 
-    private CommandResult Curl(ServerProcess server, string path, string body, string token)
+    private ProcessResult Curl(EtcdApiProcess server, string path, string body, string token)
     {
         string[] authorization = token.Length == 0 ? [] : ["-H", $"Authorization: {token}"];
-        CommandResult result = RunningCommand.Run(
+        ProcessResult result = RunningCommand.Run(
             "curl",
             ["-sS", "--cacert", _files.AuthorityFile, .. authorization, "-d", body, $"{server.ClientUrl}{path}"]);
         result.RequireSuccess();

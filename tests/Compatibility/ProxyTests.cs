@@ -32,7 +32,7 @@ public sealed class ProxyTests
         proxy.Terminate();
         proxy.WaitForEnd().RequireSuccess();
 
-        CommandResult Ask(string words) =>
+        ProcessResult Ask(string words) =>
             RunningCommand.Run(PeerPrograms.Etcdctl, [.. words.Split(' '), $"--endpoints={free[0]}"]);
     }
 }

@@ -21,7 +21,7 @@ public sealed class PythonClientTests
         Assert.That(Run(second), Is.EqualTo(expected));
     }
 
-    private static string Run(ServerProcess server) =>
+    private static string Run(EtcdApiProcess server) =>
         RunningCommand.Run(
             PeerPrograms.Python,
             [PeerPrograms.TestData("client.py"), server.Endpoint],

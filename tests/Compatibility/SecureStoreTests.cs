@@ -66,8 +66,8 @@ public sealed partial class SecureStoreTests
         flags = flags.Replace("FREE", ClusterProcesses.FreeEndpoints(1)[0], StringComparison.Ordinal);
         string[] arguments =
             ["--data-dir", _files.PathOf("data"), "--listen-peer-urls", "http://127.0.0.1:0", .. flags.Split(' ')];
-        CommandResult theirs = RunningCommand.Run(PeerPrograms.Etcd, arguments);
-        CommandResult ours = KeelsonTool.Run(["store", .. arguments]);
+        ProcessResult theirs = RunningCommand.Run(PeerPrograms.Etcd, arguments);
+        ProcessResult ours = KeelsonTool.Run(["store", .. arguments]);
         string reason = Fault().Matches(theirs.Errors)[^1].Groups[1].Value
             .Replace("\\\"", "\"", StringComparison.Ordinal);
         Assert.That(reason, Is.Not.Empty, theirs.Errors);
@@ -140,7 +140,7 @@ public sealed partial class SecureStoreTests
     }
 
     /// <summary>What OpenSSL's client says, and the response to its request.</summary>
-    private string Connect(ServerProcess server, string version, params string[] session) => RunningCommand.Run(
+    private string Connect(EtcdApiProcess server, string version, params string[] session) => RunningCommand.Run(
         "openssl",
         ["s_client", "-connect", server.Endpoint, version, "-ign_eof", .. session, .. Show(_files).Select(FlagOf)],
         "GET /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").Output;
@@ -155,9 +155,9 @@ public sealed partial class SecureStoreTests
     /// The exit code, and what etcdctl has against the server. What the server has against it is in our log only: .NET
     /// has no call that sends it.
     /// </summary>
-    private static string Try(ServerProcess server, string[] flags)
+    private static string Try(EtcdApiProcess server, string[] flags)
     {
-        CommandResult result = RunningCommand.Run(
+        ProcessResult result = RunningCommand.Run(
             PeerPrograms.Etcdctl, ["--endpoints", server.ClientUrl, .. flags, "put", "k", "v"]);
         return $"{result.ExitCode} {Reason().Match(result.Errors).Value}";
     }

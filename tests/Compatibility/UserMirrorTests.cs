@@ -17,8 +17,8 @@ public sealed class UserMirrorTests
     {
         using EtcdProcess etcd = EtcdProcess.StartNew();
         using StoreProcess store = StoreProcess.StartNew();
-        ServerProcess from = isToEtcd ? store : etcd;
-        ServerProcess to = isToEtcd ? etcd : store;
+        EtcdApiProcess from = isToEtcd ? store : etcd;
+        EtcdApiProcess to = isToEtcd ? etcd : store;
         Play(
             from, [],
             "user add root:secret", "user grant-role root root", "user add ann:secret", "role add app", "role add ops",
@@ -50,17 +50,17 @@ public sealed class UserMirrorTests
         Assert.That(to.Etcdctl("get", "last", "--user", "ann:own").Errors, Does.Contain("permission denied"));
     }
 
-    private static void Play(ServerProcess server, string[] flags, params string[] commands) => Array.ForEach(
+    private static void Play(EtcdApiProcess server, string[] flags, params string[] commands) => Array.ForEach(
         commands, command => server.Etcdctl([.. command.Split(' '), .. flags], "secret\n").RequireSuccess());
 
     /// <summary>What etcdctl says of each user and role. The role root is the same everywhere, listed or not.</summary>
-    private static string[] RightsAt(ServerProcess server, string[] flags) =>
+    private static string[] RightsAt(EtcdApiProcess server, string[] flags) =>
     [
         .. List(server, "user", flags).Select(user => server.Etcdctl(["user", "get", user, .. flags]).RequireSuccess()),
         .. List(server, "role", flags).Where(static role => role != "root")
             .Select(role => server.Etcdctl(["role", "get", role, .. flags]).RequireSuccess()),
     ];
 
-    private static string[] List(ServerProcess server, string kind, string[] flags) =>
+    private static string[] List(EtcdApiProcess server, string kind, string[] flags) =>
         server.Etcdctl([kind, "list", .. flags]).RequireSuccess().Split('\n', StringSplitOptions.RemoveEmptyEntries);
 }

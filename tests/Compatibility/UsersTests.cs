@@ -13,12 +13,12 @@ public sealed class UsersTests
     [TestCase(false)]
     public void Backup_RestoredByTheOther_LetsTheSameUsersIn(bool toKeelson)
     {
-        using ServerProcess first = toKeelson ? EtcdProcess.StartNew() : StoreProcess.StartNew();
+        using EtcdApiProcess first = toKeelson ? EtcdProcess.StartNew() : StoreProcess.StartNew();
         Protect(arguments => first.Etcdctl(arguments));
         string backup = Path.Combine(first.Directory, "backup");
         first.Etcdctl("--user", Root, "snapshot", "save", backup).RequireSuccess();
 
-        using ServerProcess second = toKeelson ? KeelsonTool.StartRestored(backup) : EtcdProcess.StartRestored(backup);
+        using EtcdApiProcess second = toKeelson ? KeelsonTool.StartRestored(backup) : EtcdProcess.StartRestored(backup);
         Assert.That(second.Etcdctl("--user", Ann, "get", "a").RequireSuccess(), Is.EqualTo("a\n1\n"));
         Assert.That(second.Etcdctl("--user", Ann, "get", "b").Errors, Does.Contain("permission denied"));
         Assert.That(second.Etcdctl("get", "a").Errors, Does.Contain("user name is empty"));
@@ -44,7 +44,7 @@ public sealed class UsersTests
     }
 
     /// <summary>Two users, two keys, and a role for the first key.</summary>
-    private static void Protect(Func<string[], CommandResult> etcdctl)
+    private static void Protect(Func<string[], ProcessResult> etcdctl)
     {
         string[] script =
         [

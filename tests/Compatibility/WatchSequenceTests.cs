@@ -20,7 +20,7 @@ public sealed class WatchSequenceTests
     {
         _etcd = EtcdProcess.StartNew();
         _store = StoreProcess.StartNew();
-        foreach (ServerProcess server in new ServerProcess[] { _etcd, _store })
+        foreach (EtcdApiProcess server in new EtcdApiProcess[] { _etcd, _store })
         {
             server.Etcdctl("put", "k", "1").RequireSuccess();
             server.Etcdctl("put", "k", "2").RequireSuccess();

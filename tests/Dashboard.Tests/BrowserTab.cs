@@ -1,4 +1,3 @@
-using Keelson.Support;
 using PuppeteerSharp;
 
 namespace Keelson.Dashboard.Tests;

@@ -1,4 +1,3 @@
-using Keelson.Cli.Tests;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.RbacV1;
@@ -237,7 +236,7 @@ internal sealed class BrowserTests
     public async Task Dashboard_RestartedForAUserWithFewRights_NeedsTheNewLink_AndSaysWhatItCannotRead()
     {
         Uri used = LiveCluster.LinkOf(_dashboard);
-        await _dashboard.TerminateAsync();
+        _dashboard.Terminate();
         Assert.That(await _dashboard.WaitForExitAsync(), Is.Zero);
         await _tab.SeeAsync(".notice", "connection to keelson dashboard is lost");
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using Keelson.Cli.Tests;
 using Keelson.Client;
 using Keelson.Objects;
 

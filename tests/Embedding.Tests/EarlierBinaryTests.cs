@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Keelson.Base.Identity;
+using Keelson.Processes;
 using Keelson.Store;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -98,24 +99,8 @@ public sealed class EarlierBinaryTests
 
     private async Task<(int ExitCode, string Printed)> RunAsync(string how)
     {
-        var start = new ProcessStartInfo("dotnet", ["Worker.dll", how, how])
-        {
-            WorkingDirectory = _directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process process = Process.Start(start)!;
-        try
-        {
-            string[] printed = await Task
-                .WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync())
-                .WaitAsync(TimeSpan.FromMinutes(1));
-            await process.WaitForExitAsync();
-            return (process.ExitCode, string.Concat(printed));
-        }
-        finally
-        {
-            process.Kill();
-        }
+        ProcessResult worker = await Subprocess.RunAsync(
+            new ProcessStartInfo("dotnet", ["Worker.dll", how, how]) { WorkingDirectory = _directory });
+        return (worker.ExitCode, worker.Text);
     }
 }

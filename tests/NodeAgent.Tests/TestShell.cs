@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Keelson.Processes;
 
 namespace Keelson.NodeAgent.Tests;
 
@@ -11,9 +12,7 @@ internal static class TestShell
 
     public static async Task RunAsync(string folder, string script)
     {
-        using Process shell =
-            Process.Start(new ProcessStartInfo("bash", ["-ec", script]) { WorkingDirectory = folder })!;
-        await shell.WaitForExitAsync();
-        Assert.That(shell.ExitCode, Is.Zero, script);
+        var start = new ProcessStartInfo("bash", ["-ec", script]) { WorkingDirectory = folder };
+        (await Subprocess.RunAsync(start)).RequireSuccess();
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Keelson.Processes;
 
 namespace Keelson.Package.Tests;
 
@@ -13,32 +14,14 @@ internal static class Shell
     /// <returns>What it printed.</returns>
     public static async Task<string> RunAsync(string directory, string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            WorkingDirectory = directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory };
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
         start.Environment["DOTNET_NOLOGO"] = "1";
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["NuGetAudit"] = "false";
-        using Process process = Process.Start(start)!;
-        Task<string> printed = process.StandardOutput.ReadToEndAsync();
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        try
-        {
-            await process.WaitForExitAsync(timeout.Token);
-        }
-        finally
-        {
-            process.Kill(entireProcessTree: true);
-        }
-
-        string call = $"{program} {string.Join(' ', arguments)}";
-        Assert.That(process.ExitCode, Is.Zero, $"{call}\n{await printed}{await errors}");
-        return await printed;
+        ProcessResult result = await Subprocess.RunAsync(start);
+        Assert.That(result.ExitCode, Is.Zero, $"{program} {string.Join(' ', arguments)}\n{result.Text}");
+        return result.Output;
     }
 
     private static string FindRepository([CallerFilePath] string file = "") =>

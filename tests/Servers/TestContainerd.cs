@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
+using Keelson.Processes;
 
 namespace Keelson.Servers;
 
@@ -28,7 +29,7 @@ public sealed class TestContainerd : IAsyncDisposable
     /// <summary>Other suites run daemons at the same time, and each deletes its bridge when it ends.</summary>
     private readonly int _subnet = Random.Shared.Next(256);
 
-    private Process? _process;
+    private ChildProcess? _process;
 
     private TestContainerd(string folder, string programs, string? network)
     {
@@ -101,12 +102,9 @@ public sealed class TestContainerd : IAsyncDisposable
         string program = Path.Combine(_programs, "containerd");
         ProcessStartInfo start =
             _network is null ? new(program, arguments) : new("nsenter", [$"--net={_network}", program, .. arguments]);
-        start.RedirectStandardError = true;
         // It finds its own shim by this path.
         start.Environment["PATH"] = $"{_programs}:{Environment.GetEnvironmentVariable("PATH")}";
-        _process = Process.Start(start)!;
-        _process.ErrorDataReceived += (_, line) => File.AppendAllText(log, line.Data + "\n");
-        _process.BeginErrorReadLine();
+        _process = new ChildProcess(start, (line, _) => File.AppendAllText(log, line + "\n"));
         using CriRuntime runtime = Connect();
         for (int tries = 0; tries < 1200; tries++)
         {
@@ -130,8 +128,8 @@ public sealed class TestContainerd : IAsyncDisposable
     /// </summary>
     public async Task CrashAsync()
     {
-        _process!.Kill();
-        await _process.WaitForExitAsync();
+        _process!.BeginKill();
+        await _process.WaitForEndAsync();
         HashSet<string> doomed = [];
         foreach (string folder in Directory.GetDirectories($"{Folder}/state/io.containerd.runtime.v2.task/k8s.io"))
         {
@@ -174,8 +172,8 @@ public sealed class TestContainerd : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await RemovePodsAsync();
-        Run("kill", "-TERM", $"{_process!.Id}");
-        await _process.WaitForExitAsync();
+        _process!.Terminate();
+        await _process.WaitForEndAsync();
         if (_network is null)
         {
             Run("ip", "link", "delete", Bridge);
@@ -201,14 +199,9 @@ public sealed class TestContainerd : IAsyncDisposable
 
     private static string Run(string program, params string[] arguments)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        string output = process.StandardOutput.ReadToEnd() + process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
+        ProcessResult result = Subprocess.Run(program, arguments);
+        string output = result.Text;
+        if (!result.Succeeded)
         {
             TestContext.Progress.WriteLine($"{program} {string.Join(' ', arguments)}: {output}");
         }

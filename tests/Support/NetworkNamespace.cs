@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
+using Keelson.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Support;
@@ -96,17 +97,8 @@ public sealed class NetworkNamespace : IDisposable
 
     private static (int Code, string Output) Start(string program, string[] arguments, string input)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        process.StandardInput.Write(input);
-        process.StandardInput.Close();
-        string output = process.StandardOutput.ReadToEnd() + process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output);
+        ProcessResult result = Subprocess.Run(new ProcessStartInfo(program, arguments), input);
+        return (result.ExitCode, result.Text);
     }
 
     private static T OnThread<T>(Func<T> work)

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using k8s;
 using k8s.Models;
+using Keelson.Processes;
 using Keelson.Support;
 
 namespace Keelson.Testing.Tests;
@@ -17,16 +17,10 @@ public sealed class OtherClientTests : ClusterFixture
         Assume.That(Environment.GetEnvironmentVariable(WithoutPeers), Is.Not.EqualTo("1"), $"{WithoutPeers} is set");
         await Cluster.ApplyAsync(Web);
         string[] flags = ["--kubeconfig", Cluster.KubeconfigPath, "--cache-dir", $"{Cluster.KubeconfigPath}.cache"];
-        var start = new ProcessStartInfo(
+        ProcessResult kubectl = await Subprocess.RunAsync(
             Path.Combine(ManualPage.Root, ".peers/bin/kubectl"),
-            ["rollout", "status", "deployment/web", "--timeout=2m", .. flags])
-        {
-            RedirectStandardOutput = true,
-        };
-
-        using Process kubectl = Process.Start(start)!;
-
-        Assert.That(await kubectl.StandardOutput.ReadToEndAsync(), Does.Contain("successfully rolled out"));
+            ["rollout", "status", "deployment/web", "--timeout=2m", .. flags]);
+        Assert.That(kubectl.Output, Does.Contain("successfully rolled out"));
     }
 
     [Test]

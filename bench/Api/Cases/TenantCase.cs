@@ -1,9 +1,9 @@
-using System.Diagnostics;
 using System.Globalization;
 using Keelson.Bench.Api.Reports;
 using Keelson.Bench.Api.Servers;
 using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Reports;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Api.Cases;
 
@@ -58,12 +58,10 @@ internal sealed class TenantCase : IApiCase
             "--write-out", "%{stderr}%{http_code} %{time_total}\n",
             $"{new Uri(server.Access.Address, Pods.Get(0).Path)}?n=[0-{Reads}]",
         ];
-        using Process curl = Process.Start(
-            new ProcessStartInfo("curl", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        string[] output = await Task.WhenAll(curl.StandardError.ReadToEndAsync(), curl.StandardOutput.ReadToEndAsync());
+        ProcessResult curl = await Subprocess.RunAsync("curl", arguments);
         Histogram latencies = new();
         // The first request makes the connection.
-        foreach (string line in output[0].Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1))
+        foreach (string line in curl.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1))
         {
             latencies.Record(line.Split(' ') is ["200", var seconds]
                 ? (long)(double.Parse(seconds, CultureInfo.InvariantCulture) * 1e9)

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Bench.Load.Servers;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Api.Servers;
 
@@ -57,15 +57,11 @@ internal sealed class KubeApiServerPlan(IPEndPoint store) : IServerPlan
 
     private static bool IsReady(ServerProcess server)
     {
-        using Process curl = Process.Start(
-            "curl",
-            [
-                "--silent", "--fail", "--noproxy", "*", "--output", "/dev/null",
-                "--cacert", ApiServerPlan.AuthorityOf(server.Folder), $"https://{server.Client}/readyz",
-            ]);
-        curl.WaitForExit();
+        ProcessResult curl = Subprocess.Run(
+            "curl", "--silent", "--fail", "--noproxy", "*", "--output", "/dev/null",
+            "--cacert", ApiServerPlan.AuthorityOf(server.Folder), $"https://{server.Client}/readyz");
         // Without a pause the probes take the processor from the starting server.
-        Thread.Sleep(curl.ExitCode == 0 ? 0 : 100);
-        return curl.ExitCode == 0;
+        Thread.Sleep(curl.Succeeded ? 0 : 100);
+        return curl.Succeeded;
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Embedded.Cases;
 
@@ -10,12 +10,7 @@ internal static class DiskUse
 
     public static double Megabytes(string folder)
     {
-        using Process du = Process.Start(new ProcessStartInfo("du", ["--summarize", "--block-size=1", folder])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        string bytes = du.StandardOutput.ReadToEnd().Split('\t')[0];
-        du.WaitForExit();
+        string bytes = Subprocess.Run("du", "--summarize", "--block-size=1", folder).Output.Split('\t')[0];
         return long.Parse(bytes, CultureInfo.InvariantCulture) / Megabyte;
     }
 }

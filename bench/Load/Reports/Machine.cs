@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Keelson.Bench.Load.Servers;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Reports;
 
@@ -24,15 +24,6 @@ internal sealed record Machine(string Processor, int Cores, long MemoryMegabytes
         return commit.Length == 0 ? "unknown" : changed ? commit + "+" : commit;
     }
 
-    private static string Git(params string[] arguments)
-    {
-        using Process? git = Process.Start(new ProcessStartInfo("git", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        });
-        string text = git?.StandardOutput.ReadToEnd().Trim() ?? "";
-        git?.WaitForExit();
-        return git?.ExitCode == 0 ? text : "";
-    }
+    private static string Git(params string[] arguments) =>
+        Subprocess.Run("git", arguments) is { Succeeded: true } git ? git.Output.Trim() : "";
 }

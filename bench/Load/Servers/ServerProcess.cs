@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Bench.Load.Driving;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Servers;
 
@@ -20,7 +21,7 @@ internal sealed class ServerProcess : IDisposable
     private readonly IServerPlan _plan;
     private readonly HttpClient _http = new();
     private readonly List<string> _lastLines = [];
-    private Process? _process;
+    private ChildProcess? _process;
 
     static ServerProcess()
     {
@@ -83,29 +84,17 @@ internal sealed class ServerProcess : IDisposable
     /// </summary>
     public void Launch()
     {
-        ProcessStartInfo start = new(_kind.Program)
+        ProcessStartInfo start = new(_kind.Program, [.. _kind.Arguments, .. _plan.Arguments(Folder)])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             WorkingDirectory = Folder,
         };
-        foreach (string argument in _kind.Arguments.Concat(_plan.Arguments(Folder)))
-        {
-            start.ArgumentList.Add(argument);
-        }
-
         lock (_lastLines)
         {
             _lastLines.Clear();
         }
 
         _process?.Dispose();
-        Process process = Process.Start(start) ?? throw new IOException($"{_kind.Program} did not start");
-        _process = process;
-        process.OutputDataReceived += (_, line) => Keep(line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        _process = new ChildProcess(start, (line, _) => Keep(line));
     }
 
     public void WaitUntilReady() => WaitUntil(IsReady);
@@ -118,7 +107,7 @@ internal sealed class ServerProcess : IDisposable
             if (!IsRunning)
             {
                 // Waits for its last lines.
-                Current().WaitForExit();
+                Current().WaitForEnd();
                 throw new IOException($"{Name} ended before it was ready:\n{LastLines()}");
             }
 
@@ -135,29 +124,24 @@ internal sealed class ServerProcess : IDisposable
     public TimeSpan Stop()
     {
         long began = Stopwatch.GetTimestamp();
-        Process process = Current();
-        using (Process signal = Process.Start("sh", ["-c", $"kill -TERM {process.Id}"]))
+        Current().Terminate();
+        try
         {
-            signal.WaitForExit();
+            Current().WaitForEnd(StopTimeout);
         }
-
-        if (!process.WaitForExit(StopTimeout))
+        catch (TimeoutException exception)
         {
-            throw new IOException($"{Name} did not stop within {StopTimeout}:\n{LastLines()}");
+            throw new IOException($"{Name} did not stop within {StopTimeout}:\n{LastLines()}", exception);
         }
 
         return Stopwatch.GetElapsedTime(began);
     }
 
     /// <summary>SIGKILL: what a crash leaves behind.</summary>
-    public void Kill()
-    {
-        BeginKill();
-        Current().WaitForExit();
-    }
+    public void Kill() => Current().Kill();
 
     /// <summary>SIGKILL without waiting for the exit, for callers that measure from the kill.</summary>
-    public void BeginKill() => Current().Kill();
+    public void BeginKill() => Current().BeginKill();
 
     public ProcessSample Sample() => ProcessSample.Take(Id);
 
@@ -177,11 +161,6 @@ internal sealed class ServerProcess : IDisposable
                 return;
             }
 
-            if (IsRunning)
-            {
-                Kill();
-            }
-
             _process?.Dispose();
             _http.Dispose();
             if (Directory.Exists(Folder))
@@ -191,7 +170,7 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
-    private Process Current() => _process ?? throw new InvalidOperationException("the server is not started");
+    private ChildProcess Current() => _process ?? throw new InvalidOperationException("the server is not started");
 
     private bool IsReady()
     {
@@ -226,16 +205,12 @@ internal sealed class ServerProcess : IDisposable
         return reader.ReadToEnd();
     }
 
-    private void Keep(string? line)
+    private void Keep(string line)
     {
         const int linesMax = 40;
         lock (_lastLines)
         {
-            if (line is not null)
-            {
-                _lastLines.Add(line);
-            }
-
+            _lastLines.Add(line);
             if (_lastLines.Count > linesMax)
             {
                 _lastLines.RemoveAt(0);

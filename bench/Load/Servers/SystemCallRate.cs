@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Servers;
 
@@ -15,18 +14,7 @@ internal static class SystemCallRate
     public static double? TryMeasure(IEnumerable<int> processes)
     {
         string[] arguments = ["stat", "-x", ";", "-e", Calls, "-p", string.Join(',', processes), "--timeout", "1000"];
-        try
-        {
-            var start = new ProcessStartInfo("perf", arguments) { RedirectStandardError = true };
-            using Process perf = Process.Start(start)!;
-            string report = perf.StandardError.ReadToEnd();
-            perf.WaitForExit();
-            return Parse(report);
-        }
-        catch (Win32Exception)
-        {
-            return null;
-        }
+        return Parse(Subprocess.Run("perf", arguments).Errors);
     }
 
     /// <summary>Lines of value, unit and event (perf-stat(1), "CSV format").</summary>

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Micro.Reports;
 
@@ -15,20 +15,11 @@ internal static class Machine
     /// <summary>The checked-out commit, with "+" when there are changes; "unknown" outside a repository.</summary>
     public static string Commit()
     {
-        string commit = Git("rev-parse --short=12 HEAD");
-        bool changed = Git("status --porcelain -uno").Length > 0;
+        string commit = Git("rev-parse", "--short=12", "HEAD");
+        bool changed = Git("status", "--porcelain", "-uno").Length > 0;
         return commit.Length == 0 ? "unknown" : changed ? commit + "+" : commit;
     }
 
-    private static string Git(string arguments)
-    {
-        using Process? git = Process.Start(new ProcessStartInfo("git", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        });
-        string text = git?.StandardOutput.ReadToEnd().Trim() ?? "";
-        git?.WaitForExit();
-        return git?.ExitCode == 0 ? text : "";
-    }
+    private static string Git(params string[] arguments) =>
+        Subprocess.Run("git", arguments) is { Succeeded: true } git ? git.Output.Trim() : "";
 }

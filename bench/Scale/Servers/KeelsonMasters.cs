@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Keelson.Bench.Load.Servers;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Scale.Servers;
 
@@ -71,10 +72,8 @@ internal sealed class KeelsonMasters(string program, string root)
         ProcessStartInfo start = new(_kind.Program, [.. _kind.Arguments, .. words, DataFlag])
         {
             WorkingDirectory = master.Folder,
-            RedirectStandardOutput = true,
         };
-        using Process command = Process.Start(start) ?? throw new IOException($"{program} did not start");
-        string output = command.StandardOutput.ReadToEnd();
+        string output = Subprocess.Run(start).Output;
         return Array.Find(output.Split('\n'), line => line.Contains(text, StringComparison.Ordinal))
             ?? throw new IOException($"expected \"{text}\" from keelson {words[0]}, found: {output}");
     }

@@ -47,7 +47,7 @@ internal sealed class MasterMachine : IDisposable
 
     public TestMachine Machine { get; }
 
-    public ServerProcess Process => Machine.Server;
+    public SupervisedProcess Process => Machine.Server;
 
     public ApiClient Api { get; }
 

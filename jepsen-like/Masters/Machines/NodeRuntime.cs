@@ -14,9 +14,9 @@ internal sealed class NodeRuntime : IDisposable
         ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/bin/ctr", "/usr/bin/busybox"];
 
     /// <summary>Holds the node's namespaces, also while containerd is dead.</summary>
-    private readonly ServerProcess _init;
+    private readonly SupervisedProcess _init;
 
-    private readonly ServerProcess _daemon;
+    private readonly SupervisedProcess _daemon;
     private readonly string _folder;
     private long _lostAt;
 
@@ -32,11 +32,11 @@ internal sealed class NodeRuntime : IDisposable
             done
             echo ready; exec sleep infinity
             """;
-        _init = new ServerProcess(
+        _init = new SupervisedProcess(
             $"init of {name}",
             $"{_folder}.log",
             () => ["nsenter", $"--net={network}", "unshare", "--mount", "--uts", "sh", "-c", script]);
-        _daemon = new ServerProcess(
+        _daemon = new SupervisedProcess(
             $"containerd of {name}",
             $"{_folder}.log",
             () => [.. CommandPrefix, "containerd", "-c", $"{_folder}/config.toml"]);
@@ -108,7 +108,7 @@ internal sealed class NodeRuntime : IDisposable
 
     /// <summary>Suspends all of the node's processes before it kills any, so that none sees another exit.</summary>
     /// <exception cref="MemberEndedException">The agent or the runtime had exited on its own.</exception>
-    public void LosePower(ServerProcess agent)
+    public void LosePower(SupervisedProcess agent)
     {
         agent.RequireRunning();
         _daemon.RequireRunning();

@@ -16,11 +16,11 @@ internal sealed class TestMachine : IDisposable
     public TestMachine(string name, IReadOnlyList<string> program, MemberNetwork network, int member)
     {
         (_program, _network, _member) = (program, network, member);
-        Server = new ServerProcess(name, $"{Sandbox.Folder}/{name}.log", () => LineOf([.. _words, .. OwnFlags]));
+        Server = new SupervisedProcess(name, $"{Sandbox.Folder}/{name}.log", () => LineOf([.. _words, .. OwnFlags]));
         network.AddGateway(member);
     }
 
-    public ServerProcess Server { get; }
+    public SupervisedProcess Server { get; }
 
     public string Name => Server.Name;
 

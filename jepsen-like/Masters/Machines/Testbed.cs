@@ -23,7 +23,7 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
     /// <summary>The masters, then the nodes, as in the network.</summary>
     public IReadOnlyList<TestMachine> Machines => _machines;
 
-    public IReadOnlyList<ServerProcess> Servers => [.. _machines.Select(static machine => machine.Server)];
+    public IReadOnlyList<SupervisedProcess> Servers => [.. _machines.Select(static machine => machine.Server)];
 
     public IReadOnlyList<MasterMachine> Masters => _masters;
 

@@ -66,7 +66,7 @@ internal sealed class ManyConnectionsTests
             await CloseAsync(before);
         }
 
-        await _process.TerminateAsync();
+        _process.Terminate();
         Assert.That(await _process.WaitForExitAsync(), Is.Zero, _process.Text);
     }
 

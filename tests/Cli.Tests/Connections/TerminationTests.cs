@@ -53,7 +53,7 @@ internal sealed class TerminationTests
             await _underLoad.Task.WaitAsync(TestTimeout);
             foreach (string signal in signals)
             {
-                await process.SignalAsync(signal);
+                process.Signal(signal);
             }
 
             Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);

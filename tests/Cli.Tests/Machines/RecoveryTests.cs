@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
+using Keelson.Processes;
 
 namespace Keelson.Cli.Tests.Machines;
 
@@ -41,10 +41,7 @@ internal sealed class RecoveryTests
         using var machines = new LoopbackMachines();
         Directory.CreateSymbolicLink(machines.DirectoryOf(1), disk.Folder);
         await StartThreeAsync(machines);
-        using var fill = Process.Start(
-            new ProcessStartInfo("fallocate", ["-l", "8G", $"{disk.Folder}/ballast"]) { RedirectStandardError = true });
-        await fill!.WaitForExitAsync();
-
+        await Subprocess.RunAsync("fallocate", "-l", "8G", $"{disk.Folder}/ballast");
         await machines.ExpectStatusAsync(2, 1, "the disk is nearly full on m1", "1 fault");
         await machines.UntilAsync(
             "another leader", async () => !(await machines.RunAsync(2, "status")).Text.Contains("running, m1 leads"));

@@ -14,7 +14,7 @@ internal sealed class StatusCommandTests
         await machines.Start(1, "up", "--api-port", "0", "--simulated-nodes", "2", "--anonymous-auth=false")
             .WaitForLineAsync("Ctrl+C");
         await machines.ExpectStatusAsync(1, 0, $"runs as process {machines[1].Id}", "nodes         2 of 2 ready");
-        await machines[1].SignalAsync("STOP");
+        machines[1].Signal("STOP");
         (int code, string text) = await machines.RunAsync(1, "status", "--timeout", "200ms");
         Assert.That(text, Does.Contain("is paused").And.Contain("does not respond: timed out after 0.2 s"));
         Assert.That(code, Is.EqualTo(1));

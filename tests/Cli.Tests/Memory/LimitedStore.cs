@@ -78,7 +78,7 @@ internal sealed class LimitedStore(MemoryLimit limit, string directory) : IAsync
     public async Task StopAsync()
     {
         Measure();
-        await _process!.TerminateAsync();
+        _process!.Terminate();
         Assert.That(await _process.WaitForExitAsync(), Is.Zero, Text);
         End();
     }

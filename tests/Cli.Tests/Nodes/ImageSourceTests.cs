@@ -105,7 +105,7 @@ internal sealed class ImageSourceTests
         }
         finally
         {
-            await up.TerminateAsync();
+            up.Terminate();
             await up.WaitForExitAsync();
         }
     }

@@ -49,7 +49,7 @@ internal sealed class LeftoverNodesTests
             "up", "--data-dir", _directory, "--api-port", "0", "--simulated-nodes", $"{nodes}");
         await server.WaitForLineAsync("ready");
         await use(ApiClient.FromKubeconfig(Path.Combine(_directory, "admin.kubeconfig")));
-        await server.TerminateAsync();
+        server.Terminate();
         await server.WaitForExitAsync();
     }
 }

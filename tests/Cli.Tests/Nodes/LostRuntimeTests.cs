@@ -30,7 +30,7 @@ internal sealed class LostRuntimeTests
 
             using (server)
             {
-                await server.TerminateAsync();
+                server.Terminate();
                 Assert.That(await server.WaitForExitAsync(), Is.Zero, server.Text);
                 Assert.That(server.Text, Does.Contain("pods of this node may still be running"));
             }

@@ -33,14 +33,14 @@ internal sealed class NodeFailoverTests
         string known = Path.Combine(machines.DirectoryOf(4), "node", "masters");
         await machines.UntilAsync("learning", async () => (await File.ReadAllLinesAsync(known)).Length == 3);
 
-        await machines[1].SignalAsync("STOP");
+        machines[1].Signal("STOP");
         await machines[4].WaitForLineAsync("\"server\":\"127.");
         await machines[1].KillAsync();
         await machines[4].KillAsync();
-        await machines[2].SignalAsync("STOP");
+        machines[2].Signal("STOP");
         File.Delete(Path.Combine(machines.DirectoryOf(4), "bootstrap.kubeconfig"));
         await machines.Start(4, ["join", .. flags]).WaitForLineAsync("no API server is ready");
-        await machines[2].SignalAsync("CONT");
+        machines[2].Signal("CONT");
         await machines[4].WaitForLineAsync("is registered");
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Keelson.Processes;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Cli.Tests.Nodes;
@@ -57,12 +57,8 @@ internal sealed class PoweredDisk : IDisposable
         Directory.Delete(Folder);
     }
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.That(process.ExitCode, Is.Zero, program);
-    }
+    private static void Run(string program, params string[] arguments) =>
+        Subprocess.Run(program, arguments).RequireSuccess();
 
     private void Mount() => Run("mount", "-o", "loop,noinit_itable", Image, Folder);
 

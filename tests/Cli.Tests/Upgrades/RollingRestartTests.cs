@@ -60,7 +60,7 @@ internal sealed class RollingRestartTests
 
     private static async Task RestartAsync(LoopbackMachines machines, int machine)
     {
-        await machines[machine].TerminateAsync();
+        machines[machine].Terminate();
         Assert.That(await machines[machine].WaitForExitAsync(), Is.Zero, () => machines[machine].Text);
         await (machine == 1 ? machines.UpAsync(1, "--simulated-nodes", "1") : machines.JoinAsync(machine, "join"));
     }

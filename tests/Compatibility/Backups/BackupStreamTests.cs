@@ -72,7 +72,7 @@ public sealed class BackupStreamTests
         string[] bump = ["--bump-revision", "1000", "--mark-compacted"];
         using EtcdProcess theirs = EtcdProcess.StartRestored(Backup, bump);
         using StoreProcess ours = KeelsonTool.StartRestored(Backup, bump);
-        foreach (ServerProcess server in new ServerProcess[] { theirs, ours })
+        foreach (EtcdApiProcess server in new EtcdApiProcess[] { theirs, ours })
         {
             using JsonDocument response = JsonDocument.Parse(
                 server.Etcdctl("put", "a", "3", "-w", "json").RequireSuccess());
@@ -101,13 +101,13 @@ public sealed class BackupStreamTests
         etcd.Etcdctl("user", "grant-role", "root", "root").RequireSuccess();
         etcd.Etcdctl("auth", "enable").RequireSuccess();
         etcd.Etcdctl("snapshot", "save", Backup, "--user", "root:secret").RequireSuccess();
-        CommandResult restored = KeelsonTool.Run(
+        ProcessResult restored = KeelsonTool.Run(
             "store", "snapshot", "restore", Backup, "--data-dir", Path.Combine(_directory, "restored"));
         Assert.That(restored.RequireSuccess(), Does.Contain("restored revision 2: 1 versions"));
         Assert.That(restored.Errors, Does.StartWith("authentication was enabled in the backup: "));
     }
 
-    private static async Task<RandomHistory> RunAsync(ServerProcess server, ulong seed)
+    private static async Task<RandomHistory> RunAsync(EtcdApiProcess server, ulong seed)
     {
         using var connection = new EtcdConnection(server.Endpoint);
         var history = new RandomHistory(connection, new SeededRandom(seed));
@@ -122,21 +122,21 @@ public sealed class BackupStreamTests
     private void RequireSameStatus() =>
         Assert.That(Status(KeelsonTool.Run, "store", Backup), Is.EqualTo(Status(RunEtcdutl, null, Backup)));
 
-    private static CommandResult RunEtcdutl(string[] arguments) =>
+    private static ProcessResult RunEtcdutl(string[] arguments) =>
         RunningCommand.Run(PeerPrograms.Etcdutl, arguments);
 
     /// <summary>
     /// Hash, revision and size of our backup. It has a storage version; for such files etcdutl 3.6 counts keys
     /// differently than 3.5.
     /// </summary>
-    private string Status(Func<string[], CommandResult> run, string? group)
+    private string Status(Func<string[], ProcessResult> run, string? group)
     {
         string[] command = [.. group is null ? Array.Empty<string>() : [group], "snapshot", "status", Backup];
         string[] words = run(command).RequireSuccess().Trim().Split(", ");
         return string.Join(", ", words[0], words[1], words[3]);
     }
 
-    private static string Status(Func<string[], CommandResult> run, string? group, string file)
+    private static string Status(Func<string[], ProcessResult> run, string? group, string file)
     {
         string[] command = [.. group is null ? Array.Empty<string>() : [group], "snapshot", "status", file, "-w"];
         return run([.. command, "table"]).RequireSuccess() + run([.. command, "simple"]).RequireSuccess();

@@ -84,7 +84,7 @@ public sealed class OurSnapshotTests
         bytes[^100] ^= 1;
         File.WriteAllBytes(_path, bytes);
 
-        CommandResult result = RunningCommand.Run(
+        ProcessResult result = RunningCommand.Run(
             PeerPrograms.Etcdutl, ["snapshot", "restore", _path, "--data-dir", $"{_path}-data"]);
 
         Assert.That(result.ExitCode, Is.Not.Zero);
@@ -124,7 +124,7 @@ public sealed class OurSnapshotTests
     // Without the header, because the term rises with every start.
     private static string KeyValues(EtcdProcess etcd) => All(etcd).Split("\"kvs\"")[1];
 
-    private static long HeaderRevision(CommandResult result)
+    private static long HeaderRevision(ProcessResult result)
     {
         using JsonDocument response = JsonDocument.Parse(result.RequireSuccess());
         return response.RootElement.GetProperty("header").GetProperty("revision").GetInt64();

@@ -88,9 +88,9 @@ public sealed partial class KeysV2Tests
         Assert.That(RunOldEtcdctl(_store, command), Is.EqualTo(RunOldEtcdctl(_etcd, command)));
     }
 
-    private static string RunOldEtcdctl(ServerProcess server, string command)
+    private static string RunOldEtcdctl(EtcdApiProcess server, string command)
     {
-        CommandResult result = RunningCommand.Run(
+        ProcessResult result = RunningCommand.Run(
             PeerPrograms.OldEtcdctl, ["--endpoints", server.ClientUrl, .. command.Split(' ')], "",
             new Dictionary<string, string> { ["ETCDCTL_API"] = "2" });
         string text = $"{result.ExitCode} {result.Output}{result.Errors}";

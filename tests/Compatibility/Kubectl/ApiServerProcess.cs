@@ -56,7 +56,7 @@ internal sealed class ApiServerProcess : IDisposable
     public void WaitForErrors(string text) => Assert.That(_command.WaitForErrors(text), Is.True, () => _command.Errors);
 
     /// <summary>Stops it in order, as systemd does.</summary>
-    public CommandResult Stop()
+    public ProcessResult Stop()
     {
         _command.Terminate();
         return _command.WaitForEnd();

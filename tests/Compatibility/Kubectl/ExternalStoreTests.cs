@@ -19,7 +19,7 @@ public sealed class ExternalStoreTests
             Is.EqualTo("world\n"));
         Assert.That(etcd.Etcdctl("get", "--keys-only", Key).Output, Does.StartWith(Key));
 
-        CommandResult end = server.Stop();
+        ProcessResult end = server.Stop();
         Assert.That(end.ExitCode, Is.Zero, end.Errors);
     }
 

@@ -212,7 +212,7 @@ internal sealed partial class ClusterPageTests : PageFixture
         machines[1].Await(status.Commands.Single());
         RequireAllScraped(machines[0]);
         machines[2].Interrupt(third);
-        CommandResult result = machines[1].Try(status.Commands.Single());
+        ProcessResult result = machines[1].Try(status.Commands.Single());
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(WithoutNumbers(result.Output.Split('\n')), Is.SupersetOf(WithoutNumbers(status.Output)));
 

@@ -62,7 +62,7 @@ internal sealed class HistoryPageTests : PageFixture
         machine.Start("keelson apiserver", Ready);
         machine.Run("kubectl --kubeconfig data/admin.kubeconfig create configmap a --from-literal b=c");
 
-        CommandResult result = machine.Try("keelson history configmap/a");
+        ProcessResult result = machine.Try("keelson history configmap/a");
         Assert.That(result.Output, Does.Contain("+  b: c"));
         Assert.That(result.Errors, Does.Contain("the store is external, so the history is limited to 16 MiB"));
     }

@@ -47,7 +47,7 @@ internal sealed class KeyPageTests : PageFixture
         second.Run(encrypt);
         Assert.That(first.Run(Stored), Is.Not.EqualTo(firstKey));
 
-        CommandResult stopped = first.Try("keelson rotate cas");
+        ProcessResult stopped = first.Try("keelson rotate cas");
         Assert.That(stopped.Errors, Does.Contain("may know only the old CA: default/idle"));
         first.Run("kubectl --kubeconfig old get nodes", "kubectl delete pod idle --force", "touch stop");
         Assert.That(load.WaitForOutput("ended"), Is.True);

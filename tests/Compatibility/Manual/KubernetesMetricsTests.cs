@@ -106,7 +106,7 @@ internal sealed class KubernetesMetricsTests : PageFixture
 
         foreach (string query in Queries)
         {
-            CommandResult result = machine.Try(
+            ProcessResult result = machine.Try(
                 $"until promtool query instant http://localhost:9090 '{query}' | grep '=>'; do sleep 0.5; done");
             Assert.That(result.ExitCode, Is.Zero, query);
         }

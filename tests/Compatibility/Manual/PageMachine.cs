@@ -55,7 +55,7 @@ internal sealed class PageMachine : IDisposable
     public string Run(params IEnumerable<string> commands) => Try(commands).RequireSuccess();
 
     /// <summary>Runs commands that may fail. The deadline is inside the machine, where it ends all of them.</summary>
-    public CommandResult Try(params IEnumerable<string> commands) =>
+    public ProcessResult Try(params IEnumerable<string> commands) =>
         RunningCommand.Run(
             "nsenter",
             [.. Entry(), "timeout", "--verbose", "115", .. Shell("", [.. Profile, .. commands])],
@@ -97,7 +97,7 @@ internal sealed class PageMachine : IDisposable
     /// <summary>Kills all its processes at once.</summary>
     public void PullPlug()
     {
-        if (!_supervisor.HasEnded)
+        if (!_supervisor.HasExited)
         {
             _supervisor.EndInput();
             _supervisor.WaitForEnd();

@@ -105,7 +105,7 @@ internal sealed partial class TutorialTests : PageFixture
         node.Replacements[commands[1]] = JoinLine().Match(master.Run(commands[0])).Value;
         master.Profile = [$"export KUBECONFIG={Data}/admin.kubeconfig"];
 
-        CommandResult refused = node.Try(commands[1], $"ls {Data}");
+        ProcessResult refused = node.Try(commands[1], $"ls {Data}");
         Assert.That(refused.Output, Does.Contain("FAULT  addresses     10.244.0.0/16 overlaps 10.244.7.0/24 on eth0"));
         node.Run("ip route del 10.244.7.0/24", commands[1]);
         node.Run(commands[1]);

@@ -105,7 +105,7 @@ internal sealed partial class ClusterProcesses : IDisposable
     /// <param name="flags">Further flags for etcdctl.</param>
     public void Join(int through, int member, params string[] flags)
     {
-        CommandResult added = Persist(
+        ProcessResult added = Persist(
             through, ["member", "add", $"m{member}", "--peer-urls", $"{_tls.Scheme}://{_peers[member]}", .. flags]);
         string cluster = InitialCluster().Match(added.Output).Value;
         _origins[member] = ["--initial-cluster-state", "existing", "--initial-cluster", cluster];
@@ -114,10 +114,10 @@ internal sealed partial class ClusterProcesses : IDisposable
     }
 
     /// <summary>Runs etcdctl against one member, and retries while the cluster is not healthy enough.</summary>
-    public CommandResult Persist(int through, params string[] arguments)
+    public ProcessResult Persist(int through, params string[] arguments)
     {
         var clock = Stopwatch.StartNew();
-        CommandResult result = Etcdctl([through], arguments);
+        ProcessResult result = Etcdctl([through], arguments);
         while (result.Errors.Contains("unhealthy cluster", StringComparison.Ordinal)
             && clock.Elapsed < TimeSpan.FromSeconds(30))
         {
@@ -144,18 +144,18 @@ internal sealed partial class ClusterProcesses : IDisposable
     }
 
     /// <summary>Starts a member that is expected to exit.</summary>
-    public CommandResult StartExpectingExit(int member, params string[] flags)
+    public ProcessResult StartExpectingExit(int member, params string[] flags)
     {
         Launch(member, flags);
         return _commands[member]!.WaitForEnd();
     }
 
     /// <summary>Waits until a member exits by itself.</summary>
-    public CommandResult WaitForEnd(int member) => _commands[member]!.WaitForEnd();
+    public ProcessResult WaitForEnd(int member) => _commands[member]!.WaitForEnd();
 
     public void Kill(int member) => _commands[member]!.Kill();
 
-    public CommandResult Stop(int member)
+    public ProcessResult Stop(int member)
     {
         _commands[member]!.Terminate();
         return _commands[member]!.WaitForEnd();
@@ -165,7 +165,7 @@ internal sealed partial class ClusterProcesses : IDisposable
     public string DirectoryOf(int member) => Path.Combine(_directory, $"m{member}");
 
     /// <summary>Runs etcdctl against some members; against all if none are given.</summary>
-    public CommandResult Etcdctl(IEnumerable<int> members, params string[] arguments) => RunningCommand.Run(
+    public ProcessResult Etcdctl(IEnumerable<int> members, params string[] arguments) => RunningCommand.Run(
         PeerPrograms.Etcdctl,
         arguments,
         "",
@@ -174,7 +174,7 @@ internal sealed partial class ClusterProcesses : IDisposable
             ["ETCDCTL_ENDPOINTS"] = string.Join(',', members.Select(member => Endpoints[member])),
         });
 
-    public CommandResult Etcdctl(params string[] arguments) =>
+    public ProcessResult Etcdctl(params string[] arguments) =>
         Etcdctl(Enumerable.Range(0, _commands.Length), arguments);
 
     /// <summary>The member that reports to be the leader.</summary>
@@ -230,9 +230,9 @@ internal sealed partial class ClusterProcesses : IDisposable
         static bool IsReady(RunningCommand member) => member.Errors.Contains(ReadyLine, StringComparison.Ordinal);
 
         SpinWait.SpinUntil(
-            () => members.Any(static command => command.HasEnded) || members.All(IsReady), TimeSpan.FromMinutes(1));
+            () => members.Any(static command => command.HasExited) || members.All(IsReady), TimeSpan.FromMinutes(1));
         return members.Any(static command =>
-            command.HasEnded && command.WaitForEnd().Errors.Contains("already in use", StringComparison.Ordinal));
+            command.HasExited && command.WaitForEnd().Errors.Contains("already in use", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a member and does not wait for it.</summary>

@@ -1,7 +1,7 @@
 namespace Keelson.Compatibility.Processes;
 
 /// <summary>The real etcd from .peers, as a single-member cluster.</summary>
-internal sealed class EtcdProcess : ServerProcess
+internal sealed class EtcdProcess : EtcdApiProcess
 {
     public static EtcdProcess StartNew(params string[] flags)
     {

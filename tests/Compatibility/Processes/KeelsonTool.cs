@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Processes;
 /// <summary>The tools of our own program.</summary>
 internal static class KeelsonTool
 {
-    public static CommandResult Run(params string[] arguments)
+    public static ProcessResult Run(params string[] arguments)
     {
         string[] command = PeerPrograms.Keelson(arguments);
         return RunningCommand.Run(command[0], command[1..]);

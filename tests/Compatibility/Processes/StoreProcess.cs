@@ -1,7 +1,7 @@
 namespace Keelson.Compatibility.Processes;
 
 /// <summary>Our server as a process: <c>keelson store</c>.</summary>
-internal sealed class StoreProcess : ServerProcess
+internal sealed class StoreProcess : EtcdApiProcess
 {
     public static StoreProcess StartNew(params string[] flags)
     {

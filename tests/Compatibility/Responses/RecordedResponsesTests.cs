@@ -40,7 +40,7 @@ public sealed partial class RecordedResponsesTests
         using ApiServerProcess server = ApiServerProcess.Start("--emulated-version=1.34");
         // Only this recording has managedFields.
         string[] wrapper = recording == "apply" ? [PeerPrograms.TestData("answers/unordered.py")] : [];
-        CommandResult result = RunningCommand.Run(
+        ProcessResult result = RunningCommand.Run(
             PeerPrograms.Python,
             [
                 .. wrapper, replay, $"https://{server.EndPoint}", MasterToken,

@@ -34,7 +34,7 @@ internal abstract class ScriptPlayer : IDisposable
             case ScriptStep.End end:
                 Background[end.Name].Kill();
                 Background[end.Name].WaitForEnd();
-                return Show(new CommandResult(0, Background[end.Name].Output, Background[end.Name].Errors));
+                return Show(new ProcessResult(0, Background[end.Name].Output, Background[end.Name].Errors));
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
@@ -66,7 +66,7 @@ internal abstract class ScriptPlayer : IDisposable
         Assert.That(command.WaitForOutput(until.Text), Is.True, () => $"{until.Line}\n{command.Errors}");
     }
 
-    private IEnumerable<string> Show(CommandResult result)
+    private IEnumerable<string> Show(ProcessResult result)
     {
         return
         [

@@ -5,17 +5,17 @@ namespace Keelson.Compatibility.Transcripts;
 /// <summary>Plays scripts of etcdctl and etcdutl against a server.</summary>
 internal sealed class ScriptRun : ScriptPlayer
 {
-    private readonly ServerProcess _server;
+    private readonly EtcdApiProcess _server;
     private readonly TranscriptNormalizer _normalizer;
 
-    private ScriptRun(ServerProcess server)
+    private ScriptRun(EtcdApiProcess server)
     {
         _server = server;
         _normalizer = new TranscriptNormalizer(server, Folder);
     }
 
     /// <summary>Returns a script in testdata with what a user sees, normalized.</summary>
-    public static string Play(string script, ServerProcess server)
+    public static string Play(string script, EtcdApiProcess server)
     {
         using var run = new ScriptRun(server);
         return ScriptFile.Play(script, run.Play);

@@ -14,7 +14,7 @@ internal sealed partial class TranscriptNormalizer
     private readonly List<string> _leases = [];
     private readonly List<string> _members = [];
 
-    public TranscriptNormalizer(ServerProcess server, string directory)
+    public TranscriptNormalizer(EtcdApiProcess server, string directory)
     {
         string status = server.Etcdctl("endpoint", "status", "-w", "json").RequireSuccess();
         using JsonDocument response = JsonDocument.Parse(status);

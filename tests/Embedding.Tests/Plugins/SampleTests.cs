@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Keelson.Wire;
 
 namespace Keelson.Embedding.Tests.Plugins;
@@ -15,16 +14,16 @@ public sealed class SampleTests : IDisposable
     [Test]
     public async Task LiveSettings_Run_SeesTheChange()
     {
-        using Process sample = Start("LiveSettings", _directory);
-        string printed = await sample.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        using var sample = KeelsonProcess.StartSample("LiveSettings", _directory);
+        string printed = (await sample.WaitForEndAsync()).Output;
         Assert.That(printed, Is.EqualTo("It begins with ahoy\nIt goes on with good day\n"));
     }
 
     [Test]
     public async Task LogsAndMetrics_Run_TellsWhatTheStoreDid()
     {
-        using Process sample = Start("LogsAndMetrics", _directory);
-        string printed = await sample.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        using var sample = KeelsonProcess.StartSample("LogsAndMetrics", _directory);
+        string printed = (await sample.WaitForEndAsync()).Output;
         Assert.That(printed, Does.Contain($"Keelson.Store[1] Opened the store in {_directory} at revision 1\n"));
         Assert.That(printed, Does.Contain("keelson.store.puts: 1\n").And.Contains("keelson.store.revision: 2\n"));
     }
@@ -36,19 +35,11 @@ public sealed class SampleTests : IDisposable
         string[] arguments = [$"--Keelson:Directory={_directory}", "--urls=http://127.0.0.1:0"];
         for (int run = 0; run < 2; run++)
         {
-            using Process sample = Start("WebSession", arguments);
-            try
-            {
-                string address = await ReadAddressAsync(sample);
-                Assert.That(await browser.GetStringAsync($"{address}/health"), Is.EqualTo("Healthy"));
-                Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 1}"));
-                Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 2}"));
-            }
-            finally
-            {
-                sample.Kill();
-                await sample.WaitForExitAsync();
-            }
+            using var sample = KeelsonProcess.StartSample("WebSession", arguments);
+            string address = await ReadAddressAsync(sample);
+            Assert.That(await browser.GetStringAsync($"{address}/health"), Is.EqualTo("Healthy"));
+            Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 1}"));
+            Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 2}"));
         }
     }
 
@@ -58,9 +49,9 @@ public sealed class SampleTests : IDisposable
     {
         string members = string.Join(
             ',', "abc".Select(static name => $"{name}=http://127.0.0.1:{LoopbackPort.FindFree()}"));
-        Process[] programs =
+        KeelsonProcess[] programs =
         [
-            .. "abc".Select(name => Start(
+            .. "abc".Select(name => KeelsonProcess.StartSample(
                 "ClusterCounter", $"--name={name}", $"--members={members}", $"--directory={_directory}/{name}",
                 "--urls=http://127.0.0.1:0")),
         ];
@@ -76,8 +67,7 @@ public sealed class SampleTests : IDisposable
         }
         finally
         {
-            Array.ForEach(programs, static program => program.Kill());
-            await Task.WhenAll(programs.Select(static program => program.WaitForExitAsync()));
+            Array.ForEach(programs, static program => program.Dispose());
         }
     }
 
@@ -101,30 +91,9 @@ public sealed class SampleTests : IDisposable
         return last;
     }
 
-    private static async Task<string> ReadAddressAsync(Process sample)
+    private static async Task<string> ReadAddressAsync(KeelsonProcess sample)
     {
         const string Before = "Now listening on: ";
-        while (await sample.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(1)) is { } line)
-        {
-            if (line.IndexOf(Before, StringComparison.Ordinal) is var at and >= 0)
-            {
-                return line[(at + Before.Length)..];
-            }
-        }
-
-        throw new InvalidOperationException($"the sample ended: {await sample.StandardError.ReadToEndAsync()}");
-    }
-
-    /// <summary>From where it was built.</summary>
-    private static Process Start(string name, params string[] arguments)
-    {
-        var folder = new DirectoryInfo(TestContext.CurrentContext.TestDirectory);
-        string project = $"Keelson.Samples.{name}";
-        string program = Path.Combine(folder.Parent!.Parent!.FullName, project, folder.Name, $"{project}.dll");
-        return Process.Start(new ProcessStartInfo("dotnet", [program, .. arguments])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        return (await sample.WaitForLineAsync(Before)).Split(Before)[1];
     }
 }

@@ -1,36 +1,29 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Keelson.Processes;
 
 namespace Keelson.Package.Tests.Releases;
 
 /// <summary>A server of a build in a directory of its own; killed when disposed.</summary>
 internal sealed class RunningProgram : IDisposable
 {
-    private readonly Process _process;
-    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly List<string> _printed = [];
+    private readonly ChildProcess _process;
 
     /// <param name="line">Its arguments, in which @ stands for the directory.</param>
     public RunningProgram(Build build, string line)
     {
         string[] arguments = line.Replace("@", Folder, StringComparison.Ordinal).Split(' ');
-        _process = Process.Start(new ProcessStartInfo("dotnet", [build.Program, .. arguments])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        _process.OutputDataReceived += Take;
-        _process.ErrorDataReceived += Take;
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = new ChildProcess(new ProcessStartInfo("dotnet", [build.Program, .. arguments]));
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("keelson-test-").FullName;
 
     public async Task WaitUntilReadyAsync()
     {
-        await Task.WhenAny(_ready.Task, _process.WaitForExitAsync()).WaitAsync(TimeSpan.FromMinutes(2));
-        Assert.That(_ready.Task.IsCompleted, () => string.Join('\n', _printed));
+        Assert.That(await _process.WaitUntilAsync(IsReady, "ready line", TimeSpan.FromMinutes(2)), _process.Text);
+
+        bool IsReady() => _process.Text.Split('\n').Any(
+            static line => line == "ready" || line.Contains("ready to serve", StringComparison.Ordinal));
     }
 
     /// <summary>A client of the socket with that name in the directory.</summary>
@@ -49,22 +42,7 @@ internal sealed class RunningProgram : IDisposable
 
     public void Dispose()
     {
-        _process.Kill();
-        _process.WaitForExit();
         _process.Dispose();
         Directory.Delete(Folder, recursive: true);
-    }
-
-    private void Take(object sender, DataReceivedEventArgs line)
-    {
-        lock (_printed)
-        {
-            _printed.Add(line.Data ?? "");
-        }
-
-        if (line.Data is { } text && (text == "ready" || text.Contains("ready to serve", StringComparison.Ordinal)))
-        {
-            _ready.TrySetResult();
-        }
     }
 }

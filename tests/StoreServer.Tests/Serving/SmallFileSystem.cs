@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Keelson.Processes;
 
 namespace Keelson.StoreServer.Tests.Serving;
 
@@ -31,20 +31,5 @@ internal sealed class SmallFileSystem : IDisposable
         Directory.Delete(Path, recursive: true);
     }
 
-    private static bool Run(string program, params string[] arguments)
-    {
-        try
-        {
-            using Process process = Process.Start(
-                new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
-            process.StandardError.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode == 0;
-        }
-        catch (System.ComponentModel.Win32Exception)
-        {
-            // The program does not exist.
-            return false;
-        }
-    }
+    private static bool Run(string program, params string[] arguments) => Subprocess.Run(program, arguments).Succeeded;
 }

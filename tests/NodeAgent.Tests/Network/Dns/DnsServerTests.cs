@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Keelson.Client;
@@ -7,6 +6,7 @@ using Keelson.Network.Dns;
 using Keelson.NodeAgent.Network.Dns;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Processes;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.NodeAgent.Tests.Network.Dns;
@@ -334,10 +334,7 @@ public sealed partial class DnsServerTests
             Assert.Ignore($"{program} is not installed");
         }
 
-        using Process process = Process.Start(new ProcessStartInfo(path, arguments) { RedirectStandardOutput = true })!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return Spaces().Replace(output, " ");
+        return Spaces().Replace((await Subprocess.RunAsync(path, arguments)).Output, " ");
     }
 
     [GeneratedRegex(@"\s+")]

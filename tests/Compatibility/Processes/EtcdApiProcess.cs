@@ -3,7 +3,7 @@ using Keelson.Wire;
 namespace Keelson.Compatibility.Processes;
 
 /// <summary>A running server of etcd's v3 API with its own data directory, on free loopback ports.</summary>
-internal abstract class ServerProcess : IDisposable
+internal abstract class EtcdApiProcess : IDisposable
 {
     // Printed by etcd 3.5, and by keelson store, when clients can connect.
     private const string ReadyLine = "ready to serve client requests";
@@ -29,10 +29,10 @@ internal abstract class ServerProcess : IDisposable
     public string PeerUrl => $"http://{PeerEndpoint}";
 
     /// <summary>Runs etcdctl against this server.</summary>
-    public CommandResult Etcdctl(IEnumerable<string> arguments, string input = "") =>
+    public ProcessResult Etcdctl(IEnumerable<string> arguments, string input = "") =>
         RunningCommand.Run(PeerPrograms.Etcdctl, arguments, input, ClientEnvironment);
 
-    public CommandResult Etcdctl(params string[] arguments) => Etcdctl(arguments.AsEnumerable());
+    public ProcessResult Etcdctl(params string[] arguments) => Etcdctl(arguments.AsEnumerable());
 
     public IReadOnlyDictionary<string, string> ClientEnvironment =>
         new Dictionary<string, string>(ClientSettings) { ["ETCDCTL_ENDPOINTS"] = Endpoint };
@@ -41,7 +41,7 @@ internal abstract class ServerProcess : IDisposable
     public IReadOnlyDictionary<string, string> ClientSettings { get; set; } = new Dictionary<string, string>();
 
     /// <summary>Stops the server in order; its data remains until <see cref="Dispose"/>.</summary>
-    public CommandResult Stop()
+    public ProcessResult Stop()
     {
         RunningCommand command = _command ?? throw new InvalidOperationException("the server was not started");
         command.Terminate();
