@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.Base.Identity;
 using Keelson.Objects;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests;
 
@@ -33,4 +34,7 @@ internal static class TestObjects
             served.Description, Encoding.UTF8.GetBytes(document.ToJsonString()));
         return new StoredObject(served, StorageCodec.Encode(value), new Revision(revision));
     }
+
+    /// <summary>A clock that stands at <see cref="Now"/> until the test advances it.</summary>
+    public static FakeTimeProvider Clock() => new(Now);
 }

@@ -24,7 +24,7 @@ public sealed class SetClockTests
     [Test]
     public async Task ClockSetForward_EndsNoNode_NoPod_AndNoJob()
     {
-        var time = new SettableTime();
+        var time = new ShiftedTime();
         await using TestCluster cluster = await TestCluster.StartAsync(time);
         ApiClient client = cluster.Client;
         var job = new Job
@@ -43,7 +43,7 @@ public sealed class SetClockTests
         await cluster.CreateAsync(PodOnThePier("patient", seconds: 600), Space);
         await EvictAsync(cluster, "before");
 
-        time.Offset = TimeSpan.FromHours(8);
+        time.Date = TimeSpan.FromHours(8);
         await EvictAsync(cluster, "after");
         await client.PatchAsync(
             node, """{"metadata":{"labels":{"kubernetes.io/os":"linux"}}}"""u8.ToArray(), PatchType.Merge);
@@ -70,12 +70,5 @@ public sealed class SetClockTests
         pod.Spec.Tolerations =
             [new Toleration { Operator = "Exists", Effect = "NoExecute", TolerationSeconds = seconds }];
         return pod;
-    }
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public TimeSpan Offset { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Offset;
     }
 }

@@ -29,7 +29,7 @@ public sealed class BoundedListenerTests
         {
             Assert.That(_time.Waits, Has.Count.EqualTo(Failures));
             Assert.That(_time.Waits.Take(3).Select(wait => wait.TotalMilliseconds), Is.EqualTo(new[] { 5, 10, 20 }));
-            Assert.That(_time.Waits[^1], Is.EqualTo(TimeSpan.FromSeconds(1)));
+            Assert.That(_time.Waits.Last(), Is.EqualTo(TimeSpan.FromSeconds(1)));
             Assert.That(_observer.Failures, Is.EqualTo(1));
         });
     }

@@ -27,7 +27,7 @@ public sealed class SilentServerTests
         // Calls go round, beginning with the second.
         Assert.That((await channel.CallAsync("Echo", 1, patient)).IsOK, Is.True);
         Assert.That((await channel.CallAsync("Echo", 1, brief)).IsOK, Is.False);
-        time.Shift = TimeSpan.FromSeconds(6);
+        time.Uptime = TimeSpan.FromSeconds(6);
         for (int call = 0; call < 10; call++)
         {
             Assert.That((await channel.CallAsync("Echo", 1, patient)).IsOK, Is.True);
@@ -45,7 +45,7 @@ public sealed class SilentServerTests
         CallOptions brief = new(deadline: DateTime.UtcNow.AddMilliseconds(200));
         Assert.That(
             async () => await endpoint.Invoker.AsyncUnaryCall(wait, null, brief, []), Throws.TypeOf<RpcException>());
-        time.Shift = TimeSpan.FromSeconds(6);
+        time.Uptime = TimeSpan.FromSeconds(6);
         Assert.That(() => endpoint.IsSkipped, Is.False.After(30_000, 10));
     }
 
@@ -60,7 +60,7 @@ public sealed class SilentServerTests
         var echo = new Method<byte[], byte[]>(MethodType.Unary, TestServer.Service, "Echo", Bytes, Bytes);
         Assert.That(
             async () => await endpoint.Invoker.AsyncUnaryCall(echo, null, default, []), Throws.TypeOf<RpcException>());
-        time.Shift = TimeSpan.FromHours(1);
+        time.Uptime = TimeSpan.FromHours(1);
         Assert.That(endpoint.IsSkipped, Is.True);
 
         await using TestServer server = await TestServer.StartAsync(new() { Listen = [ListenAddress.Unix(path)] });
@@ -86,13 +86,5 @@ public sealed class SilentServerTests
         RpcStatus[] statuses = await Task.WhenAll(
             Enumerable.Range(0, 60).Select(async _ => (await channel.CallAsync("Echo", 1, write)).Status));
         Assert.That(statuses, Is.All.EqualTo(RpcStatus.OK));
-    }
-
-    private sealed class ShiftedTime : TimeProvider
-    {
-        public TimeSpan Shift { get; set; }
-
-        public override long GetTimestamp() =>
-            base.GetTimestamp() + (long)(Shift.TotalSeconds * TimestampFrequency);
     }
 }

@@ -137,7 +137,7 @@ internal sealed class NamedPluginTests
     [Test]
     public async Task EventRateLimit_CountsEachNamespaceApart()
     {
-        var time = new StoppedStopwatch();
+        var time = TestObjects.Clock();
         await using TestApiServer server = await StartAsync("EventRateLimit", "", """
             - {name: EventRateLimit, configuration: {apiVersion: eventratelimit.admission.k8s.io/v1alpha1,
                kind: Configuration, limits: [{type: Namespace, qps: 1, burst: 2}]}}
@@ -148,7 +148,7 @@ internal sealed class NamedPluginTests
             POST ~default/events {@c} => 429 limit reached on type Namespace for key default
             POST ~kube-system/events {@a,'involvedObject':{'namespace':'kube-system'}} => 201
             """);
-        time.Seconds++;
+        time.Advance(TimeSpan.FromSeconds(1));
         await RunAsync(server, "POST ~default/events {@c} => 201");
     }
 
@@ -235,11 +235,4 @@ internal sealed class NamedPluginTests
             .Replace("$S", "'clientConfig':{'service':{'namespace':'default','name':'missing'}}")
             .Replace("$R", "'rules':[{'operations':['*'],'apiGroups':[''],'apiVersions':['*'],'resources':['*']}]")
             .Replace('\'', '"').ToString();
-
-    private sealed class StoppedStopwatch : TimeProvider
-    {
-        public long Seconds { get; set; } = 1;
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
-    }
 }

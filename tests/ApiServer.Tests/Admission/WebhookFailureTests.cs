@@ -132,7 +132,7 @@ public sealed class WebhookFailureTests : AdmissionFixture
     [Test]
     public void OpenCircuit_AllowsACallIfNoneWaits_AndElseOneEachSecond()
     {
-        (var time, var breaker) = (new TestTime(), new CircuitBreaker());
+        (var time, var breaker) = (TestObjects.Clock(), new CircuitBreaker());
         bool Call(bool? isLate) => breaker.TryBegin(time) && breaker.End(isLate);
         Assert.That(
             (bool[])[Call(true), Call(true), Call(false), Call(true), Call(true), Call(null), Call(true)],

@@ -7,6 +7,7 @@ using Keelson.ApiServer.Tests.Admission;
 using Keelson.ApiServer.Tokens;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Authentication;
 
@@ -32,7 +33,7 @@ internal sealed class OidcTests
     private readonly string _file = Path.GetTempFileName();
     private TestWebhook _server = null!;
     private TestIssuer _issuer = null!;
-    private TestTime _time = null!;
+    private FakeTimeProvider _time = null!;
     private TestMetrics _metrics = null!;
 
     private string GroupsPath => $"{new Uri(_issuer.Url).AbsolutePath}/groups";
@@ -41,7 +42,7 @@ internal sealed class OidcTests
     public async Task StartAsync() => _server = await TestWebhook.StartAsync();
 
     [SetUp]
-    public void Reset() => (_issuer, _time, _metrics) = (new TestIssuer(_server), new TestTime(), new TestMetrics());
+    public void Reset() => (_issuer, _time, _metrics) = (new TestIssuer(_server), TestObjects.Clock(), new TestMetrics());
 
     [TearDown]
     public void DisposeMetrics() => _metrics.Dispose();

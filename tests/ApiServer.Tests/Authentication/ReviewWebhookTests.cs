@@ -7,6 +7,7 @@ using Keelson.ApiServer.Authorization.Webhooks;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Tokens;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Authentication;
 
@@ -19,7 +20,7 @@ internal sealed class ReviewWebhookTests
 
     private readonly string _file = Path.GetTempFileName();
     private TestReviewer _hook = null!;
-    private TestTime _time = null!;
+    private FakeTimeProvider _time = null!;
     private TestMetrics _metrics = null!;
 
     private string Authorizers => $$"""
@@ -33,7 +34,7 @@ internal sealed class ReviewWebhookTests
         """;
 
     [SetUp]
-    public void Reset() => (_hook, _time, _metrics) = (new TestReviewer(), new TestTime(), new TestMetrics());
+    public void Reset() => (_hook, _time, _metrics) = (new TestReviewer(), TestObjects.Clock(), new TestMetrics());
 
     [TearDown]
     public void DisposeMetrics() => _metrics.Dispose();

@@ -85,7 +85,7 @@ public sealed class ServiceAccountTokenTests
             { {{metadata}},"spec":{"nodeName":"lost","serviceAccountName":"{{name}}",
             "containers":[{"name":"a","image":"a"}]} }
             """);
-        var time = new TestTime();
+        var time = TestObjects.Clock();
         time.Advance(DateTimeOffset.UtcNow - time.GetUtcNow());
         using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
         var storage = new ObjectStorage(_server.Store, TimeProvider.System);
@@ -111,7 +111,7 @@ public sealed class ServiceAccountTokenTests
     [TestCase(67, "subject: system:serviceaccount:default:stale67, seconds after warning threshold: 7")]
     public async Task Token_ThatWasNotReloadedInTime_IsMarkedForTheAuditLog(int seconds, string? annotation)
     {
-        var time = new TestTime();
+        var time = TestObjects.Clock();
         using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
         TokenClaims claims =
             await ClaimsAsync($"stale{seconds}") with { WarnAfter = time.GetUtcNow().ToUnixTimeSeconds() + 60 };
@@ -128,7 +128,7 @@ public sealed class ServiceAccountTokenTests
     [TestCase(661, "service account token has expired")]
     public async Task Token_ByAnotherClock_HasAMinuteOfLeeway(int seconds, string error)
     {
-        var time = new TestTime();
+        var time = TestObjects.Clock();
         using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
         TokenClaims claims = await ClaimsAsync($"clock{seconds}");
         string token = signer.Sign(claims, [ServiceAccountOptions.DefaultIssuer], TimeSpan.FromMinutes(10));

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Storage.Encryption;
 using Keelson.ApiServer.Tests.Extensions;
 using Keelson.Etcd;
+using Microsoft.Extensions.Time.Testing;
 using static Keelson.ApiServer.Tests.Encryption.TestKeys;
 
 namespace Keelson.ApiServer.Tests.Encryption;
@@ -15,7 +16,7 @@ internal sealed class KmsTests
 
     private static readonly byte[] Key = "/registry/secrets/default/a"u8.ToArray();
 
-    private readonly TestTime _time = new();
+    private readonly FakeTimeProvider _time = TestObjects.Clock();
     private TestKeys _keys = null!;
     private TestKmsPlugin _plugin = null!;
 

@@ -26,7 +26,7 @@ internal sealed class ProviderTests(string type)
     {
         _plugin = await TestKmsPlugin.StartAsync(_keys.Folder);
         _encryption =
-            _keys.Open(new TestTime(), Entry("secrets", type == "kms" ? _plugin.Provider : Provider(type, "one")));
+            _keys.Open(TestObjects.Clock(), Entry("secrets", type == "kms" ? _plugin.Provider : Provider(type, "one")));
         await _encryption.StartAsync();
     }
 

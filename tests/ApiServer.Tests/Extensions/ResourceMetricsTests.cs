@@ -85,7 +85,7 @@ public sealed class ResourceMetricsTests
     [Test]
     public async Task Node_IsAskedTwiceAfterALongTime_OnceAfterAShortOne_AndNotAtAllForAFreshReading()
     {
-        var time = new TestTime();
+        var time = TestObjects.Clock();
         int asked = 0;
         using var readings = new NodeScraper(
             (_, _) => Task.FromResult<byte[]?>(Encoding.UTF8.GetBytes($"{Interlocked.Increment(ref asked)}")),

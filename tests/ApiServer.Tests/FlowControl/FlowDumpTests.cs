@@ -4,6 +4,7 @@ using Keelson.ApiServer.FlowControl;
 using Keelson.ApiServer.Requests;
 using Keelson.Validation.Cluster;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.FlowControl;
 
@@ -13,13 +14,13 @@ internal sealed class FlowDumpTests
     private const string Level = "global-default,";
 
     private Meter _meter = null!;
-    private TestTime _time = null!;
+    private FakeTimeProvider _time = null!;
     private FlowController _control = null!;
 
     [SetUp]
     public void Create()
     {
-        (_meter, _time) = (new Meter(nameof(FlowDumpTests)), new TestTime());
+        (_meter, _time) = (new Meter(nameof(FlowDumpTests)), TestObjects.Clock());
         // Without seats, a level runs one request at a time.
         _control = new FlowController(seats: 0, 1, _meter, _time);
         _control.Configure(DefaultFlows.Schemas, DefaultFlows.Levels);

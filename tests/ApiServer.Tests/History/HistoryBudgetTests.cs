@@ -91,7 +91,7 @@ internal sealed class HistoryBudgetTests
                 Does.Contain("cannot tell").And.Not.Contain("did not exist"));
         }
 
-        string later = Now(new WrongDate(1));
+        string later = Now(new ShiftedTime { Date = TimeSpan.FromDays(1) });
         Assert.That($"{await server.GetAsync($"{OfMaps}&name=again&at={later}")}", Does.Contain("second"));
     }
 
@@ -197,7 +197,7 @@ internal sealed class HistoryBudgetTests
         }
 
         await WriteAsync("first", TimeProvider.System, null);
-        await WriteAsync("second", new WrongDate(days), null);
+        await WriteAsync("second", new ShiftedTime { Date = TimeSpan.FromDays(days) }, null);
         await WriteAsync("third", TimeProvider.System, null);
         Assert.That(await ReadStoredAsync(_store.KeyValues!), Does.Contain("/first0/").And.Contain("/second0/"));
 
@@ -209,7 +209,7 @@ internal sealed class HistoryBudgetTests
     [Test]
     public async Task Expiry_AcrossRestartsAndServers_CountsTheTimeThatPassed_Once()
     {
-        var time = new TestTime();
+        var time = TestObjects.Clock();
         ChangeExpiry Start() => new(_store.KeyValues!, TimeSpan.FromDays(1), time);
         ChangeExpiry[] servers = [];
         for (int hour = 0; hour <= 30; hour++, time.Advance(TimeSpan.FromHours(1)))
@@ -407,11 +407,6 @@ internal sealed class HistoryBudgetTests
         TestApiServer.StartAsync(options => options with { History = history, StoreSpace = space }, _store.KeyValues);
 
     private void Note(HistoryTrouble? trouble) => _trouble = trouble?.Text ?? "";
-
-    private sealed class WrongDate(int days) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(days);
-    }
 
     private sealed class FixedRoom : IStoreSpace
     {

@@ -29,7 +29,7 @@ public sealed class NegotiationTests
     [TestCase($"{Json};stream=tail", null)]
     public void Choose_Accepted_IsTheBestThatThereIs(string accept, string? expected)
     {
-        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
+        ApiResult<Serializer> chosen = new Negotiation(TestObjects.Clock()).Choose(accept, isStream: false, "");
         Assert.That(chosen.Value?.GetType().Name, Is.EqualTo(expected));
         Assert.That(chosen.Error?.Message, expected is null
             ? Is.EqualTo($"only the following media types are accepted: {Json}, {Yaml}, {Protobuf}")
@@ -41,7 +41,7 @@ public sealed class NegotiationTests
     [TestCase($"{Protobuf};stream=watch", nameof(ObjectProtobufSerializer))]
     public void Choose_ForAStream_KnowsNoYaml(string accept, string? expected)
     {
-        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: true, "");
+        ApiResult<Serializer> chosen = new Negotiation(TestObjects.Clock()).Choose(accept, isStream: true, "");
         Assert.That(chosen.Value?.GetType().Name, Is.EqualTo(expected));
         Assert.That(chosen.Error?.Message, expected is null
             ? Is.EqualTo($"only the following media types are accepted: {Json};stream=watch, {Protobuf};stream=watch")
@@ -51,7 +51,7 @@ public sealed class NegotiationTests
     [TestCase(Protobuf)]
     [TestCase("application/cbor")]
     public void Choose_ForACustomKindsStream_NamesTheTypesOfLists(string accept) => Assert.That(
-        new Negotiation(new TestTime()).Choose(accept, new ResponseShape(true) { HasNoProtobuf = true }, "")
+        new Negotiation(TestObjects.Clock()).Choose(accept, new ResponseShape(true) { HasNoProtobuf = true }, "")
             .Error?.Message,
         Is.EqualTo($"only the following media types are accepted: {Json}, {Yaml}, {Protobuf}"));
 
@@ -59,7 +59,7 @@ public sealed class NegotiationTests
     [TestCase("application/*")]
     public void Choose_OfUnknownTypes_SaysWhichThereAre(string accept)
     {
-        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(accept, isStream: false, "");
+        ApiResult<Serializer> chosen = new Negotiation(TestObjects.Clock()).Choose(accept, isStream: false, "");
         Assert.That(chosen.Error?.Message, Is.EqualTo(
             $"406: Not Acceptable\n\nAvailable representations: {Json}, {Yaml}, {Protobuf}"));
     }
@@ -70,7 +70,7 @@ public sealed class NegotiationTests
     [TestCase("PartialObjectMetadataList", false, false)]
     public void Choose_Metadata_HasTheFormOfTheAnswer(string form, bool isList, bool isThere)
     {
-        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(
+        ApiResult<Serializer> chosen = new Negotiation(TestObjects.Clock()).Choose(
             $"{Json};as={form};v=v1;g=meta.k8s.io,{Json}", new ResponseShape(IsStream: false) { IsList = isList }, "");
         Assert.That(chosen.Error?.Code, Is.EqualTo(isThere ? null : 406));
     }
@@ -79,7 +79,7 @@ public sealed class NegotiationTests
     public void Choose_TableOfWhatHasNone_IsTheNextForm()
     {
         var shape = new ResponseShape(IsStream: false) { HasNoTable = true };
-        var negotiation = new Negotiation(new TestTime());
+        var negotiation = new Negotiation(TestObjects.Clock());
         Assert.That(negotiation.Choose($"{Table},{Json}", shape, "").Value, Is.TypeOf<ObjectJsonSerializer>());
         Assert.That(negotiation.Choose(Table, shape, "").Error?.Code, Is.EqualTo(406));
     }
@@ -87,7 +87,7 @@ public sealed class NegotiationTests
     [Test]
     public void Choose_TableWithUnknownObject_SaysWhatThereIs()
     {
-        ApiResult<Serializer> chosen = new Negotiation(new TestTime()).Choose(Table, isStream: false, "Half");
+        ApiResult<Serializer> chosen = new Negotiation(TestObjects.Clock()).Choose(Table, isStream: false, "Half");
         Assert.That(chosen.Error?.Code, Is.EqualTo(400));
         Assert.That(chosen.Error?.Message, Is.EqualTo(
             "Unable to convert to Table as requested: includeObject: Invalid value: \"Half\": "

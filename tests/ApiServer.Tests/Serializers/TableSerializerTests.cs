@@ -105,7 +105,7 @@ public sealed class TableSerializerTests
     }
 
     private static TableSerializer Table(string includeObject) =>
-        new(new TestTime(), "meta.k8s.io/v1", includeObject);
+        new(TestObjects.Clock(), "meta.k8s.io/v1", includeObject);
 
     private static JsonNode Write(Serializer serializer, Action<Serializer, PooledBuffer> write)
     {

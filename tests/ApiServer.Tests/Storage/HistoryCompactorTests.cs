@@ -7,6 +7,7 @@ using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.StoreServer;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Storage;
 
@@ -22,7 +23,7 @@ public sealed class HistoryCompactorTests
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly TestTime _time = new();
+    private readonly FakeTimeProvider _time = TestObjects.Clock();
     private TestApiServer _server = null!;
 
     [SetUp]

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Storage;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Storage;
 
@@ -11,7 +12,7 @@ public sealed class SharedLeasesTests
 {
     private static readonly TimeSpan Life = TimeSpan.FromHours(1);
 
-    private readonly TestTime _time = new();
+    private readonly FakeTimeProvider _time = TestObjects.Clock();
     private TestApiServer _server = null!;
     private SharedLeases _leases = null!;
 

@@ -101,7 +101,7 @@ public sealed class OptionsTests : IDisposable
     [Test]
     public async Task Host_Running_CompactsRevisionsThatAreOldEnough()
     {
-        var time = new QuickTime();
+        var time = new InstantTime();
         using IHost host = Build(
             static options => (options.InMemory, options.HistoryRetention) = (true, TimeSpan.FromHours(8)), time);
         IKeelsonStore store = host.Services.GetRequiredService<IKeelsonStore>();
@@ -140,7 +140,7 @@ public sealed class OptionsTests : IDisposable
     [Test]
     public async Task Host_ThatKeepsRevisionsForYears_LooksEachDay()
     {
-        var time = new QuickTime();
+        var time = new InstantTime();
         using IHost host = Build(
             static options => (options.InMemory, options.HistoryRetention) = (true, TimeSpan.FromDays(1000)), time);
         await host.StartAsync();
@@ -161,17 +161,5 @@ public sealed class OptionsTests : IDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(time).AddKeelsonStore(configure);
         return builder.Build();
-    }
-
-    /// <summary>Hours pass in milliseconds.</summary>
-    private sealed class QuickTime : TimeProvider
-    {
-        public List<TimeSpan> Waits { get; } = [];
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Waits.Add(dueTime);
-            return System.CreateTimer(callback, state, TimeSpan.FromMilliseconds(1), period);
-        }
     }
 }

@@ -200,7 +200,7 @@ public sealed class KeyMirrorTests
         var time = new ShiftedTime();
         IKeyValueStore source = SlowPages.Create(_source, async () =>
         {
-            time.Shift = TimeSpan.FromSeconds(501);
+            time.Date = TimeSpan.FromSeconds(501);
             await _target.LeaseRevokeAsync(lease, CancellationToken.None);
         });
         byte[] prefix = "slow/"u8.ToArray();
