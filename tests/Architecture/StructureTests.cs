@@ -16,6 +16,12 @@ public sealed partial class StructureTests
     }
 
     [Test]
+    public void Projects_All_CompileOnlyTheirOwnFiles() => Assert.That(
+        Repository.Projects.Select(static project => project.Path).Where(
+            static path => Repository.ReadText(path).Contains("<Compile Include", StringComparison.Ordinal)),
+        Is.Empty, "reference the project that has the file, or move the file down");
+
+    [Test]
     public void Folders_All_UseOnlyLowerLayers()
     {
         List<string> violations = LayerRules.Check([.. Repository.Sources]).Select(item => item.ToString()).ToList();
