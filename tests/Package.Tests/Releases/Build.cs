@@ -10,6 +10,10 @@ internal sealed class Build(string? folder)
 
     public string Program => Find("keelson") ?? throw new FileNotFoundException($"no keelson.dll in {_folders[0]}");
 
+    /// <summary>All libraries, with those of other makers.</summary>
+    public IEnumerable<string> Libraries =>
+        _folders.SelectMany(static each => Directory.GetFiles(each, "*.dll")).DistinctBy(Path.GetFileName);
+
     /// <summary>The file of an assembly; null if the build has none.</summary>
     public string? Find(string assembly) =>
         _folders.Select(each => Path.Combine(each, $"{assembly}.dll")).FirstOrDefault(File.Exists);

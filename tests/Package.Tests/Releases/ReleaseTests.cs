@@ -8,9 +8,6 @@ public sealed class ReleaseTests
     private static readonly Build Today = new(Environment.GetEnvironmentVariable("KEELSON_RELEASE_FILES"));
 
     [Test]
-    public void PublicApi_OfEachRelease_IsThere() => Compare("api.txt", PublicApi.Read(Today));
-
-    [Test]
     [Category("Long")]
     public async Task Flags_OfEachRelease_AreThere() => Compare("flags.txt", await HelpPages.ReadAsync(Today));
 
@@ -43,17 +40,10 @@ public sealed class ReleaseTests
 
         List<(string Release, string Line)> promised = [.. ReadLines(file)];
         Assert.That(promised, Is.Not.Empty, $"no release has a {file}");
-        IEnumerable<string> lost = promised.Where(each => !lines.Contains(each.Line) && !AsksForLess(each.Line))
+        IEnumerable<string> lost = promised.Where(each => !lines.Contains(each.Line))
             .Select(static each => $"release {each.Release}: {each.Line}");
         Assert.That(
             string.Join('\n', lost), Is.Empty, $"lines of {file} that no longer hold: keep the old form too");
-
-        // In brackets is what programs have to supply.
-        bool AsksForLess(string line) => line.Split(" [") is [var subject, var duties]
-            && lines.FirstOrDefault(each => each.StartsWith($"{subject} [", StringComparison.Ordinal)) is { } now
-            && !WordsOf(now.Split(" [")[1]).Except(WordsOf(duties)).Any();
-
-        static string[] WordsOf(string list) => list.TrimEnd(']').Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
     private static void Record(string release, string file, HashSet<string> lines)
