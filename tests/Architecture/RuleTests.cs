@@ -21,6 +21,21 @@ public sealed class RuleTests
             NamingRules.All(Sample(path, text)).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
     }
 
+    [TestCase("await (c ? RunAsync() : Task.CompletedTask);", "hidden-if")]
+    [TestCase("await (x?.RunAsync() ?? Task.CompletedTask);", "hidden-if")]
+    [TestCase("x = c ? y : x;", "hidden-if")]
+    [TestCase("_ = c ? set.Add(x) : set.Remove(x);", "hidden-if")]
+    [TestCase("x = c ? y : z;", "")]
+    [TestCase("await task.IgnoreFailure();", "dropped-exception")]
+    [TestCase("// The caller reports it.\nawait task.IgnoreFailure();", "")]
+    [TestCase("try { Run(); } catch (IOException) { }", "dropped-exception")]
+    [TestCase("await task.ConfigureAwait(false);", "scheduler")]
+    public void Statement_Sample_IsJudged(string text, string rule)
+    {
+        SourceFile file = Sample("src/Rpc/A.cs", $"class A {{ async Task RunAsync() {{\n{text} }} }}");
+        Assert.That(StatementRules.All(file).Select(violation => violation.Rule), Is.EqualTo(Expected(rule)));
+    }
+
     [TestCase("class A { } // TODO later", "promise")]
     [TestCase("class A { } // TODO #12: later", "")]
     [TestCase("class A { } /* FIXME */", "promise")]

@@ -46,7 +46,7 @@ public sealed class StyleTests
 
     private static IEnumerable<RuleViolation> AllRules(SourceFile file) =>
         SizeRules.All(file).Concat(NamingRules.All(file)).Concat(CommentRules.All(file)).Concat(CoreRules.All(file))
-            .Concat(DelayRules.All(file));
+            .Concat(DelayRules.All(file)).Concat(StatementRules.All(file));
 
     private static IEnumerable<string> Promises(string path) =>
         Repository.ReadText(path).Split('\n')

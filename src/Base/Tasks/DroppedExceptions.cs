@@ -1,0 +1,16 @@
+using System.Runtime.CompilerServices;
+
+namespace Keelson.Base.Tasks;
+
+/// <summary>
+/// Awaits a task without its exception. The caller stays on its scheduler, which the simulator depends on.
+/// </summary>
+internal static class DroppedExceptions
+{
+    /// <summary>For a delay whose caller looks at the token itself.</summary>
+    public static ConfiguredTaskAwaitable IgnoreCancellation(this Task delay) => delay.IgnoreFailure();
+
+    /// <summary>A comment at each call says who reports the failure instead, or why nobody needs to.</summary>
+    public static ConfiguredTaskAwaitable IgnoreFailure(this Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+}
