@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store;
 using Keelson.Store.Host;
@@ -84,7 +85,10 @@ public sealed partial class StoreNode
         bool isNew = _member!.Running is { HasEntries: false };
         _cluster!.Begin(_member);
         Task publishing = _cluster.PublishAsync(_stopping.Token);
-        Task first = await Task.WhenAny(_failed.Task, publishing, isNew ? _cluster.Distrusted : publishing);
+        using var doubting = new CancellationTokenSource();
+        Task<LostLogException>? loss = isNew ? WaitForLossAsync(doubting.Token) : null;
+        Task first = await Task.WhenAny(_failed.Task, publishing, loss ?? publishing);
+        await doubting.CancelAsync();
         if (first == publishing)
         {
             await publishing;
@@ -93,9 +97,30 @@ public sealed partial class StoreNode
 
         await _stopping.CancelAsync();
         await Task.WhenAny(publishing);
-        ExceptionDispatchInfo.Throw(_failure ?? new LostLogException(
-            $"member {_cluster.Identity.Member} has already been bootstrapped, as member {await _cluster.Distrusted} "
-            + "knows, and its directory is empty"));
+        ExceptionDispatchInfo.Throw(_failure ?? await loss!);
+    }
+
+    /// <summary>Completes when the others show that a member without entries has run before.</summary>
+    private async Task<LostLogException> WaitForLossAsync(CancellationToken cancellationToken)
+    {
+        NodeIdentity own = _cluster!.Identity;
+        if (!_options.IsInMemory)
+        {
+            Task<ClusterId> other = Bootstrap.WaitForOtherClusterAsync(_options, PeerSecurity, own, cancellationToken);
+            if (await Task.WhenAny(other, _cluster.Distrusted) == other)
+            {
+                return new LostLogException(
+                    $"this member's directory was empty, and its peers already run the cluster {await other}")
+                {
+                    IsFalseStart = true,
+                };
+            }
+        }
+
+        MemberId witness = await _cluster.Distrusted.WaitAsync(cancellationToken);
+        return new LostLogException(
+            $"member {own.Member} has already been bootstrapped, as member {witness} knows, and its directory is "
+            + "empty");
     }
 
     /// <summary>Awaits a part of the start that would wait for ever for a store that has failed.</summary>
@@ -111,8 +136,13 @@ public sealed partial class StoreNode
 
     private async Task ReplaceMemberAsync(LostLogException loss, CancellationToken stopping)
     {
-        var replacement =
-            new SelfReplacement(_options, Path.GetFullPath(_options.EffectiveDataDirectory), PeerSecurity, _logger);
+        string directory = Path.GetFullPath(_options.EffectiveDataDirectory);
+        if (loss.IsFalseStart)
+        {
+            new LostLog(directory, _options).UndoFalseStart();
+        }
+
+        var replacement = new SelfReplacement(_options, directory, PeerSecurity, _logger);
         if (!_options.ReplacesMembers || _options.ForceNewCluster || replacement.Contacts.Length == 0)
         {
             ExceptionDispatchInfo.Throw(loss.InnerException ?? loss);

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
@@ -38,6 +39,28 @@ internal static class Bootstrap
             : await CreateClusterAsync(options, tls, cancellationToken);
         IdentityFile.Write(disk, start.Origin);
         return start;
+    }
+
+    /// <summary>
+    /// Returns when the named members turn out to run another cluster, which has a member at this one's address. An
+    /// empty member of a cluster that has grown takes itself for a founder if nobody responds at its start.
+    /// </summary>
+    public static async Task<ClusterId> WaitForOtherClusterAsync(
+        StoreServerOptions options, PeerTls tls, NodeIdentity own, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(RetryDelays.AfterFailure, cancellationToken);
+            foreach (MemberListResponse list in
+                await ListMembersAsync(options, tls, NewClusterTimeout, cancellationToken))
+            {
+                if (list.Header.ClusterId != own.Cluster.Value && ExistingMembers.FindAt(list, options) is not null
+                    && !IsBeingReplaced(list, options, own))
+                {
+                    return new ClusterId(list.Header.ClusterId);
+                }
+            }
+        }
     }
 
     /// <summary>
@@ -83,11 +106,13 @@ internal static class Bootstrap
 
     /// <summary>
     /// Whether this member takes the address of one that ran in a cluster with another token. It then waits for the
-    /// other members of its own cluster, as in etcd. The token is recognised from the ids of the initial members.
+    /// other members of its own cluster, as in etcd. The token is recognised from the ids of the initial members,
+    /// or from the cluster's ID once they have all been replaced.
     /// </summary>
     private static bool IsBeingReplaced(MemberListResponse existing, StoreServerOptions options, NodeIdentity own) =>
         existing.Header.ClusterId != own.Cluster.Value
         && ExistingMembers.FindAt(existing, options) is { } former && QuorumRules.IsStarted(former)
+        && !NodeIdentity.IsFoundedBySome(new ClusterId(existing.Header.ClusterId), options)
         && !existing.Members.Any(
             member => member.ID == NodeIdentity.MemberOf(member.PeerURLs, options.InitialClusterToken).Value);
 

@@ -1,4 +1,5 @@
 using Keelson.Rpc.Certificates;
+using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;
@@ -78,6 +79,16 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
     {
         using var disk = RealDisk.Open(directory);
         return IdentityFile.IsWhole(disk) ? IdentityFile.TryRead(disk)?.Identity : null;
+    }
+
+    /// <summary>Gives up the identity in a cluster that never formed. A member that has entries keeps it.</summary>
+    public void UndoFalseStart()
+    {
+        using IOwnedDisk disk = LogDirectory.Open(directory);
+        if (!EarlierWrites.ExistIn(disk))
+        {
+            NoteFile.Delete(disk, IdentityFile.FileName);
+        }
     }
 
     /// <summary>Sets the old member's files aside, and gives the directory to its successor.</summary>

@@ -185,6 +185,38 @@ internal sealed class ReplacementTests
         await behind.ExpectAsync("last", "acknowledged");
     }
 
+    /// <summary>
+    /// With other members in its flags than the cluster began with, it computes another cluster's ID.
+    /// </summary>
+    [Test]
+    public async Task EmptyMember_ThatStartsAlone_WithTheFlagsOfAGrownCluster_IsReplaced([Values] bool isRestarted)
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember empty = cluster[2];
+        foreach (DiskMember founder in isRestarted ? cluster.Members : [])
+        {
+            await founder.RestartAsync(() => founder.Delete("*"));
+        }
+
+        ulong id = empty.Id;
+        await Task.WhenAll(cluster.Members.Select(static member => member.StopAsync()));
+        empty.Delete("*");
+        string fourth = $"m3=http://127.0.0.1:{LoopbackPort.FindFree()}";
+        empty.Options = empty.Options with { InitialCluster = $"{empty.Options.InitialCluster},{fourth}" };
+
+        Task starting = empty.StartAsync();
+        await TestWait.UntilAsync(() => empty.Files("directories").Length > 0, "its start as a founder");
+        if (isRestarted)
+        {
+            await empty.StopAsync();
+            starting = empty.StartAsync();
+        }
+
+        await Task.WhenAll(starting, cluster[0].StartAsync(), cluster[1].StartAsync());
+
+        await ExpectReplacedAsync(cluster, id);
+    }
+
     [Test]
     public async Task ForceNewCluster_OnAMemberThatHasLostItsData_IsRefused([Values("*", "*-*")] string gone)
     {
