@@ -82,8 +82,9 @@ root.SetAction(async (line, stopping) =>
         Directory.Delete(folder, recursive: true);
         return 1;
     }
-    catch (MemberEndedException exception)
+    catch (Exception exception) when (exception is MemberEndedException or OperationCanceledException)
     {
+        // A call that timed out ends here too, which System.CommandLine would not print.
         await Console.Error.WriteLineAsync(exception.Message);
         return 1;
     }

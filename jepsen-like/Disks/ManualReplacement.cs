@@ -16,6 +16,12 @@ internal static class ManualReplacement
         }
 
         Member other = cluster.Members.First(each => each != member);
+        // etcd would forward the change to the leader that was just killed, and never respond.
+        for (int attempt = 0; attempt < Attempts && !await other.IsReadyAsync(); attempt++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        }
+
         using var http = new HttpClient { BaseAddress = new Uri($"http://{other.Plan.Client}/v3/cluster/member/") };
         string url = $"http://{member.Plan.Peer}";
         JsonNode old = (await CallAsync(http, "list", "{}"))["members"]!.AsArray()
