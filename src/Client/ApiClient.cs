@@ -26,7 +26,7 @@ public sealed class ApiClient(IApiConnection connection)
     public static ApiClient FromKubeconfig(string? path = null, string? context = null) =>
         Connect(ConfigurationFiles.ReadKubeconfig(path, context));
 
-    /// <summary>The same, acting as another user, like <c>kubectl --as</c>.</summary>
+    /// <summary>Like <see cref="FromKubeconfig"/>, but acts as another user, as with <c>kubectl --as</c>.</summary>
     /// <param name="user">The configuration's own user needs the right to impersonate this one.</param>
     /// <param name="path">Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</param>
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
@@ -61,7 +61,7 @@ public sealed class ApiClient(IApiConnection connection)
         (T)await Connection.SendAsync(
             new ApiRequest(ApiVerb.Get, T.Definition) { Namespace = space, Name = name }, cancellation);
 
-    /// <summary>The same, but null if there is no such object.</summary>
+    /// <summary>Reads an object; null if there is no such object.</summary>
     public async Task<T?> FindAsync<T>(string space, string name, CancellationToken cancellation = default)
         where T : KubernetesObject, IDescribedKind
     {
@@ -134,7 +134,7 @@ public sealed class ApiClient(IApiConnection connection)
         T value, string manager, bool force = false, CancellationToken cancellation = default)
         where T : KubernetesObject => (T)await Connection.SendAsync(Apply(value, manager, force), cancellation);
 
-    /// <summary>The same for the status of an existing object.</summary>
+    /// <summary>Like <see cref="ApplyAsync"/>, for the status of an existing object.</summary>
     /// <inheritdoc cref="ApplyAsync" path="/param"/>
     public async Task<T> ApplyStatusAsync<T>(
         T value, string manager, bool force = false, CancellationToken cancellation = default)
@@ -142,7 +142,7 @@ public sealed class ApiClient(IApiConnection connection)
         (T)await Connection.SendAsync(Apply(value, manager, force) with { Subresource = "status" }, cancellation);
 
     /// <summary>Creates or updates the definition of a kind, and waits until the server serves the kind.</summary>
-    /// <exception cref="ApiException">It is refused, or another kind has one of its names.</exception>
+    /// <exception cref="ApiException">The definition is refused, or another kind has one of its names.</exception>
     public async Task InstallAsync(CustomResourceDefinition definition, CancellationToken cancellation = default)
     {
         while (true)
@@ -203,7 +203,7 @@ public sealed class ApiClient(IApiConnection connection)
             cancellation);
 
     /// <summary>Deletes, or begins to delete, all objects of a kind that are selected.</summary>
-    /// <param name="kind">It may have been discovered.</param>
+    /// <param name="kind">The kind, which may come from discovery.</param>
     /// <param name="space">Empty for cluster-scoped objects.</param>
     /// <param name="selection">Selectors; null for everything in the namespace.</param>
     /// <param name="options">As for a single object.</param>
@@ -251,7 +251,9 @@ public sealed class ApiClient(IApiConnection connection)
     private static ListRequest RequestOf<T>(string space, ListOptions? options)
         where T : IDescribedKind => new(T.Definition) { Namespace = space, Options = options ?? new ListOptions() };
 
-    /// <summary>One that is being deleted still says that it is established, but takes no new objects.</summary>
+    /// <summary>
+    /// A definition that is being deleted still says that it is established, but takes no new objects.
+    /// </summary>
     private static bool IsEstablished(CustomResourceDefinition definition)
     {
         List<CustomResourceDefinitionCondition> conditions = definition.Status.Conditions ?? [];

@@ -10,13 +10,13 @@ public sealed record ClientOptions
     /// <summary>Null for the files in KUBECONFIG, or else ~/.kube/config, or else the pod's account.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary>Null for the current one.</summary>
+    /// <summary>The kubeconfig's context; null for its current context.</summary>
     public string? Context { get; init; }
 
     /// <summary>Another user to act as, like <c>kubectl --as</c>; null for none.</summary>
     public string? ActsAs { get; init; }
 
-    /// <summary>Several clients may share them.</summary>
+    /// <summary>The API servers to choose from. Several clients may share one instance.</summary>
     public ApiServers Servers { get; init; } = new();
 
     /// <summary>Logs when the client fails over to another server, and when none is ready.</summary>

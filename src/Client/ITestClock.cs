@@ -6,13 +6,15 @@ namespace Keelson.Client;
 /// </summary>
 internal interface ITestClock
 {
-    /// <summary>The same date, but timers and durations in real time: for timeouts, watches and elections.</summary>
+    /// <summary>
+    /// This clock's date, but timers and durations in real time: for timeouts, watches and elections.
+    /// </summary>
     TimeProvider Steady { get; }
 
-    /// <summary>The same date, but each advance counts as seconds at most: for heartbeats and discovery.</summary>
+    /// <summary>This clock's date, but each advance counts as seconds at most: for heartbeats and discovery.</summary>
     TimeProvider Heartbeat { get; }
 
-    /// <summary>The same time, but a long advance fires its timers late: for checks that repeat for ever.</summary>
+    /// <summary>This clock's time, but a long advance fires its timers late: for checks that repeat for ever.</summary>
     TimeProvider Polling { get; }
 
     /// <summary>The clock waits for the tasks that run here.</summary>

@@ -19,7 +19,7 @@ internal sealed class KeyedLock
         }
     }
 
-    /// <summary>Unless it is cancelled, the caller must <see cref="Leave"/> afterwards.</summary>
+    /// <summary>Unless the wait is cancelled, the caller must <see cref="Leave"/> afterwards.</summary>
     public async Task EnterAsync(string key, CancellationToken cancellation = default)
     {
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

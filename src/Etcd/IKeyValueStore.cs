@@ -18,7 +18,9 @@ public interface IKeyValueStore
 
     ValueTask<RpcResult<TxnReply>> TxnAsync(TxnCommand command, CancellationToken cancellationToken);
 
-    /// <summary>Compacts the history: revisions before <paramref name="revision"/> can no longer be read.</summary>
+    /// <summary>
+    /// Compacts the revision history: revisions before <paramref name="revision"/> can no longer be read.
+    /// </summary>
     ValueTask<RpcStatus> CompactAsync(Revision revision, CancellationToken cancellationToken);
 
     /// <summary>

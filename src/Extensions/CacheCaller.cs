@@ -15,7 +15,7 @@ internal readonly record struct CacheCaller(IKeelsonStore Store, bool Waits, Can
     public ValueTask<TransactionResult> TransactAsync(Transaction transaction) =>
         Waits ? new(Store.Transact(transaction)) : Store.TransactAsync(transaction, Cancellation);
 
-    /// <summary>Not cancelled, since others use the lease too.</summary>
+    /// <summary>The grant is not cancelled with the call, since other calls use the lease too.</summary>
     public ValueTask<LeaseGrant> GrantLeaseAsync(TimeSpan timeToLive) =>
         Waits ? new(Store.GrantLease(timeToLive)) : Store.GrantLeaseAsync(timeToLive);
 }

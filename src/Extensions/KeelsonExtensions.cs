@@ -18,7 +18,7 @@ public static class KeelsonExtensions
 
     /// <summary>
     /// Adds a store as a singleton, which is available as <see cref="KeyValueStore"/> and <see cref="IKeelsonStore"/>.
-    /// A host opens it when it starts, and compacts its history; without a host it is opened at its first use.
+    /// A host opens it when it starts, and compacts its revision history; without a host it is opened at its first use.
     /// </summary>
     /// <param name="services">The services to which the store is added.</param>
     /// <param name="configure">Changes the options, after the configuration section <c>Keelson</c> did.</param>

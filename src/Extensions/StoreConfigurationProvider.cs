@@ -56,12 +56,12 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         }
         catch (Exception exception) when (IsOver(exception))
         {
-            // The settings stay as they are.
+            // The store has stopped or this provider is disposed, so the settings keep their last values.
         }
     }
 
     /// <param name="seen">The revision that the settings show; 0 if they must be read first.</param>
-    /// <returns>The same for the next watch.</returns>
+    /// <returns>The value of <paramref name="seen"/> for the next watch.</returns>
     private async Task<Revision> WatchAsync(Revision seen)
     {
         try

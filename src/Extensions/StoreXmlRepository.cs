@@ -19,7 +19,7 @@ internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : I
         }
     }
 
-    /// <summary>As the interface demands, the first deletion that fails ends the others.</summary>
+    /// <summary>As the interface demands, the first deletion that fails prevents the remaining deletions.</summary>
     public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
     {
         StoredElement[] found = [.. Read().Where(IsOwn)];

@@ -41,8 +41,8 @@ internal sealed class FamilyRules
         Table.Replace(_chains, _chains = [.. ServiceChains.Of(Node, pods)]);
     }
 
-    /// <param name="ranges">Those of all cluster IPs. Packets to an address without a service are dropped.</param>
-    /// <param name="nodes">Addresses of nodes. A range that contains one is ignored: it would cut them off.</param>
+    /// <param name="ranges">The ranges of all cluster IPs. Packets to an address without a service are dropped.</param>
+    /// <param name="nodes">Addresses of nodes. A range that contains one is ignored: it would cut the node off.</param>
     public void SetServiceRanges(IEnumerable<IPNetwork> ranges, IReadOnlyList<IPAddress> nodes)
     {
         IEnumerable<IPNetwork> virtualOnly = ranges.Where(range => !nodes.Any(range.Contains));

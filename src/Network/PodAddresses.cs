@@ -14,7 +14,7 @@ internal static class PodAddresses
     public static bool IsInNetwork(Pod pod) =>
         !pod.Spec.HostNetwork && pod.Status.Phase is not ("Succeeded" or "Failed");
 
-    /// <summary>Null if it has none of its own.</summary>
+    /// <summary>The pod's address in this family; null if the pod has no address of its own.</summary>
     public static IPAddress? Of(Pod pod, IPFamily family) => !IsInNetwork(pod) ? null
         : Addresses.ParseAll(pod.Status.PodIPs?.Select(static ip => ip.Ip) ?? [pod.Status.PodIP])
             .FirstOrDefault(address => address.Family == family);

@@ -2,7 +2,7 @@ namespace Keelson.NodeAgent;
 
 /// <summary>A program that has logins for some registries: an entry of a kubelet's CredentialProviderConfig.</summary>
 /// <param name="Program">An absolute path.</param>
-/// <param name="ApiVersion">Of its requests and responses.</param>
+/// <param name="ApiVersion">The version of its requests and responses.</param>
 /// <param name="MatchImages">Registries or repositories, with wildcards in the labels of a host.</param>
 /// <param name="DefaultCacheDuration">For a response that names none.</param>
 public sealed record CredentialProvider(

@@ -133,7 +133,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     public Task EndPodsAsync() => EndPodsAsync(NodeShutdown.GraceMax);
 
     /// <summary>
-    /// The same for a machine that goes down: the node says so first, and Services stop using its pods.
+    /// Ends the pods of a machine that goes down: the node says so first, and Services stop using its pods.
     /// </summary>
     /// <param name="graceMax">Limits each pod's grace period.</param>
     internal async Task ShutDownAsync(TimeSpan graceMax)
@@ -275,7 +275,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
     private async Task RemoveLeakedSlicesAsync(CancellationToken cancellation)
     {
-        // There may be thousands, and the node's start does not wait for them.
+        // There may be thousands of slices, and the node's start does not wait for them.
         await Task.Yield();
         await _agent.Cgroups.RemoveAsync(
             _agent.Cgroups.FindEmptySlices().Where(uid => _workers.Find(uid) is null), cancellation);

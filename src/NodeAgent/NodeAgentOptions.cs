@@ -15,7 +15,7 @@ public sealed record NodeAgentOptions
     /// <summary>The API server, as <c>system:node:NAME</c>.</summary>
     public required ApiClient Client { get; init; }
 
-    /// <summary>The same for all agents of a process.</summary>
+    /// <summary>The source of pods, which all agents of a process share.</summary>
     public required NodePods Pods { get; init; }
 
     public required IContainerRuntime Runtime { get; init; }

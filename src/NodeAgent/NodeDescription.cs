@@ -28,10 +28,10 @@ public sealed record NodeDescription
     /// <summary>Where the directories of claims are. The agent sets it.</summary>
     internal string VolumeFolder { get; init; } = "";
 
-    /// <summary>In addition to those that every node has.</summary>
+    /// <summary>Labels in addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Those that it has when it is first registered.</summary>
+    /// <summary>The taints that the node has when it is first registered.</summary>
     public IReadOnlyList<Taint> Taints { get; init; } = [];
 
     /// <summary>Versions and identity of the system. The agent adds its own and the runtime's.</summary>

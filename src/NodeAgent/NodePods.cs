@@ -12,7 +12,7 @@ public sealed class NodePods : IObjectHandler<Pod>
     private readonly Lock _gate = new();
     private readonly Dictionary<string, NodeEntry> _nodes = new(StringComparer.Ordinal);
 
-    /// <param name="pods">Of all nodes, or only of those whose agents use this.</param>
+    /// <param name="pods">The pods of all nodes, or only of the nodes whose agents use this object.</param>
     public NodePods(SharedInformer<Pod> pods)
     {
         pods.AddHandler(this);

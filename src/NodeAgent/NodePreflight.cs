@@ -40,7 +40,7 @@ public static class NodePreflight
     /// removes every pod that its API server does not know, so two nodes on one runtime would destroy pods.
     /// </summary>
     /// <param name="runtime">The runtime that the node is going to use.</param>
-    /// <param name="dataDirectory">Its <see cref="NodeSettings.DataDirectory"/>.</param>
+    /// <param name="dataDirectory">The node's <see cref="NodeSettings.DataDirectory"/>.</param>
     /// <param name="cancellation">Ends the wait for the runtime.</param>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
     public static async Task<PodIdentity?> FindForeignPodAsync(

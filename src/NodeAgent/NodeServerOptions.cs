@@ -17,10 +17,11 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
     public Func<X509Certificate2, NodeCaller?>? Identify { get; init; }
 
     /// <summary>
-    /// The certificate's, by which the API server recognises the node; empty if it knows the certificate's CA.
+    /// The certificate's fingerprint, by which the API server recognises the node; empty if it knows the certificate's
+    /// CA.
     /// </summary>
     public string Fingerprint { get; init; } = "";
 
-    /// <summary>The same for a certificate that may be renewed; called at each heartbeat.</summary>
+    /// <summary>The fingerprint of a certificate that may be renewed; called at each heartbeat.</summary>
     public Func<string>? CurrentFingerprint { get; init; }
 }

@@ -68,7 +68,7 @@ public sealed record NodeSettings
     /// </summary>
     public string EvictionHard { get; init; } = "";
 
-    /// <summary>The same for thresholds that must hold for their <see cref="EvictionSoftGrace"/>.</summary>
+    /// <summary>Eviction thresholds that must hold for their <see cref="EvictionSoftGrace"/>.</summary>
     public string EvictionSoft { get; init; } = "";
 
     /// <summary>For each soft threshold: "memory.available=1m30s".</summary>
@@ -86,10 +86,10 @@ public sealed record NodeSettings
     /// <summary>A container that names no seccomp profile gets the runtime's default one, instead of none.</summary>
     public bool HasDefaultSeccomp { get; init; }
 
-    /// <summary>Their logins are tried after those of a pod's secrets.</summary>
+    /// <summary>The providers' logins are tried after those of a pod's secrets.</summary>
     public IReadOnlyList<CredentialProvider> CredentialProviders { get; init; } = [];
 
-    /// <summary>Their logins are tried last.</summary>
+    /// <summary>The registries' logins are tried last.</summary>
     public IReadOnlyList<Registry> Registries { get; init; } = [];
 
     /// <summary>The names of images that are never removed, because they could not be pulled again.</summary>

@@ -5,7 +5,7 @@ public readonly record struct ReconcileResult
 {
     private ReconcileResult(TimeSpan delay) => Delay = delay;
 
-    /// <summary>Not until something changes.</summary>
+    /// <summary>The object is not reconciled again until something changes.</summary>
     public static ReconcileResult Done => default;
 
     /// <summary>Null for <see cref="Done"/>.</summary>

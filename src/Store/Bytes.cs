@@ -26,11 +26,11 @@ public readonly struct Bytes : IEquatable<Bytes>
     /// <summary>Length in bytes.</summary>
     public int Length => Memory.Length;
 
-    /// <summary>Whether there are none.</summary>
+    /// <summary>Whether there are no bytes.</summary>
     public bool IsEmpty => Memory.IsEmpty;
 
     /// <summary>Text as UTF-8.</summary>
-    /// <exception cref="ArgumentException">It has a lone surrogate, for which UTF-8 has no bytes.</exception>
+    /// <exception cref="ArgumentException">The text has a lone surrogate, for which UTF-8 has no bytes.</exception>
     public static Bytes FromString(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -21,7 +21,7 @@ internal sealed record EngineTuning
     /// <summary>The number of requests after which a checkpoint is due. A start may have to replay that many.</summary>
     public long CheckpointRequests { get; init; } = 100_000;
 
-    /// <summary>The number of bytes written to the history after which a checkpoint is due.</summary>
+    /// <summary>The number of bytes written to the revision history after which a checkpoint is due.</summary>
     public long CheckpointBytes { get; init; } = 64L << 20;
 
     /// <summary>The size of a new log's first segments in bytes. Later ones are larger.</summary>
@@ -54,7 +54,7 @@ internal sealed record EngineTuning
     /// <summary>The size of a history segment in bytes.</summary>
     public int HistorySegmentBytes { get; init; } = 64 << 20;
 
-    /// <summary>The size of a chunk of the history's memory tail in bytes.</summary>
+    /// <summary>The size of a chunk of the revision history's memory tail in bytes.</summary>
     public int HistoryChunkBytes { get; init; } = 1 << 20;
 
     /// <summary>The size above which a leaf of the tree is split. An inner page may be twice as large.</summary>

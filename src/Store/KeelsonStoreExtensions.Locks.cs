@@ -165,7 +165,7 @@ public static partial class KeelsonStoreExtensions
         }
         catch (Exception exception) when (IsLeaseLost(exception, lease) && !cancellationToken.IsCancellationRequested)
         {
-            // The caller may try again.
+            // The lease was lost before the lock was taken. The caller gets null, and may try again.
         }
         finally
         {

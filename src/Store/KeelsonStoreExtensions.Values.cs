@@ -100,7 +100,7 @@ public static partial class KeelsonStoreExtensions
     public static StoreCollection<T> GetCollection<T>(this IKeelsonStore store, Bytes prefix) =>
         store.GetCollection<T>(prefix, JsonSerializerOptions.Default);
 
-    /// <summary>The same with options for the JSON.</summary>
+    /// <summary>A collection whose values become JSON by reflection, with the given options.</summary>
     /// <param name="store">The store.</param>
     /// <param name="prefix">What all keys of the collection begin with, for example <c>ships/</c>.</param>
     /// <param name="options">How values become JSON. They cannot be changed afterwards.</param>

@@ -20,7 +20,7 @@ public readonly record struct KeyRange
     /// <summary>The first key after the range; empty for a single key, and one zero byte for "to the end".</summary>
     public Bytes End { get; }
 
-    /// <summary>Whether it is a single key only by implicit conversion, and ends like a prefix.</summary>
+    /// <summary>Whether the range is a single key only by implicit conversion, and ends like a prefix.</summary>
     internal bool MayMeanPrefix { get; }
 
     /// <summary>Every key.</summary>

@@ -60,7 +60,7 @@ public sealed partial class KeyValueStore
     }
 
     /// <summary>
-    /// The hash of etcd's HashKV. It is the same in all stores with the same history, including etcd.
+    /// The hash of etcd's HashKV. It is the same in all stores with the same revision history, including etcd.
     /// </summary>
     /// <param name="revision">The last revision that is hashed; by default the newest.</param>
     /// <exception cref="StoreException">Compacted, FutureRevision, Stopped.</exception>

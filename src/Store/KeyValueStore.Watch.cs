@@ -12,7 +12,7 @@ public sealed partial class KeyValueStore
     /// <summary>
     /// Returns the changes of <paramref name="keys"/> until it is cancelled: in order, without gaps or repetitions, and
     /// with all changes of one revision together. A slow consumer costs the store a cursor and no memory, because it
-    /// reads older changes from the history.
+    /// reads older changes from the revision history.
     /// </summary>
     /// <param name="keys">The keys to watch.</param>
     /// <param name="from">

@@ -39,7 +39,7 @@ internal sealed class LockQueue
     public async ValueTask JoinAsync(Bytes holder, LeaseId lease, CancellationToken cancellationToken) =>
         await ReadAsync([Operation.Put(Key, holder, new PutOptions { Lease = lease })], cancellationToken);
 
-    /// <summary>Waits until it is first, or until its own key is gone.</summary>
+    /// <summary>Waits until this candidate is first, or until its own key is gone.</summary>
     public async ValueTask WaitAsync(CancellationToken cancellationToken)
     {
         while (CreateRevision.Value != 0 && !IsFirst)

@@ -34,7 +34,9 @@ public abstract class Operation
     public static Operation Nested(Transaction transaction) =>
         new OtherOperation(OperationKind.Txn, transaction.Write, transaction.FindLikelyPrefix);
 
-    /// <summary>The keys that it reads or deletes, for <see cref="Transaction.FindLikelyPrefix()"/>.</summary>
+    /// <summary>
+    /// The keys that the operation reads or deletes, for <see cref="Transaction.FindLikelyPrefix()"/>.
+    /// </summary>
     internal virtual KeyRange Keys => default;
 
     internal void Write(ProtoBuffer target)

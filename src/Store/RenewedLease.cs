@@ -86,7 +86,7 @@ public sealed class RenewedLease : IAsyncDisposable
         }
         catch (Exception exception) when (exception is StoreException or ObjectDisposedException)
         {
-            // It has ended already, or will when nobody renews it.
+            // The lease has ended already, or will when nobody renews it.
         }
     }
 
@@ -113,7 +113,7 @@ public sealed class RenewedLease : IAsyncDisposable
         }
         catch (Exception) when (_stopped.IsCancellationRequested)
         {
-            // The owner has disposed it, and perhaps the store, too.
+            // The owner has disposed the lease, and perhaps the store, too.
         }
     }
 

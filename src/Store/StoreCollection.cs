@@ -129,7 +129,7 @@ public sealed class StoreCollection<T>
     /// <summary>Deletes a key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Cancels the wait; the deletion may still take place.</param>
-    /// <returns>Whether it existed.</returns>
+    /// <returns>Whether the key existed.</returns>
     public async ValueTask<bool> DeleteAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();

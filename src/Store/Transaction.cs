@@ -14,7 +14,7 @@ public sealed class Transaction
     /// <summary>What runs if all conditions hold.</summary>
     public IReadOnlyList<Operation> Then { get; init; } = [];
 
-    /// <summary>What runs if one of them does not.</summary>
+    /// <summary>What runs if a condition does not hold.</summary>
     public IReadOnlyList<Operation> Otherwise { get; init; } = [];
 
     internal void Write(ProtoBuffer target)

@@ -1,8 +1,8 @@
 namespace Keelson.Client.Caches;
 
 /// <summary>One change of an object.</summary>
-/// <param name="Before">Null if it was added.</param>
-/// <param name="After">Null if it was deleted.</param>
+/// <param name="Before">Null if the object was added.</param>
+/// <param name="After">Null if the object was deleted.</param>
 internal readonly record struct Delta<T>(T? Before, T? After)
     where T : KubernetesObject
 {

@@ -3,7 +3,7 @@ namespace Keelson.Client.Caches;
 /// <summary>An informer of any kind of object.</summary>
 internal interface IInformer
 {
-    /// <summary>Does nothing if it is running.</summary>
+    /// <summary>Does nothing if the informer is running.</summary>
     void Start();
 
     /// <summary>Waits until the cache has synced, and all handlers added so far have received its objects.</summary>

@@ -144,7 +144,7 @@ internal sealed class InformerCache<T>(ILogger logger, bool detectsChanges)
     {
         if (Objects.Remove(ObjectKey.Of(value)) is { } before)
         {
-            // Of an object that the server cannot decode, it sends only the name.
+            // The server sends only the name of an object that it cannot decode.
             Notify(value, new Delta<T>(last?.Metadata.Uid == before.Metadata.Uid ? last : before, null));
         }
     }

@@ -47,7 +47,7 @@ public sealed class SharedInformer<T> : IInformer
     {
         (_services, _cache, _reflector) = (services, source._cache, source._reflector);
         _barrier = _reflector.Barriers.Raise();
-        // Others wait for the source, too, and the view may end without being started.
+        // Start the source here: other views wait for it too, and this view may end without being started.
         ((IInformer)source).Start();
         _isStarted = true;
     }
@@ -73,7 +73,7 @@ public sealed class SharedInformer<T> : IInformer
 
     /// <summary>Lets <see cref="ILister{T}.ByIndex"/> find objects by values that are computed from them.</summary>
     /// <param name="name">One name means the same function for everybody.</param>
-    /// <param name="valuesOf">It must always give the same values for the same object.</param>
+    /// <param name="valuesOf">The function must always give the same values for the same object.</param>
     /// <exception cref="ArgumentException">The name belongs to another function.</exception>
     public void AddIndex(string name, Func<T, IEnumerable<string>> valuesOf) => _cache.Objects.AddIndex(name, valuesOf);
 

@@ -83,7 +83,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
     public Task WaitForSyncAsync(CancellationToken cancellation) => WaitForSyncAsync(List(), cancellation);
 
     /// <summary>
-    /// The same, but only for built-in kinds: whatever serves an added kind may be broken for a long time.
+    /// Waits only for the caches of built-in kinds: whatever serves an added kind may be broken for a long time.
     /// </summary>
     public Task WaitForBuiltInAsync(CancellationToken cancellation) =>
         WaitForSyncAsync(List().Where(static entry => entry.IsBuiltIn), cancellation);
@@ -132,7 +132,7 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
             }
             catch (OperationCanceledException) when (IsEndedAlone(entry) && !cancellation.IsCancellationRequested)
             {
-                // Its kind is gone; keep waiting for the others.
+                // This informer's kind is gone; keep waiting for the other informers.
             }
         }
     }
@@ -197,9 +197,9 @@ public sealed class SharedInformers(ApiClient client, TimeProvider time, ILogger
         }
     }
 
-    /// <param name="Informer">Of one kind.</param>
+    /// <param name="Informer">The informer of one kind.</param>
     /// <param name="Stop">Stops only this informer.</param>
-    /// <param name="Ended">Its token, which stays usable after the source is disposed.</param>
+    /// <param name="Ended">The token of <c>Stop</c>, which stays usable after the source is disposed.</param>
     private sealed record StartedInformer(IInformer Informer, CancellationTokenSource Stop, CancellationToken Ended)
     {
         public required bool IsBuiltIn { get; init; }

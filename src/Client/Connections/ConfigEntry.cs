@@ -13,7 +13,7 @@ internal sealed record ConfigEntry(string Title, ConfigNode Node, string Folder)
     public string Locate(string path) => path.Length == 0 ? "" : Path.Combine(Folder, path);
 
     /// <summary>What <c>name-data</c> has in base64, or else the content of the file <c>name</c>.</summary>
-    /// <exception cref="FormatException">It is no base64.</exception>
+    /// <exception cref="FormatException">The data is not base64.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public PemSource ReadPem(string name)
     {

@@ -16,7 +16,7 @@ internal sealed class ConfigNode(YamlNode<Scalar>? node)
     public bool IsMissing => node is null or { Scalar: { Style: ScalarStyle.Plain, Value: "null" or "~" or "" } };
 
     /// <summary>Empty if the value is missing.</summary>
-    /// <exception cref="FormatException">It has another form; the message says where.</exception>
+    /// <exception cref="FormatException">The value has another form; the message says where.</exception>
     public string Text => IsMissing ? "" : node?.Scalar?.Value ?? throw Mismatch("a text");
 
     /// <inheritdoc cref="Text"/>
@@ -31,7 +31,7 @@ internal sealed class ConfigNode(YamlNode<Scalar>? node)
         : throw Mismatch("fields");
 
     /// <summary>False if the value is missing.</summary>
-    /// <exception cref="FormatException">It has another form; the message says where.</exception>
+    /// <exception cref="FormatException">The value has another form; the message says where.</exception>
     public bool IsTrue => !IsMissing && (AsBoolean ?? throw Mismatch("true or false"));
 
     private bool IsMapping => node is { IsMapping: true };
@@ -46,14 +46,14 @@ internal sealed class ConfigNode(YamlNode<Scalar>? node)
         _ => null,
     };
 
-    /// <summary>A field; one without a value if there is none.</summary>
+    /// <summary>The field with this name; a node without a value if the field is missing.</summary>
     public ConfigNode this[string name] => Fields.GetValueOrDefault(name) ?? new(null);
 
     /// <exception cref="FormatException">The text is no YAML; the message says where.</exception>
     public static ConfigNode Parse(string yaml) =>
         new(new YamlParser<Scalar>(yaml, DepthMax, static scalar => scalar, static key => key.Value).Parse());
 
-    /// <exception cref="FormatException">Aliases make it larger than a program's environment can be.</exception>
+    /// <exception cref="FormatException">Aliases make the JSON larger than a program's environment can be.</exception>
     public void WriteTo(Utf8JsonWriter json)
     {
         const int BytesMax = 128 * 1024;

@@ -14,7 +14,7 @@ internal static class ConfigurationFiles
     public static ServerAccess ReadKubeconfig(string? path, string? context) =>
         ReadKubeconfig(path, context, Environment.GetEnvironmentVariable, ServiceAccountFolder);
 
-    /// <summary>The same with the given variables and folder of a service account.</summary>
+    /// <summary>Reads the kubeconfig with the given environment variables and service account folder.</summary>
     public static ServerAccess ReadKubeconfig(
         string? path, string? context, Func<string, string?> environment, string folder)
     {

@@ -11,7 +11,7 @@ internal sealed record CredentialPlugin(string Command, string ApiVersion)
     /// <summary>Tells people how to get the program if it is missing.</summary>
     public string InstallHint { get; init; } = "";
 
-    /// <summary>Whether it gets the terminal: "Never", "IfAvailable" or "Always".</summary>
+    /// <summary>Whether the plugin gets the terminal: "Never", "IfAvailable" or "Always".</summary>
     public string InteractiveMode { get; init; } = "IfAvailable";
 
     /// <summary>The cluster information passed to the plugin, as JSON; empty if it does not ask for that.</summary>

@@ -143,7 +143,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         : ObjectJson.Read(request.Answer ?? request.Kind, body);
 
     /// <summary>Reads the whole response.</summary>
-    /// <exception cref="ApiException">It is an error.</exception>
+    /// <exception cref="ApiException">The response is an error.</exception>
     private static async Task ReadAsync(HttpResponseMessage response, PooledBuffer body, CancellationToken cancellation)
     {
         await using Stream stream = await response.Content.ReadAsStreamAsync(cancellation);

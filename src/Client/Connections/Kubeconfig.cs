@@ -19,7 +19,7 @@ internal sealed class Kubeconfig
     /// <exception cref="FormatException">The text is no YAML.</exception>
     public void Add(string text, string folder) => _files.Add((folder, ConfigNode.Parse(text)));
 
-    /// <param name="context">Empty for the current one.</param>
+    /// <param name="context">Empty for the current context.</param>
     /// <exception cref="FormatException">Something is missing or wrong; the message says what.</exception>
     public ServerAccess Resolve(string context)
     {

@@ -6,8 +6,8 @@ namespace Keelson.Client.Connections;
 /// <summary>Runs a program that prints credentials (client-go, plugin/pkg/client/auth/exec).</summary>
 internal static class PluginProcess
 {
-    /// <returns>What it printed.</returns>
-    /// <exception cref="HttpRequestException">It did not start, or failed.</exception>
+    /// <returns>What the plugin printed.</returns>
+    /// <exception cref="HttpRequestException">The plugin did not start, or failed.</exception>
     public static async Task<string> RunAsync(CredentialPlugin plugin)
     {
         bool isInteractive = plugin.InteractiveMode != "Never" && !Console.IsInputRedirected;

@@ -21,7 +21,7 @@ internal sealed class RenewingHandler : HttpMessageHandler
     private Pool _pool;
 
     /// <param name="access">Has the certificates, and the files that they came from.</param>
-    /// <param name="plugin">Its certificate is taken instead; null for none.</param>
+    /// <param name="plugin">A plugin whose certificate is taken instead; null for none.</param>
     /// <param name="time">Times the reloading of the files.</param>
     /// <param name="connect">Makes a pool of connections.</param>
     /// <exception cref="FormatException">A certificate or the key is not what it should be.</exception>
@@ -103,7 +103,10 @@ internal sealed class RenewingHandler : HttpMessageHandler
         }
     }
 
-    /// <summary>Closes once it has been replaced and no request waits in it. Its watches run to their end.</summary>
+    /// <summary>
+    /// A pool of connections that closes once it has been replaced and no request waits in it. Its watches run to their
+    /// end.
+    /// </summary>
     private sealed class Pool(TlsIdentity identity, HttpMessageHandler handler)
     {
         private int _users = 1;

@@ -31,7 +31,7 @@ internal sealed record ServerAccess
 
     public string Token { get; init; } = "";
 
-    /// <summary>A file that others keep up to date.</summary>
+    /// <summary>A file with the token, which another program keeps up to date.</summary>
     public string TokenFile { get; init; } = "";
 
     public string UserName { get; init; } = "";

@@ -7,7 +7,7 @@ namespace Keelson.Client.Connections;
 /// <summary>The trusted CAs, client certificate and key of a connection. Each is PEM, or empty for none.</summary>
 internal sealed record TlsIdentity(string CABundle, string Certificate, string Key)
 {
-    /// <exception cref="FormatException">They are no certificate and its key.</exception>
+    /// <exception cref="FormatException">The texts are not a certificate and its key.</exception>
     public static X509Certificate2 ReadCertificate(string certificate, string key)
     {
         try

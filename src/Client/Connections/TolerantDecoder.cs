@@ -79,7 +79,7 @@ internal static class TolerantDecoder
         };
     }
 
-    /// <summary>Undefined if it is no JSON.</summary>
+    /// <summary>Undefined if the bytes are not JSON.</summary>
     private static JsonElement Parse(ReadOnlySpan<byte> json)
     {
         try

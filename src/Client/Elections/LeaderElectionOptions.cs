@@ -8,15 +8,15 @@ public sealed record LeaderElectionOptions
     /// <summary>The namespace of the lease.</summary>
     public required string Namespace { get; init; }
 
-    /// <summary>The name of the lease: all who may lead use the same.</summary>
+    /// <summary>The name of the lease, which all candidates must share.</summary>
     public required string Name { get; init; }
 
     /// <summary>
-    /// Names this candidate. No other may have the same identity, not even this program after a restart.
+    /// Names this candidate. No other candidate may have the same identity, not even this program after a restart.
     /// </summary>
     public required string Identity { get; init; }
 
-    /// <summary>Others take over when a leader has not renewed its lease for this long.</summary>
+    /// <summary>Other candidates take over when a leader has not renewed its lease for this long.</summary>
     public TimeSpan LeaseDuration { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>A leader that cannot renew its lease for this long gives up, before others take over.</summary>

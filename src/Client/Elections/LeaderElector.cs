@@ -51,7 +51,7 @@ public sealed class LeaderElector
     /// Waits for the lease, then works while it is held. Returns when the work has ended: by itself, or because the
     /// lease was lost, which cancels the work.
     /// </summary>
-    /// <param name="work">It has to stop soon when it is cancelled, because somebody else leads then.</param>
+    /// <param name="work">The work has to stop soon when it is cancelled, because somebody else leads then.</param>
     /// <param name="cancellation">Ends the wait or the work.</param>
     /// <exception cref="OperationCanceledException">The wait was given up.</exception>
     public async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)

@@ -1,8 +1,8 @@
 namespace Keelson.Client.Elections;
 
 /// <summary>One leader's time in office: from taking a lease until somebody else has it.</summary>
-/// <param name="Namespace">Of the lease.</param>
-/// <param name="Name">Of the lease.</param>
+/// <param name="Namespace">The lease's namespace.</param>
+/// <param name="Name">The lease's name.</param>
 /// <param name="Holder">The leader's identity.</param>
 /// <param name="Transitions">How often the lease had changed hands.</param>
 public sealed record LeaseTerm(string Namespace, string Name, string Holder, int Transitions)

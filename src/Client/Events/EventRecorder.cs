@@ -170,7 +170,7 @@ public sealed class EventRecorder : IAsyncDisposable
         }
     }
 
-    /// <returns>False if the event is gone: they live for an hour.</returns>
+    /// <returns>False if the event is gone: events live for an hour.</returns>
     private async Task<bool> TryPatchAsync(Event value, CancellationToken cancellation)
     {
         try

@@ -17,7 +17,7 @@ public sealed class ApiServers
     /// HOST, HOST:PORT or https://HOST:PORT, with commas between several; empty for the server of the kubeconfig. A
     /// name stands for each of its addresses.
     /// </param>
-    /// <exception cref="FormatException">One is no address.</exception>
+    /// <exception cref="FormatException">An entry is not an address.</exception>
     public ApiServers(string addresses = "")
     {
         Named = addresses.Length == 0 ? [] : [.. addresses.Split(',', StringSplitOptions.TrimEntries).Select(Parse)];

@@ -81,7 +81,7 @@ internal sealed class ServerChoice(
         }
         catch (TimeoutException)
         {
-            // The caller tries anyway.
+            // The outage goes on, and the caller tries its request anyway.
         }
     }
 

@@ -71,7 +71,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
             ? [new IPEndPoint(parsed, port)]
             : [];
 
-    /// <returns>False if it is not allowed.</returns>
+    /// <returns>False if the user may not watch the EndpointSlices.</returns>
     private async Task<bool> TryWatchAsync(CancellationToken cancellation)
     {
         try

@@ -16,7 +16,7 @@ internal sealed record ChangeEntry(
     /// <summary>The field manager, which the client chooses; may be empty.</summary>
     public required string Manager { get; init; }
 
-    /// <summary>Of the request, such as "scale"; may be empty.</summary>
+    /// <summary>The request's subresource, such as "scale"; may be empty.</summary>
     public required string Subresource { get; init; }
 
     /// <summary>The user is one of the cluster's own components.</summary>
@@ -26,7 +26,7 @@ internal sealed record ChangeEntry(
     public IReadOnlyList<ChangedField> Fields { get; init; } = [];
 
     /// <summary>
-    /// Of the object as YAML. Lines begin with '+', '-', a space, or "@@" and the path of the next lines.
+    /// The diff of the object as YAML. Lines begin with '+', '-', a space, or "@@" and the path of the next lines.
     /// </summary>
     public IReadOnlyList<string> Diff { get; init; } = [];
 

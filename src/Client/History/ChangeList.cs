@@ -1,6 +1,6 @@
 namespace Keelson.Client.History;
 
-/// <summary>A page of the history, newest change first (docs/operations/history.md).</summary>
+/// <summary>A page of the change log, newest change first (docs/operations/history.md).</summary>
 internal sealed record ChangeList(IReadOnlyList<ChangeEntry> Items, string ResourceVersion)
 {
     public const string Group = "history.keelson";
@@ -13,7 +13,7 @@ internal sealed record ChangeList(IReadOnlyList<ChangeEntry> Items, string Resou
     /// <summary>Changes before this time may be missing.</summary>
     public DateTimeOffset CompleteSince { get; init; }
 
-    /// <summary>What the reader should know about this cluster's history; usually null.</summary>
+    /// <summary>What the reader should know about this cluster's change log; usually null.</summary>
     public string? Note { get; init; }
 
     /// <param name="space">Empty for all namespaces.</param>

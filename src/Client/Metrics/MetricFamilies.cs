@@ -5,7 +5,7 @@ namespace Keelson.Client.Metrics;
 /// <summary>Declares metrics as Prometheus' client libraries do.</summary>
 internal static class MetricFamilies
 {
-    /// <summary>Those libraries' default buckets, in seconds.</summary>
+    /// <summary>The default buckets of Prometheus' client libraries, in seconds.</summary>
     public static double[] DefaultBounds => [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
     public static double[] Exponential(double first, double factor, int count) =>

@@ -16,7 +16,7 @@ internal sealed class RequestMetrics(Meter meter, string host, TimeProvider time
         "host",
         "verb");
 
-    /// <summary>The same client, whose requests are counted. Watches are not.</summary>
+    /// <summary>Wraps a client so that its requests are counted. Watches are not.</summary>
     public ApiClient Measure(ApiClient client) => new(new MeasuredConnection(client.Connection, this));
 
     private async Task<T> MeasureAsync<T>(ApiVerb verb, Func<Task<T>> send)

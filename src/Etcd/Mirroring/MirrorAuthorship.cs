@@ -14,7 +14,9 @@ internal sealed class MirrorAuthorship(IKeyValueStore target, ReadOnlyMemory<byt
     /// <summary>The oldest revision that the target was found to have; 0 before a read was refused.</summary>
     private Revision _oldest;
 
-    /// <summary>False if somebody else wrote the value, and if the target no longer has the history to tell.</summary>
+    /// <summary>
+    /// False if somebody else wrote the value, and if the target no longer has the revision history to tell.
+    /// </summary>
     public async ValueTask<bool> IsOwnAsync(StoredValue value, CancellationToken cancellationToken)
     {
         Revision revision = value.ModRevision;

@@ -15,8 +15,8 @@ internal sealed class ReverseMirror(IKeyValueStore source, IKeyValueStore target
     /// <summary>Mirrors that ended before this revision of the source are ignored.</summary>
     public Revision Since { get; set; }
 
-    /// <summary>Call it with changes of the source before they are written.</summary>
-    /// <exception cref="MirrorException">There is such a mirror.</exception>
+    /// <summary>Checks changes of the source; call it before they are written.</summary>
+    /// <exception cref="MirrorException">A mirror copies in the other direction.</exception>
     public async ValueTask RequireNoneAsync(IReadOnlyList<WatchEvent> changes, CancellationToken cancellationToken)
     {
         if (changes.Count == 0 || changes[^1].Current.ModRevision <= Since)

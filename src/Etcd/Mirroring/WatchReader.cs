@@ -48,7 +48,7 @@ internal sealed class WatchReader : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // As requested.
+            // The reader has cancelled its own watch.
         }
 
         await _replies.DisposeAsync();

@@ -32,7 +32,9 @@ internal sealed class AddressClaim
     private DateTimeOffset _takenAt;
     private DateTimeOffset _becameFirstAt;
 
-    /// <summary>It became first, but its announcement crossed that of a node that was first a moment earlier.</summary>
+    /// <summary>
+    /// This node became first, but its announcement crossed that of a node that was first a moment earlier.
+    /// </summary>
     private bool _lostTie;
 
     /// <summary>When the first node may begin to ask.</summary>

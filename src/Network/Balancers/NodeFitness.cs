@@ -5,9 +5,9 @@ internal enum NodeFitness
 {
     Ready,
 
-    /// <summary>A drain begins with this.</summary>
+    /// <summary>The node is unschedulable, as at the start of a drain.</summary>
     Cordoned,
 
-    /// <summary>It may only have lost the API server, and is better than no node.</summary>
+    /// <summary>The node may only have lost the API server, and is better than no node.</summary>
     NotReady,
 }

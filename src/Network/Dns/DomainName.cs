@@ -6,7 +6,7 @@ namespace Keelson.Network.Dns;
 /// </summary>
 internal static class DomainName
 {
-    /// <summary>Of 255 bytes on the wire, two are the first length and the root.</summary>
+    /// <summary>A name has up to 255 bytes on the wire, of which the first length and the root take two.</summary>
     public const int LengthMax = 253;
 
     public const int LabelLengthMax = 63;

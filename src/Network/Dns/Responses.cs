@@ -41,7 +41,7 @@ internal static class Responses
             Answers = [.. known.Answers, .. outside.Answers],
         };
 
-    /// <param name="query">As it came.</param>
+    /// <param name="query">The query as the client sent it.</param>
     /// <param name="response">The code and the records.</param>
     /// <param name="rotation">Any number from 0, which chooses the first of several addresses or servers.</param>
     public static DnsMessage To(DnsMessage query, DnsMessage response, int rotation)

@@ -17,7 +17,7 @@ internal sealed partial class FirewalldPlan(string listing)
     private static readonly string[] Links =
         [$"{PodAddresses.LinkPrefix}+", .. Enum.GetValues<IPFamily>().Select(Tunnel.NameOf)];
 
-    /// <summary>By link or source.</summary>
+    /// <summary>The zones, by link or source.</summary>
     private readonly ILookup<string, string> _zones = Bindings.Matches(listing).ToLookup(
         static rule => rule.Groups[1].Value.Replace('*', '+'), static rule => rule.Groups[2].Value);
 

@@ -3,10 +3,10 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.Network.Policies;
 
 /// <summary>Connections to a pod, or from it.</summary>
-/// <param name="Type">As policies name it.</param>
-/// <param name="Name">Of its map and chains.</param>
+/// <param name="Type">The direction as policies name it.</param>
+/// <param name="Name">The name of its map and chains.</param>
 /// <param name="Own">The field of a packet that has the pod's address.</param>
-/// <param name="Other">The one with that of its peer.</param>
+/// <param name="Other">The field that has the peer's address.</param>
 internal sealed record Direction(string Type, string Name, string Own, string Other)
 {
     public static Direction Ingress { get; } = new("Ingress", "ingress", "daddr", "saddr");

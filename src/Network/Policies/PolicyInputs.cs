@@ -4,9 +4,9 @@ using Keelson.Objects.NetworkingV1;
 namespace Keelson.Network.Policies;
 
 /// <summary>What the policies of a node depend on.</summary>
-/// <param name="Policies">Of all namespaces.</param>
-/// <param name="Pods">Of all nodes.</param>
-/// <param name="Namespaces">With their labels.</param>
+/// <param name="Policies">The policies of all namespaces.</param>
+/// <param name="Pods">The pods of all nodes.</param>
+/// <param name="Namespaces">The namespaces with their labels.</param>
 internal sealed record PolicyInputs(
     IReadOnlyList<NetworkPolicy> Policies, IReadOnlyList<Pod> Pods, IReadOnlyList<Namespace> Namespaces)
 {

@@ -12,6 +12,6 @@ internal enum PodNetworkMode
     /// <summary>vxlan to all nodes, for networks that carry only the nodes' own addresses.</summary>
     Vxlan,
 
-    /// <summary>Another plugin does it.</summary>
+    /// <summary>Another plugin provides the pod network.</summary>
     None,
 }

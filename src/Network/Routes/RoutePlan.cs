@@ -92,8 +92,10 @@ internal sealed class RoutePlan
     }
 
     /// <summary>Follows a change of one node, at a cost that does not depend on the number of others.</summary>
-    /// <param name="node">Null if it is gone.</param>
-    /// <returns>Null if that may concern other nodes or a whole tunnel. The plan must then be made anew.</returns>
+    /// <param name="node">Null if the node is gone.</param>
+    /// <returns>
+    /// Null if the change may concern other nodes or a whole tunnel. The plan must then be made anew.
+    /// </returns>
     public (NodeRoutes Before, NodeRoutes After)? Replace(string name, RoutedNode? node)
     {
         if (name == _own.Name || _problems.Count > 0

@@ -8,7 +8,7 @@ internal sealed record RouteSettings(PodNetworkMode Mode, int Vni = 1, int Port 
 {
     /// <summary>Takes flannel's backend, unless a mode was chosen (flannel, Documentation/backends.md).</summary>
     /// <param name="json">The text of net-conf.json.</param>
-    /// <exception cref="FormatException">It is not understood.</exception>
+    /// <exception cref="FormatException">The text is not understood.</exception>
     public RouteSettings WithFlannel(string json)
     {
         try

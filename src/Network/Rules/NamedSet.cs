@@ -2,7 +2,7 @@ namespace Keelson.Network.Rules;
 
 /// <summary>A set or a map. What is in it are <see cref="Element"/>s, unless it has ranges or a timeout.</summary>
 /// <param name="Name">Unique in the table.</param>
-/// <param name="Type">Of the keys, and for a map behind a colon that of the values.</param>
+/// <param name="Type">The keys' type; in a map, a colon and the values' type follow.</param>
 internal sealed record NamedSet(string Name, string Type) : TableItem
 {
     /// <summary>For a set of networks: all of them, with commas between. They are replaced as a whole.</summary>

@@ -5,7 +5,7 @@ internal static class NftKeywords
 {
     extension(IPFamily family)
     {
-        /// <summary>Of its tables, and of its header in rules.</summary>
+        /// <summary>The family's name in nftables, for its tables and for its header in rules.</summary>
         public string Keyword => family == IPFamily.IPv4 ? "ip" : "ip6";
 
         public string AddressType => family == IPFamily.IPv4 ? "ipv4_addr" : "ipv6_addr";

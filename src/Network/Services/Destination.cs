@@ -6,9 +6,9 @@ namespace Keelson.Network.Services;
 /// <param name="Port">The port at that address.</param>
 internal readonly record struct Destination(IPAddress? Address, string Protocol, int Port)
 {
-    /// <summary>It counts only while the address is the machine's own, which the kernel checks.</summary>
+    /// <summary>The destination counts only while the address is the machine's own, which the kernel checks.</summary>
     public bool IsLocalOnly { get; init; }
 
-    /// <summary>As a key of a map.</summary>
+    /// <summary>The destination as a key of an nftables map.</summary>
     public override string ToString() => Address is null ? $"{Protocol} . {Port}" : $"{Address} . {Protocol} . {Port}";
 }

@@ -26,10 +26,13 @@ internal static class DnsFailover
     /// </summary>
     private const string Zone = "19253";
 
-    /// <summary>Of the usual 64. Stopped nodes pass a query on, and it must not circle for long if all are.</summary>
+    /// <summary>
+    /// A query is passed on only while it has more hops left than this, of the usual 64. Stopped nodes pass a query on,
+    /// and it must not circle for long if all nodes are stopped.
+    /// </summary>
     private const int HopsLeftMin = 48;
 
-    /// <param name="node">It has a name server in its family.</param>
+    /// <param name="node">A node that has a name server in its family.</param>
     /// <param name="egress">The chain of egress policies, if there is one. It sees the original destination.</param>
     public static IEnumerable<TableItem> Of(ProxyNode node, DnsPeers peers, string? egress)
     {
@@ -38,7 +41,7 @@ internal static class DnsFailover
         string hops = node.Family == IPFamily.IPv4 ? "ip ttl" : "ip6 hoplimit";
         return
         [
-            // Before host ports.
+            // This chain runs before the rules for host ports.
             new Chain("dns-relayed", $"{ip} daddr {peers.Own} {IsDns} {ip} saddr @cluster-pods goto dns-serve")
             {
                 Hook = "type nat hook prerouting priority -101",

@@ -6,10 +6,10 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Network.Services;
 
 /// <summary>
-/// Where nodes take DNS queries for each other: at the first address of their pod ranges. Those are routed like pods,
-/// so they stay when a node's own address changes, and open no port to the outside.
+/// Where nodes take DNS queries for each other: at the first address of their pod ranges. These addresses are routed
+/// like pods, so they stay when a node's own address changes, and open no port to the outside.
 /// </summary>
-/// <param name="Others">Those of the nodes that answer for this one.</param>
+/// <param name="Others">The addresses of the nodes that answer for this one.</param>
 internal sealed record DnsPeers(IPAddress Own, IReadOnlyList<IPAddress> Others)
 {
     /// <summary>Several, because the choice cannot change while this node's process is down.</summary>

@@ -6,7 +6,7 @@ namespace Keelson.Network.Services;
 /// <param name="Owner">The service or the pod: "default/web".</param>
 internal sealed record Forwarding(Destination Destination, DestinationKind Kind, string Owner)
 {
-    /// <summary>One of them is chosen at random.</summary>
+    /// <summary>One backend is chosen at random.</summary>
     public required IReadOnlyList<ServiceBackend> Backends { get; init; }
 
     /// <summary>

@@ -96,7 +96,10 @@ internal static class ForwardingRules
         return new Chain($"{lookup.Destinations}-of-{count}", rules) { IsShared = true };
     }
 
-    /// <summary>The same set whichever of the service's addresses and ports leads to the backend.</summary>
+    /// <summary>
+    /// The set of a backend's clients, which is the same whichever of the service's addresses and ports leads to the
+    /// backend.
+    /// </summary>
     private static NamedSet ClientsOf(Forwarding forwarding, ServiceBackend backend, IPFamily family)
     {
         string text =

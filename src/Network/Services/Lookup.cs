@@ -7,7 +7,7 @@ namespace Keelson.Network.Services;
 /// backends, which draws an index; the second leads from both to a backend.
 /// </summary>
 /// <param name="HasAddress">False for ports at all addresses of the node.</param>
-/// <param name="IsForOutside">It has the backends that see their clients' addresses.</param>
+/// <param name="IsForOutside">The maps have the backends that see their clients' addresses.</param>
 /// <param name="IsLocalOnly">For host ports at one address.</param>
 internal sealed record Lookup(bool HasAddress, bool IsForOutside, bool IsLocalOnly = false)
 {

@@ -31,7 +31,7 @@ internal sealed class PortEndpoints
 
     public bool HasAny => _ready.Count + _terminating.Count > 0;
 
-    /// <summary>All that still answer, whether they get new connections or not.</summary>
+    /// <summary>All endpoints that still answer, whether they get new connections or not.</summary>
     public IEnumerable<IPEndPoint> Serving => _ready.Concat(_terminating).Select(static endpoint => endpoint.Address);
 
     public IEnumerable<IPAddress> ReadyOnNode =>

@@ -1,5 +1,5 @@
 namespace Keelson.Network.Services;
 
 /// <summary>An endpoint that gets connections.</summary>
-/// <param name="MayBeLocal">It may be a pod of this node, and so its own client.</param>
+/// <param name="MayBeLocal">The endpoint may be a pod of this node, and so its own client.</param>
 internal sealed record ServiceBackend(IPEndPoint Address, bool MayBeLocal);

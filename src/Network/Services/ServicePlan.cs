@@ -36,7 +36,7 @@ internal sealed class ServicePlan
         : DefaultAffinitySeconds;
 
     /// <param name="service">Null if there is none.</param>
-    /// <param name="slices">Those of the service.</param>
+    /// <param name="slices">The service's EndpointSlices.</param>
     public static ProxyPlan Of(Service? service, IReadOnlyList<EndpointSlice> slices, ProxyNode node)
     {
         if (service is null || service.Metadata.Labels?.ContainsKey(OtherProxyLabel) == true

@@ -8,7 +8,9 @@ internal static class CriticalPods
     /// <summary>system-cluster-critical, the lower of the two priorities of the system.</summary>
     private const int CriticalPriority = 2_000_000_000;
 
-    /// <summary>The cluster needs it: static pods, their mirrors, and pods of the system's priorities.</summary>
+    /// <summary>
+    /// Whether the cluster needs the pod: static pods, their mirrors, and pods of the system's priorities.
+    /// </summary>
     public static bool IsCritical(Pod pod) =>
         StaticPodAnnotations.IsStatic(pod)
         || StaticPodAnnotations.MirrorOf(pod) is not null

@@ -14,10 +14,10 @@ internal static class NodeFit
     /// <summary>In this order shortages are reported (scheduler, plugins/noderesources/fit.go).</summary>
     private static readonly string[] CommonResources = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="isStatic">It comes from a manifest on the node; taints do not concern it.</param>
-    /// <param name="node">With its labels, its taints, and what pods can have of it.</param>
+    /// <param name="isStatic">The pod comes from a manifest on the node; taints do not concern it.</param>
+    /// <param name="node">The node with its labels, its taints, and what pods can have of it.</param>
     /// <param name="others">The pods that the node has admitted.</param>
-    /// <returns>Empty if the node admits the pod. The first one is for the pod's status.</returns>
+    /// <returns>Empty if the node admits the pod. The first rejection is for the pod's status.</returns>
     public static IReadOnlyList<Rejection> Check(Pod pod, bool isStatic, Node node, IReadOnlyCollection<Pod> others) =>
         FindUnsupported(pod, node) is { } unsupported
             ? [unsupported]

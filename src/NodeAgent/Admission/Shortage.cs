@@ -5,6 +5,6 @@ namespace Keelson.NodeAgent.Admission;
 /// <param name="Amount">In thousandths for processors, in units for all others.</param>
 internal readonly record struct Shortage(string Resource, long Amount)
 {
-    /// <summary>As upstream writes it into messages.</summary>
+    /// <summary>The shortage as upstream writes it into messages.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"(res: {Resource}, q: {Amount})");
 }

@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Configs;
 /// </summary>
 internal static class ContainerConfigs
 {
-    /// <param name="container">One of its containers.</param>
+    /// <param name="container">One of the pod's containers.</param>
     /// <param name="attempt">How often it was started before.</param>
     /// <param name="image">Its image on the node.</param>
     /// <param name="inputs">What the spec refers to.</param>

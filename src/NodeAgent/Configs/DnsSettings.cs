@@ -15,7 +15,7 @@ internal static class DnsSettings
     /// <param name="node">How the node itself looks names up.</param>
     public static DnsConfig Of(Pod pod, NodeSettings settings, DnsConfig node)
     {
-        // The runtime writes them into resolv.conf as they are, and the API checks no options.
+        // The runtime writes these words into resolv.conf as they are, and the API checks no options.
         static string[] Checked(IEnumerable<string> words) => [.. words.Select(static word => LineText.Of(word).Text)];
         DnsConfig given = Limit(Wanted(pod, settings, node));
         return new DnsConfig(Checked(given.Servers), Checked(given.Searches), Checked(given.Options));

@@ -75,7 +75,7 @@ internal static class DownwardValues
         .OrderBy(static pair => pair.Key, StringComparer.Ordinal)
         .Select(static pair => $"{pair.Key}=\"{Escape(pair.Value)}\""));
 
-    /// <summary>As Go quotes text.</summary>
+    /// <summary>Escapes text as Go does between quotes.</summary>
     private static string Escape(string text) => text
         .Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
         .Replace("\n", "\\n", StringComparison.Ordinal).Replace("\t", "\\t", StringComparison.Ordinal)

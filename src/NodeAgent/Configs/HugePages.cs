@@ -21,7 +21,7 @@ internal static class HugePages
         }
     }
 
-    /// <summary>As control groups name a size: 64KB, 2MB, 1GB.</summary>
+    /// <summary>A page size as control groups name it: 64KB, 2MB, 1GB.</summary>
     public static string KernelNameOf(long pageBytes) => Quantity.Of(pageBytes, QuantityFormat.BinarySI).ToString()
         .Replace('i', 'B');
 }

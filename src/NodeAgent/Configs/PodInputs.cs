@@ -25,7 +25,7 @@ internal sealed record PodInputs
     /// <summary>The ids of the images that the container mounts, by volume.</summary>
     public IReadOnlyDictionary<string, string> VolumeImages { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>From device plugins.</summary>
+    /// <summary>The environment variables from device plugins.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> DeviceVariables { get; init; } = [];
 
     public IReadOnlyList<string> PodAddresses { get; init; } = [];

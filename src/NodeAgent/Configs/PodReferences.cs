@@ -29,8 +29,8 @@ internal static class PodReferences
         (spec.ImagePullSecrets ?? []).Select(static reference => reference.Name).Where(static name => name.Length > 0)
             .Distinct();
 
-    /// <summary>Null if it is missing and optional.</summary>
-    /// <exception cref="ConfigException">It is missing.</exception>
+    /// <summary>Null if the object is missing and optional.</summary>
+    /// <exception cref="ConfigException">A required object is missing.</exception>
     public static T? Find<T>(IReadOnlyDictionary<string, T> objects, string kind, string name, bool? isOptional)
         where T : class =>
         objects.TryGetValue(name, out T? found) || isOptional == true

@@ -3,7 +3,7 @@ namespace Keelson.NodeAgent.Configs;
 /// <summary>Kernel settings of pods (kubernetes, pkg/kubelet/sysctl: safe_sysctls.go and allowlist.go).</summary>
 internal static class Sysctls
 {
-    /// <summary>These change nothing for the node or for other pods.</summary>
+    /// <summary>These sysctls change nothing for the node or for other pods.</summary>
     private static readonly string[] Safe =
     [
         "kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_local_reserved_ports",

@@ -61,7 +61,7 @@ internal sealed record AgentContext
 
     public required PodEvents Events { get; init; }
 
-    /// <summary>Null if nobody can read them.</summary>
+    /// <summary>Null if nobody can read the metrics.</summary>
     public NodeMetrics? Metrics { get; init; }
 
     public CsiDrivers Drivers { get; } = new();

@@ -38,7 +38,7 @@ internal sealed class NodeMetrics(Meter meter)
     /// <summary>By the pod's UID. They go with their pod, which instruments cannot.</summary>
     public ConcurrentDictionary<string, ConcurrentDictionary<ProbeSeries, long>> Probes { get; } = [];
 
-    /// <summary>A claim counts as such, whatever provides it.</summary>
+    /// <summary>A volume from a claim counts as a claim, whatever provides the storage.</summary>
     public static string PluginOf(Volume volume) => "kubernetes.io/" + volume switch
     {
         { ConfigMap: not null } => "configmap",

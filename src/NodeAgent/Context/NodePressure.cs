@@ -12,7 +12,7 @@ internal sealed class NodePressure(TimeSpan holdMax)
     private readonly Dictionary<string, (DateTimeOffset At, TimeSpan Hold)> _seen = new(StringComparer.Ordinal);
     private IReadOnlyList<string> _conditions = [];
 
-    /// <summary>Of "DiskPressure", "MemoryPressure" and "PIDPressure".</summary>
+    /// <summary>Which of "DiskPressure", "MemoryPressure" and "PIDPressure" the node has.</summary>
     public IReadOnlyList<string> Conditions => Volatile.Read(ref _conditions);
 
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class PodEvents(EventRecorder recorder, bool onlyWarnings)
         }
     }
 
-    /// <param name="container">Its container; empty for the whole pod.</param>
+    /// <param name="container">The container's name; empty for the whole pod.</param>
     /// <param name="reason">For programs.</param>
     /// <param name="message">For people.</param>
     public void Warning(Pod pod, string container, string reason, string message) =>

@@ -18,7 +18,7 @@ namespace Keelson.NodeAgent.Credentials;
 /// <param name="logger">Logs a request that is not approved at once.</param>
 internal sealed class CertificateOrder(ApiClient client, string user, TimeProvider time, ILogger logger)
 {
-    /// <summary>The kubelet's.</summary>
+    /// <summary>The kubelet waits as long for an approval.</summary>
     private static readonly TimeSpan ApprovalMax = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan ApprovalLogDelay = TimeSpan.FromSeconds(3);
@@ -51,7 +51,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
         }
     }
 
-    /// <summary>Null while it is not decided.</summary>
+    /// <summary>The issued certificate; null while the request is not decided.</summary>
     private static string? CertificateOf(CertificateSigningRequest request) =>
         request.Status.Conditions?.Find(static condition => condition.Type is "Denied" or "Failed") is { } refusal
             ? throw new IOException(
@@ -59,7 +59,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
                 + $"({$"{refusal.Reason} {refusal.Message}".Trim()}): ask the cluster's administrator")
             : request.Status.Certificate is { Length: > 0 } issued ? Encoding.ASCII.GetString(issued) : null;
 
-    /// <summary>It is named after the key, so that sending it twice makes one request.</summary>
+    /// <summary>The request is named after the key, so that sending it twice makes one request.</summary>
     private CertificateSigningRequest RequestOf(ECDsa key)
     {
         var subject = new X500DistinguishedNameBuilder();

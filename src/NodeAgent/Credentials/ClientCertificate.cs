@@ -9,13 +9,13 @@ namespace Keelson.NodeAgent.Credentials;
 /// <param name="Renewal">When to request the next one.</param>
 internal sealed record ClientCertificate(string User, DateTimeOffset End, DateTimeOffset Renewal)
 {
-    /// <summary>The agent wrote its file, and may replace it.</summary>
+    /// <summary>The agent wrote the certificate's file, and may replace it.</summary>
     public bool IsOwn { get; init; }
 
     /// <summary>The subject of its CA.</summary>
     public string Issuer { get; private init; } = "";
 
-    /// <exception cref="FormatException">They are no certificate and its key.</exception>
+    /// <exception cref="FormatException">The texts are not a certificate and its key.</exception>
     public static ClientCertificate Of(string certificate, string key)
     {
         using X509Certificate2 read = TlsIdentity.ReadCertificate(certificate, key);

@@ -106,7 +106,7 @@ internal static class ContainerMessages
         return message;
     }
 
-    /// <summary>As a message, and as the text that older runtimes read instead.</summary>
+    /// <summary>The profile as a message, and as the text that older runtimes read instead.</summary>
     private static (SecurityProfile Message, string Text) Of(AppArmorProfile profile) => profile.Type switch
     {
         "RuntimeDefault" => (SandboxMessages.ProfileOf(profile.Type), "runtime/default"),

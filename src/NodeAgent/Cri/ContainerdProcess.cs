@@ -62,7 +62,7 @@ internal sealed class ContainerdProcess(string socketPath, TimeProvider time)
     }
 
     /// <summary>Only a containerd of root is run: another user's program must not get this process' rights.</summary>
-    /// <returns>Its folder in /proc.</returns>
+    /// <returns>The folder of containerd's process in /proc.</returns>
     private async Task<string> FindAsync(CancellationToken cancellation)
     {
         await using var stream = (NetworkStream)await Rpc.UnixDialer.ConnectAsync(socketPath, cancellation);

@@ -47,7 +47,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     /// <summary>Finds the logins for the sandbox image, which the runtime itself would pull without any.</summary>
     internal Func<string, IReadOnlyList<RegistryLogin>>? SandboxLogins { get; init; }
 
-    /// <summary>Its name, for a runtime that does not report it.</summary>
+    /// <summary>The name of the sandbox image, for a runtime that does not report it.</summary>
     internal string SandboxImage { get; set; } = "";
 
     public async Task<RuntimeVersion> VersionAsync(CancellationToken cancellation)
@@ -76,16 +76,16 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    /// <summary>Where it looks for network plugins; the default folders if it does not say.</summary>
-    /// <exception cref="RuntimeException">It cannot be reached.</exception>
+    /// <summary>Where the runtime looks for network plugins; the default folders if it does not say.</summary>
+    /// <exception cref="RuntimeException">The runtime cannot be reached.</exception>
     public async Task<CniFolders> ReadCniFoldersAsync(CancellationToken cancellation) => CriResponses.CniFoldersOf(
         await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
 
-    /// <summary>Where it looks for mirrors and CAs; null if that is nowhere, or is not known.</summary>
+    /// <summary>Where the runtime looks for mirrors and CAs; null if that is nowhere, or is not known.</summary>
     internal async Task<string?> ReadHostsFolderAsync(CancellationToken cancellation) =>
         (await ReadPullSettingsAsync(cancellation)).HostsFolder;
 
-    /// <exception cref="RuntimeException">It cannot be reached.</exception>
+    /// <exception cref="RuntimeException">The runtime cannot be reached.</exception>
     internal async Task<PullSettings> ReadPullSettingsAsync(CancellationToken cancellation)
     {
         RuntimeVersion version = await VersionAsync(cancellation);

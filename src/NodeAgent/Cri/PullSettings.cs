@@ -11,7 +11,7 @@ internal sealed partial record PullSettings
     /// <summary>From containerd 2.2 on (its plugins/cri/images/plugin.go).</summary>
     private const string DefaultPath = "/etc/containerd/certs.d:/etc/docker/certs.d";
 
-    /// <summary>Where it looks for mirrors and CAs; null if that is nowhere, or is not known.</summary>
+    /// <summary>Where the runtime looks for mirrors and CAs; null if that is nowhere, or is not known.</summary>
     public string? HostsFolder { get; init; }
 
     /// <summary>Why mirrors and CAs have no effect, and what to do about it; null if they work.</summary>
@@ -32,7 +32,7 @@ internal sealed partial record PullSettings
         : new() { Obstacle = Advise("is empty", "plugins.'io.containerd.grpc.v1.cri'.registry") };
 
     /// <param name="dump">The output of <c>containerd config dump</c>, which is in the newest format.</param>
-    /// <param name="version">Of that containerd.</param>
+    /// <param name="version">The version of that containerd.</param>
     public static PullSettings OfVersion2(string dump, string version)
     {
         Dictionary<string, string> values = Parse(dump);

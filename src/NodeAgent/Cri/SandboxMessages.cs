@@ -64,7 +64,7 @@ internal static class SandboxMessages
         },
     };
 
-    /// <summary>The same for users and groups; none without a user namespace.</summary>
+    /// <summary>The ID mappings, which serve both users and groups; none without a user namespace.</summary>
     public static IDMapping[] MappingsOf(PodNamespaces spaces) =>
         spaces.FirstHostUser is { } first ? [new IDMapping { HostId = first, Length = PodNamespaces.UserCount }] : [];
 

@@ -20,7 +20,7 @@ internal sealed class CsiDrivers
     /// <summary>Unstages volumes after their last pod.</summary>
     public NamedTasks Unstagings { get; } = new();
 
-    /// <exception cref="IOException">It is not registered.</exception>
+    /// <exception cref="IOException">The driver is not registered.</exception>
     public DriverClient Get(string name) => _clients.GetValueOrDefault(name)
         ?? throw new IOException($"driver name {name} not found in the list of registered CSI drivers");
 

@@ -30,13 +30,13 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
 
     public bool IsBlock { get; init; }
 
-    /// <summary>It is attached to the node, whose status has to say that it is in use.</summary>
+    /// <summary>The volume is attached to the node, whose status has to say that it is in use.</summary>
     public bool IsAttached { get; init; }
 
     /// <summary>Publishing was requested, and the driver has not returned a final error.</summary>
     public bool MayBePublished { get; init; }
 
-    /// <summary>The same for all pods that have the volume.</summary>
+    /// <summary>The volume's name, which is the same for all pods that have it.</summary>
     public string UniqueName => CsiNames.OfVolume(Driver, Handle);
 
     /// <summary>The folder with the record.</summary>
@@ -82,7 +82,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
             .Where(static record => record.IsAttached).Select(static record => record.UniqueName).Distinct()
             .Order(StringComparer.Ordinal).ToList() is { Count: > 0 } names ? names : null;
 
-    /// <summary>As it is on the disk; null if it is not.</summary>
+    /// <summary>The record as it is on the disk; null if the disk has none.</summary>
     public CsiRecord? Find() => Read(Folder, Path.Combine(RecordFolder, FileName));
 
     /// <summary>A loss of power leaves the old record or the new one.</summary>

@@ -54,7 +54,7 @@ internal sealed class NamedTasks
         }
         catch (OperationCanceledException)
         {
-            // It was replaced, or the agent stops.
+            // The task was replaced, or the agent stops.
         }
     }
 

@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Csi;
 /// <param name="timeout">For each call.</param>
 internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider time)
 {
-    /// <exception cref="DriverException">It has failed, or has not answered in time.</exception>
+    /// <exception cref="DriverException">The plugin has failed, or has not answered in time.</exception>
     public async Task<TResponse> CallAsync<TResponse>(
         Func<ChannelBase, CallOptions, AsyncUnaryCall<TResponse>> call, CancellationToken cancellation)
     {
@@ -35,7 +35,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
     }
 
     /// <summary>Passes on the messages of a stream until it ends.</summary>
-    /// <exception cref="DriverException">It has failed.</exception>
+    /// <exception cref="DriverException">The stream has failed.</exception>
     public async Task FollowAsync<TMessage>(
         Func<ChannelBase, CallOptions, AsyncServerStreamingCall<TMessage>> call,
         Action<TMessage> receive,

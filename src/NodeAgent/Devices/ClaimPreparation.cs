@@ -69,7 +69,7 @@ internal sealed class ClaimPreparation(ApiClient client, ResourceDrivers drivers
         }
 
         ResourceDriver[] plugins = [.. claim.Drivers.Select(drivers.Get)];
-        // Recorded first: a call that fails may have prepared something all the same.
+        // The claim is recorded first: a call that fails may have prepared something all the same.
         Put(pod, claim.Uid, claim);
         List<DeviceRecord.Device> devices = [];
         foreach (ResourceDriver driver in plugins)

@@ -10,7 +10,7 @@ internal sealed class ContainerDevices(Pod pod, Container container, DeviceRecor
     public IEnumerable<DeviceRecord.PluginDevices> Assignments =>
         record.Assignments.Where(each => each.Container == container.Name);
 
-    /// <summary>The claims that it names, each with the devices of the requests that it names.</summary>
+    /// <summary>The claims that the container names, each with the devices of the requests that it names.</summary>
     public IEnumerable<DeviceRecord.Claim> Claims =>
         from use in Uses.GroupBy(static use => use.Claim, static use => use.Request)
         join claim in record.Claims on use.Key equals claim.Name

@@ -60,7 +60,7 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
         ? plugin.Healthy.Contains(id) ? "Healthy" : "Unhealthy"
         : "Unknown";
 
-    /// <exception cref="IOException">It is not connected.</exception>
+    /// <exception cref="IOException">The plugin is not connected.</exception>
     public ConnectedPlugin Get(string resource) => _resources.GetValueOrDefault(resource)?.Plugin
         ?? throw new IOException($"the device plugin for {resource} is not running");
 
@@ -125,7 +125,7 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
             }
             catch (IOException)
             {
-                // The same failure as before.
+                // This failure was logged at an earlier attempt.
             }
             finally
             {
@@ -155,8 +155,8 @@ internal sealed class DevicePlugins(NodeSettings settings, TimeProvider time, IL
         }
     }
 
-    /// <param name="Plugin">Null while it is not connected.</param>
-    /// <param name="Count">Of its devices, healthy or not; null if it has not told this agent.</param>
-    /// <param name="Since">The timestamp of its last change.</param>
+    /// <param name="Plugin">Null while the plugin is not connected.</param>
+    /// <param name="Count">The number of devices, healthy or not; null if the plugin has not told this agent.</param>
+    /// <param name="Since">The timestamp of the resource's last change.</param>
     private sealed record Resource(ConnectedPlugin? Plugin, int? Count, long Since);
 }

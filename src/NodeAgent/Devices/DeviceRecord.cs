@@ -24,7 +24,7 @@ internal sealed record DeviceRecord(
         IReadOnlyList<string> Exclusive,
         IReadOnlyList<Device> Devices);
 
-    /// <param name="Requests">Those that it is for; none stands for all.</param>
+    /// <param name="Requests">The requests that the device is for; empty for all.</param>
     internal sealed record Device(
         string Driver,
         string Pool,

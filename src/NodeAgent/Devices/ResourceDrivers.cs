@@ -35,7 +35,7 @@ internal sealed class ResourceDrivers(NodeSettings settings, TimeProvider time, 
         _gone.Set();
     }
 
-    /// <exception cref="IOException">It is not registered.</exception>
+    /// <exception cref="IOException">The driver is not registered.</exception>
     public ResourceDriver Get(string name) =>
         Find(name) ?? throw new IOException($"DRA driver {name} is not registered");
 

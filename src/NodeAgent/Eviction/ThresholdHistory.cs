@@ -14,7 +14,7 @@ internal sealed class ThresholdHistory
     public void Observe(IEnumerable<EvictionThreshold> met, DateTimeOffset now) =>
         _since = met.Distinct().ToDictionary(static each => each, each => _since.GetValueOrDefault(each, now));
 
-    /// <summary>Whether it is met, and a soft one has been for its grace period.</summary>
+    /// <summary>Whether the threshold is met, and, if it is soft, has been met for its grace period.</summary>
     public bool IsDue(EvictionThreshold threshold, DateTimeOffset now) =>
         _since.TryGetValue(threshold, out DateTimeOffset since) && now - since >= (threshold.Grace ?? TimeSpan.Zero);
 }

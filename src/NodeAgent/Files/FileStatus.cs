@@ -17,6 +17,6 @@ internal readonly record struct FileStatus
     /// <summary>The size of its allocated blocks, which for a sparse file is less than its length.</summary>
     public long DiskBytes { get; init; }
 
-    /// <summary>It is the root of a mount. Always false before Linux 5.8.</summary>
+    /// <summary>The file is the root of a mount. Always false before Linux 5.8.</summary>
     public bool IsMount { get; init; }
 }

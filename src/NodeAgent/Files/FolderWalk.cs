@@ -67,7 +67,9 @@ internal static class FolderWalk
 
         public Stack<byte[]> Left { get; } = new(entries);
 
-        /// <summary>Null if it is no folder, or cannot be read, which must not hide the others.</summary>
+        /// <summary>
+        /// Null if the entry is not a folder, or cannot be read, which must not hide the other entries.
+        /// </summary>
         public static Level? Open(byte[] name, byte[] path)
         {
             int file = NativeFiles.OpenName(path);
@@ -81,7 +83,7 @@ internal static class FolderWalk
             }
             catch (IOException)
             {
-                // It has just been removed, or is closed to this user.
+                // The folder has just been removed, or is closed to this user.
             }
 
             _ = NativeFiles.Close(file);

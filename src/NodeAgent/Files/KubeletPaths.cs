@@ -15,7 +15,7 @@ internal sealed class KubeletPaths(string data)
 
     public string PodResources => Path.Combine(data, "pod-resources");
 
-    /// <summary>Manifests expect them to be there.</summary>
+    /// <summary>Creates the folders, which manifests expect to exist.</summary>
     public void Create()
     {
         foreach (string folder in (string[])

@@ -1,21 +1,21 @@
 namespace Keelson.NodeAgent.Files;
 
 /// <summary>A line of /proc/self/mountinfo (proc_pid_mountinfo(5)).</summary>
-/// <param name="Device">Of the file system.</param>
+/// <param name="Device">The device of the file system.</param>
 /// <param name="Root">The folder of that file system that is mounted.</param>
 /// <param name="MountPoint">Where it is mounted.</param>
-/// <param name="IsShared">Mounts below it appear in its copies, and theirs in it.</param>
+/// <param name="IsShared">Mounts below this mount appear in its copies, and theirs in it.</param>
 internal sealed record MountEntry(string Device, string Root, string MountPoint, bool IsShared)
 {
     public string Id { get; private init; } = "";
 
-    /// <summary>Of the mount that this one lies on.</summary>
+    /// <summary>The ID of the mount that this mount lies on.</summary>
     public string ParentId { get; private init; } = "";
 
-    /// <summary>The same for shared mounts that propagate to each other.</summary>
+    /// <summary>Shared mounts that propagate to each other have the same peer group.</summary>
     public string PeerGroup { get; private init; } = "";
 
-    /// <summary>In the order in which they were made.</summary>
+    /// <summary>All mounts, in the order in which they were made.</summary>
     public static MountEntry[] ReadAll() =>
     [
         .. File.ReadAllLines("/proc/self/mountinfo").Select(static line => line.Split(' ')).Select(static fields =>

@@ -35,7 +35,7 @@ internal static class MountPoints
     }
 
     /// <summary>Unmounts a path and removes the mount point.</summary>
-    /// <exception cref="IOException">It has files of its own.</exception>
+    /// <exception cref="IOException">The mount point has files of its own.</exception>
     public static void RemoveMountPoint(string path) => RemoveMountPoint(NativeFiles.Text(path));
 
     /// <summary>Unmounts the volumes in a node's folder, and what <see cref="Share"/> mounted.</summary>

@@ -62,7 +62,7 @@ internal static class NativeFiles
     public static bool IsMounted(string folder) => StatusOf(folder) is { } own
         && (own.IsMount || own.Device != StatusOf(Path.GetDirectoryName(folder)!)?.Device);
 
-    /// <summary>Of the file system that has this path.</summary>
+    /// <summary>The inodes of the file system that has this path.</summary>
     public static (long Free, long All) InodesOf(string path)
     {
         // struct statvfs on 64-bit machines: two sizes, three counts of blocks, f_files, f_ffree and more.

@@ -86,7 +86,7 @@ internal sealed class PodFolder(string data, string uid)
         }
         catch (DirectoryNotFoundException)
         {
-            // Its pod's worker has just removed it.
+            // The pod's worker has just removed the folder.
             return [];
         }
     }

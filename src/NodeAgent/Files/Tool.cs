@@ -14,17 +14,21 @@ internal sealed class Tool(string name, TimeProvider time)
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Its standard input, short enough for a pipe's buffer; null for this process' own.</summary>
+    /// <summary>The program's standard input, short enough for a pipe's buffer; null for this process' own.</summary>
     public string? Input { get; init; }
 
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Null if it is not installed. The folders of administrators are not in every PATH.</summary>
+    /// <summary>
+    /// The program's path; null if it is not installed. The folders of administrators are not in every PATH.
+    /// </summary>
     public string? Find() => $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
         .Where(Path.IsPathRooted).Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 
-    /// <returns>What it printed.</returns>
-    /// <exception cref="IOException">It is not installed, or it failed: then HResult is its exit code.</exception>
+    /// <returns>What the program printed.</returns>
+    /// <exception cref="IOException">
+    /// The program is not installed, or it failed: then HResult is its exit code.
+    /// </exception>
     public async Task<string> RunAsync(string[] arguments, CancellationToken cancellation)
     {
         using Process process = Start(arguments);
@@ -51,7 +55,7 @@ internal sealed class Tool(string name, TimeProvider time)
         }
         catch (IOException)
         {
-            // It has ended without reading, and its exit code and output say more.
+            // The program has ended without reading its input, and its exit code and output say more.
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed class ImageArchives(IContainerRuntime runtime, string socket, st
 
     /// <summary>Reads the index of the OCI layout, and the manifest of <c>docker save</c>.</summary>
     /// <returns>The images' names, and a hash of those lists, which name all other content by its digest.</returns>
-    /// <exception cref="IOException">It is no archive of named images.</exception>
+    /// <exception cref="IOException">The file is not an archive of named images.</exception>
     private static (string[] Names, string Hash) ReadIndex(string path)
     {
         List<string> names = [];

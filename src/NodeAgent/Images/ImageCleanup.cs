@@ -57,7 +57,7 @@ internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> li
             }
             catch (RuntimeException exception)
             {
-                // The same image comes first next time, and would hold up all others and every eviction.
+                // Go on: the same image comes first next time, and would hold up all other images and every eviction.
                 agent.Logger.ImageCleanupFailed(agent.NodeName, exception.Message);
             }
         }

@@ -54,7 +54,9 @@ internal sealed class ProviderLogins(IReadOnlyList<CredentialProvider> providers
 
     private static string RegistryOf(string repository) => repository.Split('/')[0];
 
-    /// <exception cref="IOException">It is no response. It is not quoted, since it may have passwords.</exception>
+    /// <exception cref="IOException">
+    /// The output is not a response. The message does not quote it, since it may have passwords.
+    /// </exception>
     private static (string Key, Logins Logins, TimeSpan Duration) Parse(
         string output, CredentialProvider provider, string repository)
     {

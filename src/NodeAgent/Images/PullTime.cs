@@ -3,7 +3,7 @@ namespace Keelson.NodeAgent.Images;
 /// <summary>Writes how long a pull took.</summary>
 internal static class PullTime
 {
-    /// <summary>As Go writes milliseconds: 45ms, 1.2s, 1m5.25s.</summary>
+    /// <summary>A duration in whole milliseconds, as Go writes it: 45ms, 1.2s, 1m5.25s.</summary>
     public static string Of(TimeSpan time) =>
         time < TimeSpan.FromSeconds(1)
             ? string.Create(CultureInfo.InvariantCulture, $"{(int)time.TotalMilliseconds}ms")

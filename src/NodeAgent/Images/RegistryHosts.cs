@@ -18,7 +18,7 @@ internal sealed class RegistryHosts(IReadOnlyList<Registry> registries)
 
     public bool NeedsFiles => registries.Any(NeedsFile);
 
-    /// <summary>Those of the mirrors of the image's registry, and then the registry's own.</summary>
+    /// <summary>The logins of the mirrors of the image's registry, and then the registry's own.</summary>
     public IReadOnlyList<RegistryLogin> FindLogins(string image)
     {
         string own = RegistryAddress.ServerOf(RegistryLogins.RepositoryOf(image).Split('/')[0]);

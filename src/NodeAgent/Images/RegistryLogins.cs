@@ -17,7 +17,9 @@ internal static class RegistryLogins
     public static IReadOnlyList<RegistryLogin> Find(string image, IEnumerable<Secret> secrets) =>
         Choose(image, secrets.SelectMany(Read));
 
-    /// <returns>Those for the longest part of the image's name first. Each may be tried.</returns>
+    /// <returns>
+    /// The matching logins, with those for the longest part of the image's name first. Each may be tried.
+    /// </returns>
     public static IReadOnlyList<RegistryLogin> Choose(
         string image, IEnumerable<(string Place, RegistryLogin Login)> entries)
     {

@@ -13,7 +13,7 @@ internal sealed class AccountTokens(AgentContext agent)
 {
     private readonly Dictionary<TokenPurpose, CachedToken> _tokens = [];
 
-    /// <returns>At least those that are wanted.</returns>
+    /// <returns>At least the tokens that are wanted.</returns>
     /// <exception cref="ConfigException">The API server gives none.</exception>
     public async Task<Dictionary<TokenPurpose, string>> ReadAsync(
         Pod pod, IEnumerable<TokenPurpose> wanted, CancellationToken cancellation)

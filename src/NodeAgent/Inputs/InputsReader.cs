@@ -74,7 +74,7 @@ internal sealed class InputsReader(AgentContext agent)
         }
         catch (Exception exception) when (ApiException.IsFailedRequest(exception))
         {
-            // A restart reports what it cannot read.
+            // A restart of a container reports the objects that it cannot read.
         }
 
         return agent.Clock.Now + period;
@@ -97,7 +97,7 @@ internal sealed class InputsReader(AgentContext agent)
         }
         catch (Exception exception) when (ApiException.IsTransient(exception) && _last.ContainsKey(key))
         {
-            // The last response stands.
+            // While the API server is unavailable, its last response is used.
         }
 
         return (T?)_last[key].Found;

@@ -20,7 +20,7 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
         .SelectMany(static folder => Directory.EnumerateFiles(folder, "cgroup.procs", SearchOption.AllDirectories))
         .Any(static file => File.ReadLines(file).Any());
 
-    /// <summary>The names of the groups in it.</summary>
+    /// <summary>The names of the groups in this group.</summary>
     public IEnumerable<string> ChildrenOf(string group) =>
         FoldersOf(group).SelectMany(Directory.GetDirectories).Select(static path => Path.GetFileName(path)).Distinct();
 
@@ -66,13 +66,13 @@ internal sealed class CgroupFiles(string mount, bool isUnified)
         Write("pids", group, "pids.max", Text(max));
     }
 
-    /// <summary>With their threads, and with those of the groups in it.</summary>
+    /// <summary>Counts the processes and threads of a group, and of the groups in it.</summary>
     public long CountProcesses(string group) => !Directory.Exists(FolderOf("cpu", group)) ? 0
         : Directory.EnumerateFiles(FolderOf("cpu", group), ThreadsFile, SearchOption.AllDirectories)
             .Sum(static file => File.ReadLines(file).LongCount());
 
-    /// <summary>From every hierarchy.</summary>
-    /// <exception cref="IOException">A process is still in it.</exception>
+    /// <summary>Removes the group from every hierarchy.</summary>
+    /// <exception cref="IOException">A process is still in the group.</exception>
     public void Remove(string group) => FoldersOf(group).ToList().ForEach(RemoveTree);
 
     /// <summary>An interrupted start also leaves its container's cgroup. Removing a cgroup removes its files.</summary>

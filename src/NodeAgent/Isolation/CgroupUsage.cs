@@ -43,7 +43,7 @@ internal sealed class CgroupUsage(string mount, bool isUnified, string group)
     public long MemoryLimit =>
         Number("memory", isUnified ? "memory.max" : "memory.limit_in_bytes") is < NoLimit and var limit ? limit : 0;
 
-    /// <summary>One of its own processes; 0 if it has none.</summary>
+    /// <summary>One of the group's own processes; 0 if it has none.</summary>
     public long ProcessId => Number("cpu", "cgroup.procs");
 
     private Table Cpu => field ??= new Table(Lines("cpu", "cpu.stat"));

@@ -49,9 +49,9 @@ internal sealed class PodCgroups(
         }
     }
 
-    /// <summary>The same for the group around all pods.</summary>
+    /// <summary>Sets the limits of the group around all pods.</summary>
     /// <param name="processesMax">0 for any number.</param>
-    /// <exception cref="IOException">The kernel or systemd refuses them.</exception>
+    /// <exception cref="IOException">The kernel or systemd refuses the limits.</exception>
     public Task LimitAllAsync(ContainerResources limits, long processesMax, CancellationToken cancellation) =>
         SetsLimits
             ? SetAsync(GroupOf(""), _files.WeightOf(limits.CpuShares), limits, processesMax, cancellation)
@@ -60,7 +60,7 @@ internal sealed class PodCgroups(
     /// <summary>Null if the pod has no group of its own.</summary>
     public CgroupUsage? UsageOf(Pod pod) => SetsLimits ? new(mount, machine.HasUnifiedCgroups, NameOf(pod)) : null;
 
-    /// <summary>With their threads. Zero if the pod has no group of its own.</summary>
+    /// <summary>Counts the pod's processes and threads. Zero if the pod has no group of its own.</summary>
     public long CountProcesses(Pod pod) => SetsLimits ? _files.CountProcesses(NameOf(pod)) : 0;
 
     /// <summary>Runtimes remove the groups of containers, and leave the one around them.</summary>
@@ -145,7 +145,7 @@ internal sealed class PodCgroups(
         }
     }
 
-    /// <summary>As in systemd.resource-control(5).</summary>
+    /// <summary>The limits as the properties of systemd.resource-control(5).</summary>
     private Dictionary<string, ulong> PropertiesOf(long weight, ContainerResources? limits, long processesMax)
     {
         static ulong Limit(long amount) => amount > 0 ? (ulong)amount : ulong.MaxValue;

@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Logs;
 
 /// <summary>Copies a container's log (kubernetes, pkg/kubelet/kuberuntime/logs/logs.go).</summary>
 /// <param name="path">Its file, which rotation replaces.</param>
-/// <param name="time">For following.</param>
+/// <param name="time">Times the polling while the log is followed.</param>
 internal sealed class ContainerLogReader(string path, LogSelection options, TimeProvider time)
 {
     private const int BlockBytes = 64 * 1024;
@@ -79,7 +79,7 @@ internal sealed class ContainerLogReader(string path, LogSelection options, Time
     private FileStream Open() =>
         new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, BlockBytes);
 
-    /// <summary>The name leads to another file.</summary>
+    /// <summary>Whether the log's path now leads to another file.</summary>
     private bool WasReplaced(FileStream file)
     {
         string own = $"/proc/self/fd/{file.SafeFileHandle.DangerousGetHandle()}";

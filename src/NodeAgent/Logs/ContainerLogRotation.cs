@@ -59,7 +59,7 @@ internal sealed class ContainerLogRotation(AgentContext agent, Func<string, Pod?
         string path = _files.PathOf(pod, container);
         if (!File.Exists(path) && await agent.Runtime.ContainerStatusAsync(container, cancellation) is { } status)
         {
-            // It was started while the node had its logs elsewhere.
+            // The container was started while the node had its logs elsewhere.
             path = _files.PathOf(pod, status);
         }
 

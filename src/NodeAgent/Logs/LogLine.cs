@@ -14,10 +14,10 @@ internal readonly ref struct LogLine
     /// <summary>With nanoseconds, which a DateTimeOffset does not have.</summary>
     public ReadOnlySpan<byte> Time { get; private init; }
 
-    /// <summary>Without its last digits.</summary>
+    /// <summary>The time without its last digits.</summary>
     public DateTimeOffset At { get; private init; }
 
-    /// <summary>With the line's end, unless more of it follows.</summary>
+    /// <summary>The text with the line's end, unless more of the line follows.</summary>
     public ReadOnlySpan<byte> Text { get; private init; }
 
     /// <summary>False for anything else.</summary>

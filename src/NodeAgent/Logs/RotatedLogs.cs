@@ -1,7 +1,7 @@
 namespace Keelson.NodeAgent.Logs;
 
 /// <summary>The files that rotation has made of a container's log: its name, a dot, and a time.</summary>
-/// <param name="path">Of the current file.</param>
+/// <param name="path">The path of the current file.</param>
 internal sealed class RotatedLogs(string path)
 {
     private const string Format = "yyyyMMdd-HHmmssfff";

@@ -61,10 +61,10 @@ public sealed class NodeNetwork : IAsyncDisposable
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 
-    /// <summary>Where it serves DNS; null if it does not.</summary>
+    /// <summary>Where the node serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
 
-    /// <summary>Of its page /metrics.</summary>
+    /// <summary>The meter behind the network's page /metrics.</summary>
     public System.Diagnostics.Metrics.Meter Meter => _metrics.Meter;
 
     /// <summary>Returns at once; the work begins when the caller starts the informers.</summary>

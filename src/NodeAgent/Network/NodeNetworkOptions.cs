@@ -10,7 +10,10 @@ public sealed record NodeNetworkOptions
 {
     public required string NodeName { get; init; }
 
-    /// <summary>As a user who may read slices and nodes, and for policies these, pods and namespaces.</summary>
+    /// <summary>
+    /// The informers' user must be allowed to read EndpointSlices and nodes, and to enforce network policies also the
+    /// policies, pods and namespaces.
+    /// </summary>
     public required SharedInformers Informers { get; init; }
 
     public required SharedInformer<Service> Services { get; init; }

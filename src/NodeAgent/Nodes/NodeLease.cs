@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Nodes;
 /// <summary>The Lease that serves as a node's heartbeat (client-go, component-helpers/apimachinery/lease).</summary>
 internal sealed class NodeLease(AgentContext agent)
 {
-    /// <summary>Others consider the node dead this long after the last renewal.</summary>
+    /// <summary>The control plane considers the node dead this long after the last renewal.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);
 
     private Lease? _lease;
@@ -21,7 +21,7 @@ internal sealed class NodeLease(AgentContext agent)
         lease.Spec.HolderIdentity = agent.NodeName;
         lease.Spec.LeaseDurationSeconds = (int)Duration.TotalSeconds;
         lease.Spec.RenewTime = agent.Time.GetUtcNow();
-        // After an error it is read again.
+        // After an error the lease is read again.
         _lease = null;
         _lease = lease.Metadata.ResourceVersion.Length > 0
             ? await agent.Client.UpdateAsync(lease, cancellation)

@@ -58,7 +58,7 @@ internal sealed class PlanDraft(PodSituation situation)
 
         if (last is { State: ContainerRunState.Unknown })
         {
-            // It may still run, and there must never be two.
+            // The container may still run, and there must never be two attempts at once.
             Add(new PodStep.StopContainer(last, ContainerRules.GraceOf(Situation.Pod), ""));
         }
 
@@ -66,8 +66,10 @@ internal sealed class PlanDraft(PodSituation situation)
     }
 
     /// <summary>Stops a running container if its image has changed or it failed a probe. False if it runs on.</summary>
-    /// <param name="last">Its attempt that runs.</param>
-    /// <param name="restarts">It is started again after a failed probe. With a new image it always is.</param>
+    /// <param name="last">The container's attempt that runs.</param>
+    /// <param name="restarts">
+    /// The container is started again after a failed probe. With a new image it always is.
+    /// </param>
     public bool ReplaceIfNeeded(Container container, RuntimeContainer last, bool restarts)
     {
         if (Situation.AppliedTo(container.Name) is { } applied && applied.Image != container.Image)

@@ -137,7 +137,7 @@ internal static class PodPlanner
         }
     }
 
-    /// <summary>Comes last, so that no start waits for it.</summary>
+    /// <summary>The refresh comes last, so that no start waits for it.</summary>
     private static void AddRefresh(PlanDraft draft)
     {
         PodSituation now = draft.Situation;

@@ -46,7 +46,8 @@ internal abstract record PodStep
     public sealed record StopContainer(RuntimeContainer Container, TimeSpan Grace, string Why) : PodStep
     {
         /// <summary>
-        /// Its preStop hook runs at once, but it gets the stop signal only after the containers before it have exited.
+        /// The container's preStop hook runs at once, but it gets the stop signal only after the containers before it
+        /// have exited.
         /// </summary>
         public bool WaitsForTurn { get; init; }
     }

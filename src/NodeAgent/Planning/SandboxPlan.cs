@@ -30,7 +30,7 @@ internal static class SandboxPlan
 
         if (now.Runtime.Sandboxes is [var last, ..])
         {
-            // It may still hold the pod's address.
+            // The last sandbox may still hold the pod's address.
             draft.Add(new PodStep.StopSandbox(last.Id));
         }
 

@@ -5,7 +5,7 @@ namespace Keelson.NodeAgent.Planning;
 /// <summary>Makes a pod's volumes before anything else, and keeps them up to date.</summary>
 internal static class VolumePlan
 {
-    /// <summary>False if containers have to wait for them.</summary>
+    /// <summary>False if containers have to wait for the volumes.</summary>
     public static bool Add(PlanDraft draft)
     {
         PodSituation now = draft.Situation;

@@ -2,7 +2,7 @@ namespace Keelson.NodeAgent.Probes;
 
 internal enum ProbeKind
 {
-    /// <summary>The container has started; the others wait for it.</summary>
+    /// <summary>The container has started; the other probes wait for that.</summary>
     Startup,
 
     /// <summary>The container works; else it is started again.</summary>

@@ -2,9 +2,9 @@ using Keelson.Base.Codec;
 
 namespace Keelson.NodeAgent.Resources;
 
-/// <summary>Below this the node evicts pods (kubernetes, pkg/kubelet/eviction/helpers.go).</summary>
+/// <summary>A limit below which the node evicts pods (kubernetes, pkg/kubelet/eviction/helpers.go).</summary>
 /// <param name="Amount">Null for a share.</param>
-/// <param name="Share">Of the capacity, from 0 to 1.</param>
+/// <param name="Share">A share of the capacity, from 0 to 1.</param>
 internal sealed record EvictionThreshold(string Signal, Quantity? Amount, double Share)
 {
     public const string Memory = "memory.available";

@@ -2,11 +2,11 @@ namespace Keelson.NodeAgent.Resources;
 
 /// <summary>What the whole machine uses (proc(5)).</summary>
 /// <param name="StartedAt">When it was booted.</param>
-/// <param name="CpuTime">Of all processors since then.</param>
+/// <param name="CpuTime">The time used on all processors since then.</param>
 /// <param name="Memory">The lines of /proc/meminfo, in bytes.</param>
 internal sealed record MachineUsage(DateTimeOffset StartedAt, TimeSpan CpuTime, Dictionary<string, long> Memory)
 {
-    /// <summary>With caches.</summary>
+    /// <summary>The memory in use, including caches.</summary>
     public long UsedMemory => Memory["MemTotal"] - Memory["MemFree"];
 
     /// <summary>Excludes inactive file pages, as for a cgroup.</summary>

@@ -12,7 +12,7 @@ internal sealed record PodUsage(Pod Pod, IReadOnlyList<ContainerUsage> Container
     /// <summary>Bytes in the logs of each container.</summary>
     public IReadOnlyDictionary<string, long> Logs { get; init; } = new Dictionary<string, long>();
 
-    /// <summary>Of those volumes and logs.</summary>
+    /// <summary>The inodes that the volumes and logs use.</summary>
     public long FileInodes { get; init; }
 
     public long Processes { get; init; }

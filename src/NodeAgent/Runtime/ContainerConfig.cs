@@ -8,7 +8,9 @@ public sealed record ContainerConfig
     /// <summary>How often the container was started before; with the name it must be unique in the sandbox.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>As the runtime names it: the result of <see cref="IContainerRuntime.ImageStatusAsync"/>.</summary>
+    /// <summary>
+    /// The image as the runtime names it: the result of <see cref="IContainerRuntime.ImageStatusAsync"/>.
+    /// </summary>
     public required string Image { get; init; }
 
     /// <summary>Replaces the image's entry point.</summary>

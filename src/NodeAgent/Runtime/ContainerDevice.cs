@@ -6,6 +6,6 @@ namespace Keelson.NodeAgent.Runtime;
 /// <param name="IsReadOnly">The container cannot write to it.</param>
 public sealed record ContainerDevice(string HostPath, string ContainerPath, bool IsReadOnly)
 {
-    /// <summary>Of r, w and m; replaces <see cref="IsReadOnly"/> unless it is null.</summary>
+    /// <summary>Any of the letters r, w and m; replaces <see cref="IsReadOnly"/> unless it is null.</summary>
     public string? Permissions { get; init; }
 }

@@ -12,7 +12,7 @@ internal static class ContainerLabels
     /// <summary>Where the container writes its termination message.</summary>
     public const string MessagePath = "io.kubernetes.container.terminationMessagePath";
 
-    /// <summary>What serves as its termination message if it wrote none.</summary>
+    /// <summary>What serves as the container's termination message if it wrote none.</summary>
     public const string MessagePolicy = "io.kubernetes.container.terminationMessagePolicy";
 
     /// <summary>Ours: an init container has the value <see cref="Init"/>, because it has to end by itself.</summary>

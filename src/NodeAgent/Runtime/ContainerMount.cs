@@ -10,7 +10,7 @@ public sealed record ContainerMount(string HostPath, string ContainerPath)
     /// <summary>None, HostToContainer or Bidirectional: who sees what is mounted below later.</summary>
     public string Propagation { get; init; } = "None";
 
-    /// <summary>What is mounted below it is read-only too.</summary>
+    /// <summary>What is mounted below the mount is read-only too.</summary>
     public bool IsRecursivelyReadOnly { get; init; }
 
     /// <summary>The runtime gives its files the container's SELinux label.</summary>

@@ -9,13 +9,13 @@ public sealed record ContainerSecurity
 
     public IReadOnlyList<string> DroppedCapabilities { get; init; } = [];
 
-    /// <summary>Null for the image's.</summary>
+    /// <summary>Null for the image's user.</summary>
     public long? RunAsUser { get; init; }
 
     /// <summary>Instead of <see cref="RunAsUser"/>; empty for none.</summary>
     public string RunAsUserName { get; init; } = "";
 
-    /// <summary>Only with a user.</summary>
+    /// <summary>A group is given only together with a user.</summary>
     public long? RunAsGroup { get; init; }
 
     public IReadOnlyList<long> SupplementalGroups { get; init; } = [];

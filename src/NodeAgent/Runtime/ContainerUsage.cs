@@ -9,10 +9,10 @@ public sealed record ContainerUsage(string PodUid, string Name, long Memory, lon
     /// <summary>The attempt that was measured.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>Of the files that it wrote outside of volumes.</summary>
+    /// <summary>The inodes of the files that the container wrote outside of volumes.</summary>
     public long Inodes { get; init; }
 
-    /// <summary>Since it started.</summary>
+    /// <summary>The processor time used since the container started.</summary>
     public TimeSpan CpuTime { get; init; }
 
     /// <summary>In bytes, with caches.</summary>
@@ -24,6 +24,6 @@ public sealed record ContainerUsage(string PodUid, string Name, long Memory, lon
     /// <summary>In bytes.</summary>
     public long Swap { get; init; }
 
-    /// <summary>In bytes: how much more it may swap.</summary>
+    /// <summary>In bytes: how much more the container may swap.</summary>
     public long SwapAvailable { get; init; }
 }

@@ -12,7 +12,7 @@ public interface IContainerRuntime
     /// <returns>Empty if pods can run; else what is missing: the pod network, for example.</returns>
     Task<string> StatusAsync(CancellationToken cancellation);
 
-    /// <summary>By default nothing optional.</summary>
+    /// <summary>The optional features that the runtime supports; by default none.</summary>
     Task<RuntimeSupport> ReadSupportAsync(CancellationToken cancellation) => Task.FromResult(new RuntimeSupport());
 
     /// <returns>The sandbox's id.</returns>
@@ -21,7 +21,7 @@ public interface IContainerRuntime
     /// <summary>Kills containers that still run in it, and takes its network away.</summary>
     Task StopPodSandboxAsync(string id, CancellationToken cancellation);
 
-    /// <summary>Removes it and its containers.</summary>
+    /// <summary>Removes the sandbox and its containers.</summary>
     Task RemovePodSandboxAsync(string id, CancellationToken cancellation);
 
     /// <param name="podUid">Empty for all pods.</param>
@@ -62,13 +62,17 @@ public interface IContainerRuntime
     Task<Uri> ExecAsync(
         string id, IReadOnlyList<string> command, StreamOptions streams, CancellationToken cancellation);
 
-    /// <summary>The same for the container's own program.</summary>
+    /// <summary>Prepares a connection to the container's own program, and returns where to connect.</summary>
     Task<Uri> AttachAsync(string id, StreamOptions streams, CancellationToken cancellation);
 
-    /// <summary>The same for ports of a pod, which the client names.</summary>
+    /// <summary>
+    /// Prepares the forwarding of a pod's ports, which the client names, and returns where to connect.
+    /// </summary>
     Task<Uri> PortForwardAsync(string sandboxId, CancellationToken cancellation);
 
-    /// <summary>The same for the channel protocols of WebSocket, in which the client cannot name ports later.</summary>
+    /// <summary>
+    /// Prepares port forwarding for the channel protocols of WebSocket, in which the client cannot name ports later.
+    /// </summary>
     Task<Uri> PortForwardAsync(string sandboxId, IReadOnlyList<int> ports, CancellationToken cancellation) =>
         PortForwardAsync(sandboxId, cancellation);
 

@@ -5,6 +5,6 @@ public readonly record struct PodIdentity(string Namespace, string Name, string 
 {
     public static PodIdentity Of(Pod pod) => new(pod.Metadata.Namespace, pod.Metadata.Name, pod.Metadata.Uid);
 
-    /// <summary>As messages of Kubernetes name a pod (kubernetes, pkg/kubelet/util/format/pod.go).</summary>
+    /// <summary>The pod as Kubernetes' messages name it (kubernetes, pkg/kubelet/util/format/pod.go).</summary>
     public override string ToString() => $"{Name}_{Namespace}({Uid})";
 }

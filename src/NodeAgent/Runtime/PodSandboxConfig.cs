@@ -36,7 +36,9 @@ public sealed record PodSandboxConfig
     /// <summary>The runtime handler from its RuntimeClass; empty for the default.</summary>
     public string Handler { get; init; } = "";
 
-    /// <summary>Of all containers together. A handler that makes a virtual machine sizes it by these.</summary>
+    /// <summary>
+    /// The resources of all containers together. A handler that makes a virtual machine sizes it by these.
+    /// </summary>
     public ContainerResources? Resources { get; init; }
 
     /// <summary>What the handler itself takes.</summary>

@@ -24,7 +24,7 @@ public sealed record RuntimePod(IReadOnlyList<RuntimeSandbox> Sandboxes, IReadOn
         List<RuntimeSandbox> sandboxes = [];
         foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync(uid, cancellation))
         {
-            // One that is gone since the list was made does not matter.
+            // A sandbox that is gone since the list was made does not matter.
             if (await runtime.PodSandboxStatusAsync(sandbox.Id, cancellation) is { } status)
             {
                 sandboxes.Add(status);

@@ -10,7 +10,7 @@ public sealed record RuntimeSandbox
     /// <summary>0 for a pod's first sandbox.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>Containers can be started in it.</summary>
+    /// <summary>Containers can be started in the sandbox.</summary>
     public bool IsReady { get; init; }
 
     public DateTimeOffset CreatedAt { get; init; }

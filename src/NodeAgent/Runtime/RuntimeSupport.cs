@@ -6,13 +6,13 @@ public sealed record RuntimeSupport
     /// <summary>Empty if the runtime does not say, as containerd before 2.0.</summary>
     public IReadOnlyList<HandlerSupport> Handlers { get; init; } = [];
 
-    /// <summary>It can leave out the groups that the image gives its user.</summary>
+    /// <summary>The runtime can leave out the groups that the image gives its user.</summary>
     public bool HasStrictGroups { get; init; }
 
     /// <summary>systemd owns the control groups, and they have the names of slices.</summary>
     public bool UsesSystemd { get; init; }
 
-    /// <summary>It would start a container without its <see cref="ContainerConfig.CdiDevices"/>.</summary>
+    /// <summary>The runtime would start a container without its <see cref="ContainerConfig.CdiDevices"/>.</summary>
     public bool IgnoresCdi { get; init; }
 
     /// <summary>A handler that the runtime does not list supports nothing.</summary>

@@ -47,7 +47,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     /// <summary>What is counted rather than read at a scrape; null for nothing.</summary>
     public ComponentMetrics? Metrics { get; init; }
 
-    /// <summary>Where it listens, once it does.</summary>
+    /// <summary>The port on which the server listens, once it has started.</summary>
     public int Port => ((IPEndPoint)_server.EndPoints[0]).Port;
 
     /// <exception cref="IOException">The address is in use.</exception>

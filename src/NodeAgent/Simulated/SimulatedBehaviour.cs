@@ -15,16 +15,16 @@ internal sealed record SimulatedBehaviour
 {
     private const string Prefix = "simulated.keelson/";
 
-    /// <summary>start-after: how long it takes to start.</summary>
+    /// <summary>start-after: how long the container takes to start.</summary>
     public TimeSpan StartAfter { get; init; }
 
-    /// <summary>run-for: when it ends by itself; null for never.</summary>
+    /// <summary>run-for: when the container ends by itself; null for never.</summary>
     public TimeSpan? RunFor { get; init; }
 
-    /// <summary>exit-code: how it ends by itself.</summary>
+    /// <summary>exit-code: the code with which the container ends by itself.</summary>
     public int ExitCode { get; init; }
 
-    /// <summary>stop-after: how long it takes to end when it is asked to.</summary>
+    /// <summary>stop-after: how long the container takes to end when it is asked to.</summary>
     public TimeSpan StopAfter { get; init; }
 
     /// <summary>ready-after: until then startup and readiness probes fail.</summary>
@@ -36,10 +36,10 @@ internal sealed record SimulatedBehaviour
     /// <summary>start-error: why the runtime cannot start it; empty if it can.</summary>
     public string StartError { get; init; } = "";
 
-    /// <summary>cpu: how many processors it seems to keep busy.</summary>
+    /// <summary>cpu: how many processors the container seems to keep busy.</summary>
     public Quantity Cpu { get; init; }
 
-    /// <summary>memory: how much it seems to use.</summary>
+    /// <summary>memory: how much the container seems to use.</summary>
     public Quantity Memory { get; init; }
 
     /// <summary>An annotation that cannot be read counts as missing.</summary>

@@ -9,10 +9,10 @@ internal sealed class SimulatedContainer(RuntimeContainer status, SimulatedBehav
 
     public SimulatedBehaviour Behaviour { get; } = behaviour;
 
-    /// <summary>Ends it by itself; null if it runs for ever.</summary>
+    /// <summary>Ends the container when its time is over; null if it runs for ever.</summary>
     public ITimer? Timer { get; set; }
 
-    /// <summary>When it was started, by the monotonic clock.</summary>
+    /// <summary>When the container was started, by the monotonic clock.</summary>
     public long StartStamp { get; private set; }
 
     public void Start(DateTimeOffset now, long stamp)
@@ -21,7 +21,7 @@ internal sealed class SimulatedContainer(RuntimeContainer status, SimulatedBehav
         StartStamp = stamp;
     }
 
-    /// <summary>False if it did not run.</summary>
+    /// <summary>False if the container was not running.</summary>
     public bool End(int exitCode, DateTimeOffset now)
     {
         Timer?.Dispose();

@@ -16,7 +16,7 @@ public static class SimulatedNode
 
     /// <summary>Starts the agent of a simulated node.</summary>
     /// <param name="index">Gives the node its name and addresses; from 0, below 65,536.</param>
-    /// <param name="pods">The same for all.</param>
+    /// <param name="pods">The source of pods, which all simulated nodes share.</param>
     public static Task<NodeAgentHost> StartAsync(
         int index, ApiClient client, NodePods pods, TimeProvider time, ILogger logger) =>
         NodeAgentHost.StartAsync(Configure(index, client, pods, time, logger));

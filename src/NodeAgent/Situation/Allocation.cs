@@ -6,10 +6,10 @@ namespace Keelson.NodeAgent.Situation;
 /// </summary>
 internal static class Allocation
 {
-    /// <summary>Of a pod that has no resources of its own. Shared, and never changed.</summary>
+    /// <summary>The resources of a pod that has none of its own. Shared, and never changed.</summary>
     public static readonly ResourceRequirements None = new();
 
-    /// <summary>These can change while a container runs.</summary>
+    /// <summary>These resources can change while a container runs.</summary>
     private static readonly string[] Resizable = ["cpu", "memory"];
 
     /// <summary>The pod with what it was granted: the same object if that is what it asks for.</summary>
@@ -49,7 +49,10 @@ internal static class Allocation
     public static bool IsInProgress(PodSituation now) => Outdated(now).Any()
         || (ChangesOfPod(now.State.AppliedToPod, now.Spec).Any() && now.Runtime.ReadySandbox is not null);
 
-    /// <summary>The names of those resources. A container without a limit of its own has the pod's.</summary>
+    /// <summary>
+    /// The names of the resources in which a container differs from what it was granted. A container without a limit of
+    /// its own has the pod's.
+    /// </summary>
     public static IEnumerable<string> ChangesOf(PodSituation now, Container container) =>
         now.AppliedTo(container.Name) is not { } applied ? [] : Changed(applied.Resources, container.Resources).Union(
             ChangesOfPod(now.State.AppliedToPod, now.Spec).Where(

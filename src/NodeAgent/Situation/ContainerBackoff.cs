@@ -15,7 +15,7 @@ internal readonly record struct ContainerBackoff(TimeSpan Delay, DateTimeOffset 
     public DateTimeOffset? RetryAt(DateTimeOffset failure, DateTimeOffset now) =>
         Delay > TimeSpan.Zero && now - Since <= 2 * Max && now < failure + Delay ? failure + Delay : null;
 
-    /// <summary>After a failure that is followed by another attempt now.</summary>
+    /// <summary>The backoff after a failure that is followed by another attempt now.</summary>
     public ContainerBackoff Next(DateTimeOffset failure, DateTimeOffset now) =>
         Delay == TimeSpan.Zero || failure - Since > 2 * Max
             ? new ContainerBackoff(Initial, now)

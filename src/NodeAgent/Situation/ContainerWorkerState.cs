@@ -19,7 +19,7 @@ internal sealed record ContainerWorkerState
     /// <summary>The image that the backoffs and the error apply to; empty before the first start.</summary>
     public string Image { get; init; } = "";
 
-    /// <summary>Of the last attempt; null if there is none.</summary>
+    /// <summary>The spec of the last attempt; null if there is none.</summary>
     public AppliedSpec? Applied { get; init; }
 
     /// <summary>What the node has granted the container, whatever the spec asks for since.</summary>

@@ -21,10 +21,10 @@ internal sealed record PodSituation
     /// <summary>The node keeps files of its pods.</summary>
     public bool KeepsFiles { get; init; }
 
-    /// <summary>Its containers were started from another data directory, whose files nobody updates.</summary>
+    /// <summary>The pod's containers were started from another data directory, whose files nobody updates.</summary>
     public bool HasStaleMounts { get; init; }
 
-    /// <summary>It has devices that are not released yet.</summary>
+    /// <summary>The pod has devices that are not released yet.</summary>
     public bool HoldsDevices { get; init; }
 
     /// <summary>The state of the devices that it has from plugins, by container; null if it has none.</summary>

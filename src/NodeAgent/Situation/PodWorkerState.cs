@@ -42,7 +42,7 @@ internal sealed record PodWorkerState
     /// <summary>What the node has granted the pod as a whole; null until the pod is first observed.</summary>
     public ResourceRequirements? AllocatedToPod { get; init; }
 
-    /// <summary>The same as its control group has it.</summary>
+    /// <summary>The resources of the pod as a whole, as its control group has them.</summary>
     public ResourceRequirements? AppliedToPod { get; init; }
 
     public ResizeWorkerState Resize { get; init; } = new();

@@ -6,7 +6,7 @@ internal sealed record ResizeWorkerState
     /// <summary>Why the node has not granted the change; null if it has, or if there is none.</summary>
     public ResizeDelay? Delay { get; init; }
 
-    /// <summary>It was granted, and its completion has not been announced.</summary>
+    /// <summary>The change was granted, and its completion has not been announced.</summary>
     public bool IsInProgress { get; init; }
 
     /// <summary>Why the containers could not be changed; null if they could.</summary>

@@ -7,7 +7,7 @@ namespace Keelson.NodeAgent.Situation;
 /// <param name="ResyncAt">When to try again, or to bring them up to date; null for never.</param>
 internal sealed record VolumeWorkerState(bool AreReady, DateTimeOffset? ResyncAt)
 {
-    /// <summary>Of the volumes that are ready, by their names in the pod.</summary>
+    /// <summary>The roots of the volumes that are ready, by their names in the pod.</summary>
     public ImmutableDictionary<string, VolumeRoot> Roots { get; init; } = ImmutableDictionary<string, VolumeRoot>.Empty;
 
     /// <summary>How often in a row the volumes could not be made, or not be released.</summary>
@@ -16,7 +16,7 @@ internal sealed record VolumeWorkerState(bool AreReady, DateTimeOffset? ResyncAt
     /// <summary>The pod has ended, and <see cref="ResyncAt"/> is about releasing its volumes.</summary>
     public bool IsReleasing { get; init; }
 
-    /// <summary>The volumes that outlive the pod are free for others.</summary>
+    /// <summary>The volumes that outlive the pod are free for other pods.</summary>
     public bool AreReleased { get; init; }
 
     /// <summary>The pod's files are gone, as the pod is.</summary>

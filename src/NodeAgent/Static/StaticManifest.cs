@@ -7,11 +7,11 @@ namespace Keelson.NodeAgent.Static;
 /// <summary>Makes the pod that a manifest on the node describes (kubernetes, pkg/kubelet/config/common.go).</summary>
 internal static class StaticManifest
 {
-    /// <param name="pod">As the file has it; is changed.</param>
+    /// <param name="pod">The pod as the file has it; changed in place.</param>
     /// <param name="content">The file. Another content makes another pod.</param>
     /// <param name="path">Where the file is.</param>
     /// <param name="now">When it was read.</param>
-    /// <exception cref="FormatException">It has no containers, or needs what only the API server has.</exception>
+    /// <exception cref="FormatException">The pod has no containers, or needs what only the API server has.</exception>
     public static Pod Complete(Pod pod, ReadOnlySpan<byte> content, string path, string node, DateTimeOffset now)
     {
         if (PodObjects.FirstResourceOf(pod) is { Length: > 0 } resource)

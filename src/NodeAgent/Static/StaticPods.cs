@@ -63,7 +63,7 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
         _pods = now;
     }
 
-    /// <summary>By uid.</summary>
+    /// <summary>Reads the manifests, by the UIDs of their pods.</summary>
     private Dictionary<string, Manifest> Read()
     {
         Dictionary<string, Manifest> found = new(StringComparer.Ordinal);

@@ -5,7 +5,7 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Stats;
 
 /// <summary>What a node and its pods used at one moment.</summary>
-/// <param name="Pods">Those with containers that run.</param>
+/// <param name="Pods">The pods with containers that run.</param>
 internal sealed record NodeUsage(string Name, DateTimeOffset Time, MachineUsage Machine, IReadOnlyList<PodUsage> Pods)
 {
     /// <summary>The disks with the files of pods and with the images.</summary>

@@ -14,7 +14,9 @@ internal sealed class PodMetrics(AgentContext agent, PodWorkers workers)
 
     private readonly Lock _lock = new();
 
-    /// <summary>By path. One that hangs is not begun again, so it keeps one thread.</summary>
+    /// <summary>
+    /// The measurements of volumes, by path. A measurement that hangs is not begun again, so it blocks only one thread.
+    /// </summary>
     private Dictionary<string, Task<VolumeSpace?>> _readings = [];
 
     /// <exception cref="RuntimeException">The runtime does not respond.</exception>
@@ -72,7 +74,9 @@ internal sealed class PodMetrics(AgentContext agent, PodWorkers workers)
         }
     }
 
-    /// <summary>Of its whole file system, as for a kubelet's local volumes. Null for a block device.</summary>
+    /// <summary>
+    /// The space of the volume's whole file system, as for a kubelet's local volumes. Null for a block device.
+    /// </summary>
     private static VolumeSpace? Measure(string path)
     {
         try

@@ -90,7 +90,9 @@ internal sealed class StatsSummary(NodeUsage usage)
         return json;
     }
 
-    /// <summary>Null if it was not measured. Without a number of bytes, all that is used of it.</summary>
+    /// <summary>
+    /// Null if the disk was not measured. Without <paramref name="used"/>, reports all that is used of the disk.
+    /// </summary>
     private JsonObject? Disk(string signal, long? used = null) =>
         usage.Disks.FirstOrDefault(disk => disk.Name == signal) is not { Capacity: > 0 } disk ? null : Numbers(
             ("availableBytes", disk.Available),

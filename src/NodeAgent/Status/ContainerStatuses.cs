@@ -33,7 +33,7 @@ internal sealed class ContainerStatuses(
         return status;
     });
 
-    /// <summary>In the order of their names, as upstream lists them.</summary>
+    /// <summary>The main containers' statuses in the order of their names, as upstream lists them.</summary>
     public List<ContainerStatus>? OfMain() => now.Spec.Containers?.ConvertAll(container =>
     {
         ContainerStatus status = Of(container, now.Pod.Status.ContainerStatuses);

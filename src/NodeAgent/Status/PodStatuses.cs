@@ -26,7 +26,7 @@ internal static class PodStatuses
         status.StartTime ??= Seconds(now.WallTime);
         if (wasRefused)
         {
-            // Nothing of it was ever made (pkg/kubelet/kubelet.go: rejectPod).
+            // Nothing of the pod was ever made (pkg/kubelet/kubelet.go: rejectPod).
             SetPhase(status, now, hasEnded);
             ReportedConditions.Clear(status);
             return status;

@@ -18,7 +18,9 @@ internal static class ReportedConditions
     private static readonly string[] Own =
         ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
-    /// <summary>Sets them in a status whose phase and containers are known already; others' conditions stay.</summary>
+    /// <summary>
+    /// Sets the agent's conditions in a status whose phase and containers are known already; other conditions stay.
+    /// </summary>
     public static void Set(PodStatus status, PodSituation now)
     {
         List<PodCondition> before = status.Conditions ?? [];
@@ -49,7 +51,9 @@ internal static class ReportedConditions
         }
     }
 
-    /// <summary>Removes them from the status of a pod that never began; others' conditions stay.</summary>
+    /// <summary>
+    /// Removes the agent's conditions from the status of a pod that never began; other conditions stay.
+    /// </summary>
     public static void Clear(PodStatus status) =>
         status.Conditions?.RemoveAll(static condition => Own.Contains(condition.Type));
 

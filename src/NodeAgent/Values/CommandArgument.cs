@@ -9,7 +9,7 @@ internal sealed record CommandArgument
 
     public static bool IsValid(string text) => text is [not '-', ..] && !text.Any(char.IsControl);
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static CommandArgument Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("an argument without a leading '-' and control characters", text);
 

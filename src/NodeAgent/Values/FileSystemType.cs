@@ -11,7 +11,7 @@ internal sealed record FileSystemType
         text is [not ('-' or '.'), ..]
         && text.All(static character => char.IsAsciiLetterOrDigit(character) || "._-".Contains(character));
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static FileSystemType Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("a type of file system", text);
 

@@ -16,7 +16,7 @@ internal sealed record HostName
         && text.All(static character => char.IsLetterOrDigit(character) || "._-:%".Contains(character))
         && (!text.Contains(':') || Uri.CheckHostName(text) == UriHostNameType.IPv6);
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static HostName Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("a host name or an IP address", text);
 

@@ -10,7 +10,7 @@ internal sealed record LineText
     public static bool IsValid(string text) =>
         !text.Any(static character => char.IsControl(character) && character != '\t');
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static LineText Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("text without control characters", text);
 

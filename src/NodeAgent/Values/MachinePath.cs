@@ -9,7 +9,7 @@ internal sealed record MachinePath
 
     public static bool IsValid(string text) => text.Length > 0 && !text.Contains('\0');
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static MachinePath Of(string text) => IsValid(text) ? new(Path.Combine("/", text))
         : throw new InvalidTextException("a path", text);
 

@@ -9,7 +9,7 @@ internal sealed record PathSegment
 
     public static bool IsValid(string text) => text is not ("" or "." or "..") && !text.AsSpan().ContainsAny('/', '\0');
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static PathSegment Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("a file's name", text);
 

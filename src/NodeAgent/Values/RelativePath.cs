@@ -10,7 +10,7 @@ internal sealed record RelativePath
     public static bool IsValid(string text) =>
         !text.StartsWith('/') && !text.Contains('\0') && !text.Split('/').Contains("..");
 
-    /// <exception cref="InvalidTextException">It is not valid.</exception>
+    /// <exception cref="InvalidTextException">The text is not valid.</exception>
     public static RelativePath Of(string text) => IsValid(text) ? new(text)
         : throw new InvalidTextException("a relative path without '..'", text);
 

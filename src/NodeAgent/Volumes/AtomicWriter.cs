@@ -20,7 +20,7 @@ internal static class AtomicWriter
     private const string NewData = "..data_tmp";
 
     /// <summary>Does nothing if the folder has these files already.</summary>
-    /// <param name="files">Of two with the same path, the later one counts.</param>
+    /// <param name="files">Of two files with the same path, the later one counts.</param>
     /// <param name="group">Owns the files, if not null.</param>
     /// <param name="time">Names the version.</param>
     public static void Write(string folder, IReadOnlyList<VolumeFile> files, uint? group, DateTimeOffset time)
@@ -46,7 +46,7 @@ internal static class AtomicWriter
         new FileInfo(Path.Combine(folder, Data)).LinkTarget is { } version ? Path.Combine(folder, version) : null;
 
     /// <summary>Makes a mount point that outlasts the versions.</summary>
-    /// <exception cref="IOException">It would be inside a version, and be lost with it.</exception>
+    /// <exception cref="IOException">The mount point would be inside a version, and be lost with it.</exception>
     public static void MakeMountPoint(string folder, string path, bool isFolder)
     {
         string top = path.Split('/')[0];

@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Volumes;
 /// <summary>What a container sees of its pod's files (kubernetes, pkg/kubelet/kubelet_pods.go: makeMounts).</summary>
 /// <param name="now">The pod, whose volumes are there.</param>
 /// <param name="container">One of its containers.</param>
-/// <param name="config">What is known of it already.</param>
+/// <param name="config">What is known of the container already.</param>
 internal sealed class ContainerMounts(PodSituation now, Container container, ContainerConfig config, PodFolder folder)
 {
     private const string HostsPath = "/etc/hosts";
@@ -45,7 +45,7 @@ internal sealed class ContainerMounts(PodSituation now, Container container, Con
     }
 
     /// <summary>The volumes in block mode.</summary>
-    /// <exception cref="ConfigException">One of them is no device.</exception>
+    /// <exception cref="ConfigException">One of the volumes is not a device.</exception>
     public IReadOnlyList<ContainerDevice> ListDevices() => [.. (container.VolumeDevices ?? []).Select(Of)];
 
     private static bool IsRecursivelyReadOnly(VolumeMount mount, HandlerSupport handler) =>

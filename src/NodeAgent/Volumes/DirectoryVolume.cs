@@ -18,7 +18,7 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
 {
     private static readonly Lock CreationLock = new();
 
-    /// <summary>Where a node has them.</summary>
+    /// <summary>Where a node keeps its directory volumes.</summary>
     public static string FolderOf(NodeSettings settings) =>
         settings.KeepsFiles ? Path.Combine(settings.DataDirectory, "volumes") : "/simulated";
 
@@ -115,7 +115,7 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
             && (pod.Spec.Volumes ?? []).Exists(source => source.PersistentVolumeClaim?.ClaimName == volume.ClaimName));
     }
 
-    /// <summary>Its mode keeps the node's users out, also of a volume that a person puts back.</summary>
+    /// <summary>The folder's mode keeps the node's users out, also of a volume that a person puts back.</summary>
     private string CreateFolder() =>
         Directory.CreateDirectory(FolderOf(agent.Settings), FileModes.ClosedFolder).FullName;
 
@@ -128,7 +128,7 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
                 return;
             }
 
-            // Create it atomically with its mode: afterwards, containers may change the mode.
+            // Create the directory atomically with its mode: afterwards, containers may change the mode.
             string draft = Directory.CreateDirectory(Path.Combine(CreateFolder(), ".new")).FullName;
             File.SetUnixFileMode(draft, FileModes.WritableFolder);
             Directory.Move(draft, root.Path);

@@ -8,7 +8,7 @@ namespace Keelson.NodeAgent.Volumes;
 internal static class EnvFiles
 {
     /// <inheritdoc cref="PodInputs.EnvFiles"/>
-    /// <exception cref="ConfigException">One of them cannot be read.</exception>
+    /// <exception cref="ConfigException">One of the files cannot be read.</exception>
     public static Dictionary<(string Volume, string Path), string?>? Of(PodSituation now, Container container) =>
         !now.KeepsFiles ? null : (container.Env ?? [])
             .Select(static variable => variable.ValueFrom?.FileKeyRef).OfType<FileKeySelector>()

@@ -16,7 +16,7 @@ internal interface IVolumeType
     /// the machine, so that it must go on from whatever it finds.
     /// </summary>
     /// <exception cref="ConfigException">Something is missing or wrong; the text is for an event.</exception>
-    /// <exception cref="IOException">The same, for what the machine refuses.</exception>
+    /// <exception cref="IOException">The machine refuses something; the text is for an event.</exception>
     Task PrepareAsync(PodVolume volume, CancellationToken cancellation);
 
     /// <summary>Where the prepared volume is.</summary>
@@ -26,6 +26,6 @@ internal interface IVolumeType
     /// Releases all volumes of this type that a pod has, when its containers have ended. They are found in the pod's
     /// folder, because the API server may have forgotten the pod. Volumes that are just files in that folder may stay.
     /// </summary>
-    /// <exception cref="IOException">One of them is still there.</exception>
+    /// <exception cref="IOException">One of the volumes is still there.</exception>
     Task RemoveAsync(PodFolder folder, CancellationToken cancellation);
 }

@@ -30,7 +30,7 @@ internal sealed record PodVolume(Pod Pod, Volume Source, PodFolder Folder, PodIn
     /// <summary>A claim is mounted once for a pod, so it is writable if any of its listings is.</summary>
     public bool IsReadOnly => Listings.All(static volume => volume.PersistentVolumeClaim?.ReadOnly == true);
 
-    /// <summary>Some container's mounts in it shall appear on the machine.</summary>
+    /// <summary>Some container's mounts in the volume shall appear on the machine.</summary>
     public bool IsBidirectional => ContainerRules.AllOf(Pod.Spec)
         .SelectMany(static container => container.VolumeMounts ?? [])
         .Any(mount => mount.MountPropagation == "Bidirectional" && Listings.Any(volume => volume.Name == mount.Name));

@@ -38,7 +38,7 @@ internal static class SubPaths
     }
 
     /// <summary>Reads a text that containers have written; null if there is none.</summary>
-    /// <exception cref="IOException">It is outside of the volume, no regular file, or too large.</exception>
+    /// <exception cref="IOException">The path is outside of the volume, no regular file, or too large.</exception>
     public static string? Read(string volume, RelativePath path, int bytesMax)
     {
         string root = NativeFiles.Resolve(volume) ?? throw new IOException($"{volume} does not exist");

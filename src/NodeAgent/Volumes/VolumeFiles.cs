@@ -28,7 +28,7 @@ internal static class VolumeFiles
     /// <summary>The agent writes the volume's files, and containers only read them.</summary>
     public static bool IsWrittenByAgent(Volume volume) => volume.ConfigMap is not null || IsKeptInMemory(volume);
 
-    /// <summary>Its files may be secret, and never touch the disk.</summary>
+    /// <summary>The volume's files may be secret, and never touch the disk.</summary>
     public static bool IsKeptInMemory(Volume volume) =>
         volume is { Secret: not null } or { Projected: not null } or { DownwardAPI: not null };
 

@@ -66,7 +66,7 @@ internal sealed class VolumeFolders(PodSpec spec, long nodeMemory)
     private static string Option(string name, long value) =>
         string.Create(CultureInfo.InvariantCulture, $"{name}={value}");
 
-    /// <summary>It is no larger than the pod's memory.</summary>
+    /// <summary>The file system is no larger than the pod's memory.</summary>
     private void MountMemory(string path, string medium, long sizeLimit)
     {
         if (medium != "Memory")

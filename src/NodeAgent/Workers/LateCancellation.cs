@@ -12,7 +12,7 @@ internal sealed class LateCancellation : IDisposable
     private readonly CancellationTokenSource _late;
     private readonly CancellationTokenRegistration _registration;
 
-    /// <exception cref="OperationCanceledException">It is already cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The token is already cancelled.</exception>
     public LateCancellation(TimeProvider time, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();

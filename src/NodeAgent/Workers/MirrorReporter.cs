@@ -62,7 +62,7 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
         }
         catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)
         {
-            // It has gone already.
+            // The mirror pod is gone already, or another pod has its name.
         }
     }
 

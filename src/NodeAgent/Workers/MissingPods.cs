@@ -57,7 +57,7 @@ internal sealed class MissingPods(AgentContext agent)
         }
     }
 
-    /// <summary>The pod is back.</summary>
+    /// <summary>Ends the check for a pod that is back.</summary>
     public void Cancel(string uid) => _checks.TryRemove(uid, out _);
 
     private async Task PollAsync(PodIdentity pod, Action whenGone, CancellationToken cancellation)

@@ -60,7 +60,7 @@ internal sealed class PodAdmission(AgentContext agent)
     /// <summary>Grants new resources to a running pod, if the node has them.</summary>
     /// <param name="wanted">The pod with the new resources.</param>
     /// <param name="allocate">Records them, before any other pod is checked.</param>
-    /// <returns>Null if it has got them.</returns>
+    /// <returns>Null if the pod has got the resources.</returns>
     public ResizeDelay? Resize(PodWorker worker, Pod wanted, Action allocate)
     {
         lock (_gate)

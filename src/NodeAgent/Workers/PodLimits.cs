@@ -51,7 +51,7 @@ internal sealed class PodLimits(AgentContext agent)
     /// <summary>A group without processes may be gone, and the runtime would make it without limits.</summary>
     public void Forget() => _written = null;
 
-    /// <exception cref="IOException">The kernel refuses them.</exception>
+    /// <exception cref="IOException">The kernel refuses the limits.</exception>
     public async Task SetAsync(Pod pod, ContainerResources limits, CancellationToken cancellation)
     {
         (long, long, long) wanted = (limits.CpuShares, limits.CpuQuota, limits.MemoryLimit);

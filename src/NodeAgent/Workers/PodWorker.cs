@@ -51,11 +51,11 @@ internal sealed class PodWorker
     /// <summary>The pod as it was last seen.</summary>
     public Pod Pod => Volatile.Read(ref _pod);
 
-    /// <summary>The same with a status whose write has not returned, and which a client may know already.</summary>
+    /// <summary>The pod with a status whose write has not returned, and which a client may know already.</summary>
     public Pod ReportedPod =>
         _reporting is { } status ? new Pod { Metadata = Pod.Metadata, Spec = Pod.Spec, Status = status } : Pod;
 
-    /// <summary>The same with the resources that the node has granted it.</summary>
+    /// <summary>The pod with the resources that the node has granted it.</summary>
     public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _state));
 
     public bool IsStatic => StaticPodAnnotations.IsStatic(Pod);
@@ -392,7 +392,7 @@ internal sealed class PodWorker
         }
         catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)
         {
-            // Another pod has the name already.
+            // The pod is gone already, or another pod has its name.
         }
     }
 }

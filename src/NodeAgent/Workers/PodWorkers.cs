@@ -98,7 +98,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         {
             return _workers.Values.Select(static worker => worker.Worker.ReportedPod)
                 .Where(pod => pod.Metadata.Name == name && pod.Metadata.Namespace == ns)
-                // One that was deleted may still be terminating.
+                // A deleted pod of the same name may still be terminating.
                 .MaxBy(static pod => pod.Metadata.CreationTimestamp);
         }
     }

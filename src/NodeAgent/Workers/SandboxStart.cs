@@ -21,7 +21,7 @@ internal sealed class SandboxStart(
 
     private static readonly ExponentialBackoff DeviceBackoff = new(TimeSpan.FromSeconds(0.5), StartError.RetryDelay);
 
-    /// <summary>Of the latest sandbox; null if an earlier agent has made it.</summary>
+    /// <summary>The inputs of the latest sandbox; null if an earlier agent has made it.</summary>
     private SandboxInputs? _inputs;
     private int _deviceFailures;
 

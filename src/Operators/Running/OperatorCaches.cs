@@ -13,7 +13,7 @@ internal sealed class OperatorCaches(IServiceProvider services, OperatorModel mo
     private readonly string _namespace = services.GetRequiredService<IOptions<OperatorOptions>>().Value.Namespace ?? "";
     private readonly ConcurrentDictionary<KindDescription, Func<bool>> _hasSynced = new();
 
-    /// <summary>The hosted service starts and ends them.</summary>
+    /// <summary>The hosted service starts and ends the informers.</summary>
     public SharedInformers Informers { get; } = new(
         services.GetRequiredService<ApiClient>(),
         services.GetRequiredService<TimeProvider>(),

@@ -38,7 +38,7 @@ public sealed class Authority : IDisposable
     }
 
     /// <summary>
-    /// It is valid from the epoch on, so a clock that is ahead now does no harm once it is corrected.
+    /// The authority is valid from the epoch on, so a clock that is ahead now does no harm once it is corrected.
     /// </summary>
     public static Authority Create(X500DistinguishedName subject, ECDsa key, DateTimeOffset now)
     {

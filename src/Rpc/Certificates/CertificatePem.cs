@@ -10,7 +10,7 @@ public static class CertificatePem
 {
     /// <summary>A certificate with its key. Intermediate certificates after it in the file are sent with it.</summary>
     /// <param name="files">The certificates, and the key of the first one; one file can have both.</param>
-    /// <exception cref="CryptographicException">They are invalid, or the key is another certificate's.</exception>
+    /// <exception cref="CryptographicException">The files are invalid, or the key is another certificate's.</exception>
     public static SslStreamCertificateContext ReadPair(IReadOnlyList<byte[]> files)
     {
         string certificates = Encoding.UTF8.GetString(files[0]);

@@ -36,7 +36,8 @@ public static class ClientTls
     }
 
     /// <summary>
-    /// The same, made anew for each connection, so that renewed intermediate certificates are sent too.
+    /// Like <see cref="Read"/>, but makes the options anew for each connection, so that renewed intermediate
+    /// certificates are sent too.
     /// </summary>
     /// <inheritdoc cref="Read"/>
     public static Func<SslClientAuthenticationOptions> Follow(string? authorities, string? certificate, string? key)

@@ -18,9 +18,11 @@ internal static partial class Ed25519Certificate
 
     public static bool IsFor(X509Certificate2 certificate) => certificate.GetKeyAlgorithm() == Ed25519;
 
-    /// <param name="intermediate">Those that are sent with it.</param>
-    /// <param name="keyText">PEM with its key.</param>
-    /// <exception cref="CryptographicException">The key is not its own, or this platform cannot use it.</exception>
+    /// <param name="intermediate">The certificates that are sent with <paramref name="own"/>.</param>
+    /// <param name="keyText">PEM with the certificate's key.</param>
+    /// <exception cref="CryptographicException">
+    /// The key is not the certificate's, or this platform cannot use it.
+    /// </exception>
     public static SslStreamCertificateContext Create(
         X509Certificate2 own, X509Certificate2Collection intermediate, string keyText)
     {

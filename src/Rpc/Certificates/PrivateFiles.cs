@@ -5,7 +5,8 @@ namespace Keelson.Rpc.Certificates;
 public static class PrivateFiles
 {
     /// <summary>
-    /// Of a file that is being written. Under a plain ".new", people prepare the next certificate or key themselves.
+    /// The suffix of a file that is being written. Under a plain ".new", people prepare the next certificate or key
+    /// themselves.
     /// </summary>
     public const string UnfinishedSuffix = ".keelson-new";
 

@@ -10,8 +10,8 @@ public sealed class ComponentMetrics : IDisposable
 {
     private readonly PrometheusExporter _exporter;
 
-    /// <param name="meter">Is disposed with this.</param>
-    /// <param name="version">Of Kubernetes, such as v1.34.0.</param>
+    /// <param name="meter">Is disposed with this object.</param>
+    /// <param name="version">The version of Kubernetes, such as v1.34.0.</param>
     public ComponentMetrics(Meter meter, string version)
     {
         Meter = meter;

@@ -103,7 +103,7 @@ public sealed class AdmissionGate
             }
 
             _waiting.Remove(node);
-            // The requests behind it may be smaller and fit now.
+            // The requests behind the removed request may be smaller and fit now.
             AdmitLocked();
         }
 

@@ -15,7 +15,7 @@ namespace Keelson.Rpc.Server;
 /// </summary>
 internal static class TlsConnection
 {
-    /// <summary>One for all servers of the process, as the thread pool is.</summary>
+    /// <summary>One queue for all servers of the process, as the thread pool is.</summary>
     private static readonly HandshakeQueue Handshakes = new(16 * Environment.ProcessorCount);
 
     public static async Task RunAsync(

@@ -68,7 +68,7 @@ internal static class UnixSocket
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The next server removes it.
+            // The next server removes the socket's file.
         }
 
         socket.Dispose();

@@ -11,7 +11,7 @@ namespace Keelson.Store.Mvcc;
 /// </summary>
 internal static class AuthRecords
 {
-    /// <summary>The same in authpb.User and authpb.Role.</summary>
+    /// <summary>This field has the same number in authpb.User and authpb.Role.</summary>
     private const int NameField = 1;
 
     /// <summary>A field number that etcd does not use.</summary>

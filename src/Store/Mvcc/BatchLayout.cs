@@ -11,7 +11,7 @@ internal static class BatchLayout
     /// </summary>
     public const byte ConditionalVersion = 3;
 
-    /// <summary>Likewise a batch with conditions about leases.</summary>
+    /// <summary>The version of a batch with conditions about leases, which older programs must refuse too.</summary>
     public const byte LeaseConditionalVersion = 4;
 
     public const int VersionOffset = 0;

@@ -22,7 +22,9 @@ internal sealed class EndedLeases((LeaseId Id, long Revision)[] leases)
         return false;
     }
 
-    /// <summary>The same for one lease that ended at this revision. A later lease may have the same id.</summary>
+    /// <summary>
+    /// Whether the key was deleted with this lease, which ended at this revision. A later lease may have the same id.
+    /// </summary>
     public static bool Has(LeaseId id, long revision, VersionEntry newest) =>
         newest.Lease == id && newest.Modified.Main < revision;
 }

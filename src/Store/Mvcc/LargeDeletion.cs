@@ -4,8 +4,8 @@ using Keelson.Store.Tree;
 namespace Keelson.Store.Mvcc;
 
 /// <summary>A large deletion that is partly written.</summary>
-/// <param name="keys">The tree before it: that of keys, or that of attachments to leases.</param>
-/// <param name="start">Where it begins in this tree.</param>
+/// <param name="keys">The tree before the deletion: that of keys, or that of attachments to leases.</param>
+/// <param name="start">Where the deletion begins in this tree.</param>
 /// <param name="end">The first position after its interval; empty for the end of the tree.</param>
 internal sealed class LargeDeletion(TreeRoot keys, byte[] start, byte[] end, ChangeRevision first)
 {

@@ -26,7 +26,7 @@ internal sealed class VersionReader(PageStore pages)
     public bool TryGet(in ReadView view, ReadOnlySpan<byte> key, Revision revision, out VersionEntry entry) =>
         TryGet(view.Keys, key, revision, out entry) && view.Ended?.Have(entry) != true;
 
-    /// <summary>The same in a tree that has all tombstones up to this revision.</summary>
+    /// <summary>The key's version in a tree that has all tombstones up to this revision.</summary>
     public bool TryGet(TreeRoot keys, ReadOnlySpan<byte> key, Revision revision, out VersionEntry entry) =>
         TryGet(keys, key, ChangeRevision.LastOf(revision), out entry);
 

@@ -20,7 +20,7 @@ internal sealed class AccessState
     private readonly ConcurrentDictionary<string, KeyPermissions> _permissions = new(StringComparer.Ordinal);
 
     /// <param name="permit">See <see cref="Permit"/>.</param>
-    /// <param name="settings">Those of <see cref="AuthSettings"/>, in order of their names.</param>
+    /// <param name="settings">The settings of <see cref="AuthSettings"/>, in order of their names.</param>
     public AccessState(long permit, IEnumerable<(byte[] Name, byte[] Value)> settings)
     {
         Permit = permit;

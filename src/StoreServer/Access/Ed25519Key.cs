@@ -35,7 +35,7 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
         _private is null ? PrivateKeyStatus.DoesNotExist : PrivateKeyStatus.Exists;
 
     /// <summary>Reads a private key (PKCS #8) or a public one, in PEM (RFC 8410).</summary>
-    /// <exception cref="CryptographicException">It is not an Ed25519 key.</exception>
+    /// <exception cref="CryptographicException">The text is not an Ed25519 key.</exception>
     public static Ed25519Key Import(string pem)
     {
         if (!PemEncoding.TryFind(pem, out PemFields fields))

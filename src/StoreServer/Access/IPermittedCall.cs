@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Access;
 /// <summary>A call that was authorized, or that needs no permission.</summary>
 internal interface IPermittedCall
 {
-    /// <summary>What it may read: see <see cref="AccessPermit"/>.</summary>
+    /// <summary>What the call may read: see <see cref="AccessPermit"/>.</summary>
     long Permit { get; }
 
     /// <summary>

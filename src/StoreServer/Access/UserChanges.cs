@@ -10,7 +10,7 @@ namespace Keelson.StoreServer.Access;
 /// </summary>
 internal static class UserChanges
 {
-    /// <param name="password">Its hash; empty for a user without a password.</param>
+    /// <param name="password">The password's hash; empty for a user without a password.</param>
     public static RpcResult<AccessChange> Add(AccessState state, AuthUserAddRequest request, ByteString password)
     {
         if (request.Name.Length == 0)
@@ -68,7 +68,7 @@ internal static class UserChanges
             return new AccessChange();
         }
 
-        // Sorted, because etcd uses binary search on them.
+        // The roles are sorted, because etcd uses binary search on them.
         string[] roles = [.. user.Roles.Append(request.Role).OrderBy(static role => role, Utf8Order.Instance)];
         user.Roles.Clear();
         user.Roles.AddRange(roles);

@@ -39,7 +39,7 @@ internal sealed class RepairFetch : IDisposable
     private long _pieceMilliseconds;
     private bool _isClosed;
 
-    /// <param name="dependencies">Its disk is closed with this.</param>
+    /// <param name="dependencies">Their disk is closed with this object.</param>
     public RepairFetch(
         EngineDependencies dependencies, MemberEngineOptions options, StoreDamageException damage, LogOutline log)
     {

@@ -21,7 +21,8 @@ internal sealed record StateReceiverOptions
     public required Action<string> Refused { get; init; }
 
     /// <summary>
-    /// Called with the first piece and every ten seconds: the received bytes of history, and the revision reached.
+    /// Called with the first piece and every ten seconds: the received bytes of revision history, and the revision
+    /// reached.
     /// </summary>
     public Action<long, Revision> Progressed { get; init; } = static (_, _) => { };
 

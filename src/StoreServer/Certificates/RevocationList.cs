@@ -19,7 +19,7 @@ internal sealed class RevocationList
         _serials = serials.ToFrozenSet(StringComparer.Ordinal);
     }
 
-    /// <exception cref="CryptographicException">It is not a revocation list.</exception>
+    /// <exception cref="CryptographicException">The file is not a revocation list.</exception>
     public static RevocationList Read(IReadOnlyList<byte[]> files)
     {
         try

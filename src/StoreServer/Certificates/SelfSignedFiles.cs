@@ -17,10 +17,10 @@ internal static class SelfSignedFiles
     private const int DaysPerYear = 365;
     private const long YearsMax = 1000;
 
-    /// <param name="settings">Those without a certificate.</param>
+    /// <param name="settings">Settings without a certificate.</param>
     /// <param name="folder">Where the files are, or will be.</param>
     /// <param name="urls">The hosts that the certificate names.</param>
-    /// <param name="years">How long it lasts.</param>
+    /// <param name="years">How long the certificate lasts.</param>
     /// <param name="now">The time at which it must be valid.</param>
     /// <returns>The same settings with the files' paths.</returns>
     public static TransportSecurity Prepare(

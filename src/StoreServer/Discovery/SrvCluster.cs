@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Discovery;
 /// </summary>
 internal static class SrvCluster
 {
-    /// <param name="own">Its advertised peer URLs: scheme, addresses and port.</param>
+    /// <param name="own">This member's advertised peer URLs: scheme, addresses and port.</param>
     /// <param name="targets">What the records say.</param>
     /// <exception cref="IOException">
     /// No record matches this member, or the matching one has the wrong scheme.

@@ -11,6 +11,6 @@ internal sealed record SrvTarget(string Scheme, string Host, int Port, IReadOnly
     /// <summary>Targets with a lower number are used first (RFC 2782).</summary>
     public int Priority { get; init; }
 
-    /// <summary>Its share among those of the same priority.</summary>
+    /// <summary>The target's share among the targets of the same priority.</summary>
     public int Weight { get; init; }
 }

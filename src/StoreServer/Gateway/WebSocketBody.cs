@@ -53,7 +53,7 @@ internal sealed class WebSocketBody(WebSocket socket, Action closed, Cancellatio
         }
         catch (WebSocketException)
         {
-            // The connection is lost.
+            // A lost connection ends the body, as a close message does.
         }
 
         closed();

@@ -11,8 +11,8 @@ using Keelson.StoreServer.Serving;
 namespace Keelson.StoreServer.Handlers;
 
 /// <summary>
-/// Forgets history. What is compacted is unreadable as soon as the request is applied; a physical one is answered when
-/// the versions are gone from the database too (etcd 3.5, rpc.proto: physical).
+/// Forgets old revisions. What is compacted is unreadable as soon as the request is applied; a physical compaction is
+/// answered when the versions are gone from the database too (etcd 3.5, rpc.proto: physical).
 /// </summary>
 internal sealed class CompactHandler(ServedStore store) : IUnaryHandler
 {

@@ -8,7 +8,7 @@ using Keelson.StoreServer.Serving;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>The hash of the history through a revision, byte for byte as etcd computes it.</summary>
+/// <summary>The hash of the revision history through a revision, byte for byte as etcd computes it.</summary>
 /// <remarks>
 /// After a compaction, etcd answers for its revision with a hash that it took while it compacted, and so as it did
 /// before (mvcc/hash.go: HashByRev). Compactions read nothing here, so members remember their recent answers.

@@ -35,7 +35,7 @@ internal static class LeaseTimeToLiveHandler
         }
 
         response.Header = store.MessageHeader();
-        // Others may have attached keys to it since the call was permitted.
+        // Other clients may have attached keys to the lease since the call was permitted.
         return !store.MaySee(call) ? EtcdErrors.AuthRevisionOld
             : ServedStore.MayRead(call, keys ?? []) ? response
             : EtcdErrors.PermissionDenied;

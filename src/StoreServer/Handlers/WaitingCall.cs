@@ -3,7 +3,7 @@ using Keelson.Rpc;
 
 namespace Keelson.StoreServer.Handlers;
 
-/// <summary>A call that waits for others, until its client leaves or the node stops.</summary>
+/// <summary>A call that waits for other clients, until its client leaves or the node stops.</summary>
 internal sealed class WaitingCall : IDisposable
 {
     private readonly RpcCall _call;

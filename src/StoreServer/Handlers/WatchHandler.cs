@@ -38,7 +38,7 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
             Task<RpcStatus> sending = sender.RunAsync(responses, ended.Token);
             Task<RpcStatus> first = await Task.WhenAny(receiving, sending);
             await ended.CancelAsync();
-            // Both use the call, which the server reuses for another client once this method has returned.
+            // Both tasks use the call, which the server reuses for another client once this method has returned.
             await Task.WhenAll(receiving, sending);
             return store.Stopping.IsCancellationRequested ? ErrorStatus.Of(StoreError.Stopped) : await first;
         }

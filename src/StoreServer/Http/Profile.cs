@@ -28,12 +28,12 @@ internal sealed class Profile
         _unit = unit;
     }
 
-    /// <summary>How long it was measured.</summary>
+    /// <summary>How long the profile was measured.</summary>
     public TimeSpan Duration { get; init; }
 
     public void Add(string name, long value) => _values[name] = _values.GetValueOrDefault(name) + value;
 
-    /// <summary>Compressed, as the tool takes it.</summary>
+    /// <summary>The profile, compressed as pprof takes it.</summary>
     public byte[] ToBytes()
     {
         var message = new ProtoBuffer();

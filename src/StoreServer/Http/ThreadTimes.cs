@@ -45,7 +45,7 @@ internal static class ThreadTimes
             }
             catch (IOException)
             {
-                // It has ended meanwhile.
+                // The thread has ended meanwhile.
             }
         }
 

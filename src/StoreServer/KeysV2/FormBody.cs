@@ -22,7 +22,7 @@ internal static class FormBody
             : [];
     }
 
-    /// <summary>Null when it is longer than allowed.</summary>
+    /// <summary>Null when the body is longer than allowed.</summary>
     public static async ValueTask<byte[]?> ReadAsync(HttpContext context, int bytesMax)
     {
         var body = new ArrayBufferWriter<byte>();

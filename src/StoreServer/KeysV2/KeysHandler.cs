@@ -21,7 +21,7 @@ internal sealed class KeysHandler(ServedStore store, KeysStore keys, KeysWriter 
 
     public required KeysCounts Counts { get; init; }
 
-    /// <param name="target">Its path and query.</param>
+    /// <param name="target">The request's path and query.</param>
     public async Task HandleAsync(HttpContext context, RequestTarget target, KeysPermission permission)
     {
         if (!await V2Response.AllowsAsync(context, "HEAD", "GET", "PUT", "POST", "DELETE"))

@@ -148,7 +148,7 @@ internal sealed class KeysWriter(KeysStore keys, ServedStore store, KeysCounts c
 
         if (error == StoreError.RequestTooLarge && writes.Count > 1)
         {
-            // Together they are longer than was estimated; each may be short enough.
+            // Together the writes are longer than was estimated; each may be short enough.
             int half = writes.Count / 2;
             await WriteAsync(writes[..half]);
             await WriteAsync(writes[half..]);

@@ -13,7 +13,7 @@ internal sealed class PendingWrite(KeysRequest request, KeysPermission permissio
 
     public KeysRequest Request => request;
 
-    /// <summary>About how many bytes it adds to the proposal.</summary>
+    /// <summary>About how many bytes the write adds to the proposal.</summary>
     public long Bytes => request.Value.Length + request.Path.Length + EnvelopeBytes;
 
     /// <summary>The bytes that count against the quota: none for a deletion.</summary>

@@ -15,7 +15,7 @@ internal sealed class UsersHandler(ServedStore store)
 
     private const string ReadOnly = "auth: the v2 API has no users of its own here; manage those of the v3 API";
 
-    /// <param name="path">Its path below /v2/auth/.</param>
+    /// <param name="path">The request's path below /v2/auth/.</param>
     public async Task HandleAsync(HttpContext context, string path)
     {
         string[] names = path.TrimEnd('/').Split('/');

@@ -47,7 +47,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
     }
 
     /// <summary>Registers a client; null when there are too many. <see cref="Close"/> must follow.</summary>
-    /// <param name="range">What it waits for.</param>
+    /// <param name="range">What the client waits for.</param>
     /// <param name="first">The index of the first change; 0 for the next one.</param>
     /// <param name="index">The tree's index now.</param>
     /// <exception cref="StoreException">Stopped.</exception>

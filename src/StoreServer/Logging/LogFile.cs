@@ -24,7 +24,7 @@ public sealed class LogFile : IDisposable
     /// <param name="rotation">Null to let it grow.</param>
     /// <param name="time">For the names of rotated files.</param>
     /// <param name="isPrivate">Only the owner may read the files that are made.</param>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public LogFile(string path, LogRotation? rotation, TimeProvider time, bool isPrivate = false)
     {
         _mode = isPrivate ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null;

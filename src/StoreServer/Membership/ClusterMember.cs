@@ -82,7 +82,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Handles clients' membership changes.</summary>
     public MemberService Service { get; private set; } = null!;
 
-    /// <summary>Compares the members' histories.</summary>
+    /// <summary>Compares the members' revision histories.</summary>
     public HistoryComparison History { get; private set; } = null!;
 
     /// <summary>How this member takes part in consensus.</summary>
@@ -103,7 +103,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>See <see cref="MemberEngineOptions.Send"/>.</summary>
     public void Send(StateMessage message) => _network.Send(message);
 
-    /// <summary>Connects with the others, and serves them.</summary>
+    /// <summary>Connects with the other members, and serves them.</summary>
     /// <param name="member">The store that was opened with <see cref="Replication"/>.</param>
     /// <exception cref="IOException">
     /// The peer port cannot be listened on, or the directory is another member's.

@@ -10,8 +10,8 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 internal static class ExistingMembers
 {
-    /// <summary>The member that was added for the one with these options.</summary>
-    /// <exception cref="IOException">They do not fit; in etcd's words.</exception>
+    /// <summary>Finds the cluster's record of the member that these options describe.</summary>
+    /// <exception cref="IOException">The options do not fit the cluster; in etcd's words.</exception>
     public static Member Match(MemberListResponse existing, StoreServerOptions options)
     {
         IReadOnlyList<InitialMember> named = InitialMembers.Of(options);
@@ -55,7 +55,7 @@ internal static class ExistingMembers
     private static string Normalize(EndpointUrl url) =>
         !url.IsUnix && url.ToIPEndPoint() is { } address ? $"{url.Scheme}://{address}" : url.ToString();
 
-    /// <summary>As Go prints etcd's structures.</summary>
+    /// <summary>The members as Go prints etcd's structures.</summary>
     private static string Describe(MemberListResponse existing)
     {
         IEnumerable<string> members = existing.Members.Select(member =>

@@ -11,8 +11,9 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Compares the histories of all members as stored on their disks. Members compare the results of applying the log all
-/// the time (<see cref="CorruptionCheck"/>); this reads everything, and finds what was damaged after it was written.
+/// Compares the revision histories of all members as stored on their disks. Members compare the results of applying the
+/// log all the time (<see cref="CorruptionCheck"/>); this reads everything, and finds what was damaged after it was
+/// written.
 /// </summary>
 internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network, MemberId self)
 {

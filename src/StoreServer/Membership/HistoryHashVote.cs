@@ -3,8 +3,8 @@ using Keelson.Base.Identity;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Decides which members have a corrupt history. The majority's hash counts as correct; without a majority, the alarm
-/// names member 0 (etcd 3.6, etcdserver/corrupt.go: CompareCompactHashes).
+/// Decides which members have a corrupt revision history. The majority's hash counts as correct; without a majority,
+/// the alarm names member 0 (etcd 3.6, etcdserver/corrupt.go: CompareCompactHashes).
 /// </summary>
 internal static class HistoryHashVote
 {

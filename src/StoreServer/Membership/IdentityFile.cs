@@ -34,9 +34,9 @@ internal static class IdentityFile
 
     private const int MembersMax = 1000;
 
-    /// <summary>Null when the directory has none yet.</summary>
-    /// <exception cref="StoreVersionException">A newer program wrote it.</exception>
-    /// <exception cref="IOException">It is damaged, and the message says what to do.</exception>
+    /// <summary>Null when the directory has no identity file yet.</summary>
+    /// <exception cref="StoreVersionException">A newer program wrote the file.</exception>
+    /// <exception cref="IOException">The file is damaged, and the message says what to do.</exception>
     public static MemberOrigin? TryRead(IDisk disk)
     {
         if (IdentityHeader.Read(disk) is not { } bytes)

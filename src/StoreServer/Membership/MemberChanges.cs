@@ -23,7 +23,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
     /// Makes a change. Returns the new members once the change is durable and applied here, or the reason for its
     /// rejection. After <see cref="EtcdErrors.NotLeader"/> nothing has happened, and the leader must be asked.
     /// </summary>
-    /// <exception cref="OperationCanceledException">It may still happen.</exception>
+    /// <exception cref="OperationCanceledException">The change may still happen.</exception>
     public async Task<RpcResult<MemberRoster>> MakeAsync(IMemberChange change, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);

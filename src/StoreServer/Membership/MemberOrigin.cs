@@ -7,10 +7,14 @@ namespace Keelson.StoreServer.Membership;
 /// <param name="FirstMembers">The initial voters, in ascending order.</param>
 internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberId> FirstMembers)
 {
-    /// <summary>Its store has authentication enabled: a program without authentication must not serve it.</summary>
+    /// <summary>
+    /// The member's store has authentication enabled: a program without authentication must not serve it.
+    /// </summary>
     public bool HasUsers { get; init; }
 
-    /// <summary>Its log has a directory of its own: a program that does not look there must not serve it.</summary>
+    /// <summary>
+    /// The member's log has a directory of its own: a program that does not look there must not serve it.
+    /// </summary>
     public bool HasSeparateLog { get; init; }
 
     /// <summary>The origin of a member that starts for the first time.</summary>

@@ -28,7 +28,9 @@ public sealed class MemberProbe(TransportSecurity security)
     /// </summary>
     public static IReadOnlyList<Member> ReadKnown(string directory) => ReadKnown(directory, copy: null);
 
-    /// <summary>The same, with <see cref="StoreServerOptions.PeersCopy"/> for a directory that is lost.</summary>
+    /// <summary>
+    /// The peers that a member knew last, with <see cref="StoreServerOptions.PeersCopy"/> for a directory that is lost.
+    /// </summary>
     public static IReadOnlyList<Member> ReadKnown(string directory, string? copy) =>
     [
         .. from peer in PeersFile.Exists(directory) ? PeersFile.Read(directory) : PeersFile.ReadFile(copy)

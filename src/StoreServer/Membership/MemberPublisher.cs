@@ -47,7 +47,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     {
         try
         {
-            // The others take a member that they know as started, and that is empty, for one that has lost its disk.
+            // The other members conclude that a member has lost its disk if they know it as started and it is empty.
             if (!await WaitWhileAsync(() => member.Running is { HasEntries: false }, stopping))
             {
                 return StoreError.TimedOut;

@@ -33,7 +33,7 @@ internal static class MemberRequests
         }
     }
 
-    /// <summary>In the order in which etcd keeps them (etcd 3.5, client/pkg/types: NewURLs).</summary>
+    /// <summary>The URLs are sorted as etcd keeps them (etcd 3.5, client/pkg/types: NewURLs).</summary>
     private static RpcResult<IMemberChange> Add(MemberAddRequest request, DateTimeOffset now) =>
         PeerUrls.Parse(request.PeerURLs) is { } urls
             ? MemberAddition.Of(

@@ -11,7 +11,7 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 public static class MemberRestore
 {
-    /// <param name="directory">A new one, or an empty one.</param>
+    /// <param name="directory">A new or empty directory.</param>
     /// <param name="options">As for a standalone store.</param>
     /// <param name="member">The member and its cluster; validated.</param>
     /// <param name="cancellationToken">Cancels the restore, which leaves nothing behind.</param>

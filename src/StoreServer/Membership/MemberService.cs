@@ -17,7 +17,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
 {
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>Handles requests for this member's history hash.</summary>
+    /// <summary>Handles requests for the hash of this member's revision history.</summary>
     public required HistoryComparison History { get; init; }
 
     /// <inheritdoc cref="MemberUrlChange.MayShareUrls"/>

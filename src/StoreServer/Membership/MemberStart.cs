@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.Membership;
 /// <param name="Others">The peers to connect to until the replicated state names the members.</param>
 internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Others)
 {
-    /// <summary>Its directory has been served before.</summary>
+    /// <summary>The member's directory has been served before.</summary>
     public bool HasData { get; init; }
 
     /// <summary>Saves the peers for the next start; optional.</summary>

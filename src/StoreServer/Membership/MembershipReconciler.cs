@@ -16,7 +16,7 @@ internal sealed class MembershipReconciler(
     private readonly SemaphoreSlim _signal = new(0);
     private readonly Dictionary<MemberId, LogIndex> _ends = [];
 
-    /// <summary>How often it checks while there is work to do.</summary>
+    /// <summary>How often the reconciler checks while there is work to do.</summary>
     public required TimeSpan Interval { get; init; }
 
     /// <summary>Called when the leader or the members may have changed. Any thread.</summary>

@@ -74,7 +74,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Called with a peer that knows this member with another directory.</summary>
     public required Action<MemberId> Distrusted { get; init; }
 
-    /// <summary>Null unless the v2 API is served, which reports them.</summary>
+    /// <summary>Null unless the v2 API is served, which reports these statistics.</summary>
     public AppendStatistics? Appends { get; init; }
 
     /// <summary>Whether this member runs, and has never had an entry.</summary>

@@ -2,7 +2,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>The URLs at which the others find a member.</summary>
+/// <summary>The URLs at which the other members find a member.</summary>
 internal static class PeerUrls
 {
     /// <summary>Null if the list is empty, or has a URL that etcd would not accept.</summary>

@@ -40,7 +40,7 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
            select new Peer(new MemberId(id), urls),
     ];
 
-    /// <summary>Durable when it returns. Not for several threads at once.</summary>
+    /// <summary>Writes the peers durably. Not for several threads at once.</summary>
     public void Keep(IReadOnlyList<Peer> peers)
     {
         string text = TextOf(peers);

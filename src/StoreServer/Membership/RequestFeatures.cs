@@ -12,7 +12,7 @@ internal enum RequestFeatures : ulong
     /// <summary>Conditional requests.</summary>
     Conditions = 1,
 
-    /// <summary>Their conditions about the keys of leases.</summary>
+    /// <summary>Conditions about the keys of leases.</summary>
     LeaseConditions = 2,
 
     /// <summary>Users and roles that are split over several settings.</summary>

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Metrics;
 /// <summary>Which trace a call belongs to, as its client says (W3C Trace Context, section 3.2).</summary>
 /// <param name="Trace">16 bytes.</param>
 /// <param name="Span">8 bytes: the client's parent span.</param>
-/// <param name="IsSampled">Whether it is recorded.</param>
+/// <param name="IsSampled">Whether the trace is recorded.</param>
 internal sealed record TraceParent(ByteString Trace, ByteString Span, bool IsSampled)
 {
     /// <summary>The metadata key.</summary>

@@ -30,7 +30,7 @@ internal sealed class WatchMetrics
             meter.CreateBucketed(Prefix + name, $"The duration in seconds {what}.", Buckets.Disk);
     }
 
-    /// <summary>For <see cref="Sent"/>.</summary>
+    /// <summary>The start time to pass to <see cref="Sent"/>.</summary>
     public long Begin() => _isOn ? Stopwatch.GetTimestamp() : 0;
 
     public void EventsSent(long began, int count)

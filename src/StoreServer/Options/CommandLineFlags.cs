@@ -8,7 +8,7 @@ internal sealed class CommandLineFlags
 {
     public const string ConfigFile = "config-file";
 
-    /// <summary>As they were written, without dashes.</summary>
+    /// <summary>The flags' names as they were written, without dashes.</summary>
     private readonly Dictionary<Flag, string> _names = [];
 
     private CommandLineFlags()

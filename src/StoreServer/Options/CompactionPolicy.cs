@@ -3,7 +3,8 @@ using Keelson.Base.Codec;
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
-/// --auto-compaction-mode and --auto-compaction-retention: how much history stays. At most one of the two is not zero.
+/// --auto-compaction-mode and --auto-compaction-retention: how much revision history stays. At most one of the two is
+/// not zero.
 /// </summary>
 internal readonly record struct CompactionPolicy(TimeSpan Window, long Revisions)
 {

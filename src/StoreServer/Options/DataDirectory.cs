@@ -8,7 +8,7 @@ internal static class DataDirectory
     private static readonly string[] EtcdFolders = ["snap", "wal"];
 
     /// <summary>Creates the directory for its owner alone, as etcd does, and returns its full path.</summary>
-    /// <exception cref="IOException">It cannot be used, and the message says why.</exception>
+    /// <exception cref="IOException">The directory cannot be used, and the message says why.</exception>
     public static string Prepare(StoreServerOptions options)
     {
         string path = Path.GetFullPath(options.EffectiveDataDirectory);

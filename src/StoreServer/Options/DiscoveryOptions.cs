@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Options;
 /// </summary>
 public sealed record DiscoveryOptions
 {
-    /// <summary>Empty: none is used.</summary>
+    /// <summary>The discovery service's endpoints; empty if no such service is used.</summary>
     public IReadOnlyList<string> Endpoints { get; init; } = [];
 
     /// <summary>What the new cluster is called there.</summary>

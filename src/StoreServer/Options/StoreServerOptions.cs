@@ -33,7 +33,7 @@ public sealed record StoreServerOptions
     /// <summary>Certificates for the connections between members.</summary>
     public TransportSecurity PeerSecurity { get; init; } = new();
 
-    /// <summary>For TLS 1.2, by their IANA names. Empty: those of the platform.</summary>
+    /// <summary>The cipher suites for TLS 1.2, by their IANA names. Empty: those of the platform.</summary>
     public IReadOnlyList<string> CipherSuites { get; init; } = [];
 
     /// <summary>TLS1.2 or TLS1.3.</summary>
@@ -198,7 +198,7 @@ public sealed record StoreServerOptions
 
     public IReadOnlyList<string> HostWhitelist { get; init; } = ["*"];
 
-    /// <summary>As <c>Name=true</c>.</summary>
+    /// <summary>The feature gates, each as <c>Name=true</c>.</summary>
     public IReadOnlyList<string> FeatureGates { get; init; } = [];
 
     /// <summary>--initial-corrupt-check; the gate InitialCorruptCheck is the same.</summary>
@@ -210,7 +210,7 @@ public sealed record StoreServerOptions
     /// <summary>--compact-hash-check-enabled; the gate CompactHashCheck is the same.</summary>
     public bool CompactHashCheck { get; init; }
 
-    /// <summary>How often the leader compares all members' histories; zero for never.</summary>
+    /// <summary>How often the leader compares all members' revision histories; zero for never.</summary>
     public TimeSpan CorruptCheckTime { get; init; }
 
     /// <summary>How often the leader checks for a new compaction to compare.</summary>

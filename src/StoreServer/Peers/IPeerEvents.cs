@@ -12,7 +12,7 @@ internal interface IPeerEvents
     /// </summary>
     void Received(Message message);
 
-    /// <summary>The same for a state transfer. It has its own connection, so the call may take long.</summary>
+    /// <summary>A message of a state transfer. A transfer has its own connection, so the call may take long.</summary>
     void Received(StateMessage message);
 
     /// <summary>Recent messages to the member may be lost. Called once per outage.</summary>
@@ -32,7 +32,7 @@ internal interface IPeerEvents
     /// <summary>False if a member of this cluster has connected from another directory before.</summary>
     bool Trusts(PeerHello hello) => true;
 
-    /// <summary>The given member refuses this one for that reason.</summary>
+    /// <summary>The given member refuses this member, which has connected from another directory before.</summary>
     void DistrustedBy(MemberId by)
     {
     }

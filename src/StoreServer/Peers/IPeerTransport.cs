@@ -12,7 +12,7 @@ internal interface IPeerTransport
     /// </summary>
     void Send(Message message);
 
-    /// <summary>The same for a message of a state transfer.</summary>
+    /// <summary>Sends a message of a state transfer.</summary>
     void Send(StateMessage message);
 
     /// <summary>Sets the current members except this one.</summary>

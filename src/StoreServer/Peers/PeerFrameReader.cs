@@ -22,7 +22,7 @@ internal sealed class PeerFrameReader(Stream stream)
     /// <summary>Bytes that arrived so far; from any thread.</summary>
     public long Received => Interlocked.Read(ref _received);
 
-    /// <summary>Whether it waits for bytes at the moment; from any thread.</summary>
+    /// <summary>Whether the reader waits for bytes at the moment; from any thread.</summary>
     public bool IsWaiting => Volatile.Read(ref _waiting) != 0;
 
     /// <summary>The next frame; null if the stream ends between frames.</summary>

@@ -29,7 +29,7 @@ internal sealed class PeerListener : IAsyncDisposable
         _context = new PeerContext(options, metrics, logger);
     }
 
-    /// <summary>Where it listens, with the ports that were chosen, in the order of the URLs.</summary>
+    /// <summary>Where this member listens, with the ports that were chosen, in the order of the URLs.</summary>
     public IReadOnlyList<EndPoint> EndPoints { get; private set; } = [];
 
     /// <summary>Connections at the moment, handshakes included.</summary>

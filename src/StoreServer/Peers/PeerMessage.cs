@@ -21,7 +21,7 @@ internal readonly struct PeerMessage
         Bytes = state.Size;
     }
 
-    /// <summary>Its size in the frame.</summary>
+    /// <summary>The message's size in the frame.</summary>
     public int Bytes { get; }
 
     /// <summary>Fills a frame of exactly header and <see cref="Bytes"/>.</summary>

@@ -70,7 +70,7 @@ internal sealed record PeerOptions
     public Func<Stream, EndpointUrl, CancellationToken, Task<Stream>> SecureOutgoing { get; init; } =
         static (stream, _, _) => Task.FromResult(stream);
 
-    /// <summary>The same for a stream that was accepted at a URL.</summary>
+    /// <summary>Secures a stream that was accepted at a URL.</summary>
     public Func<Stream, EndpointUrl, CancellationToken, Task<Stream>> SecureIncoming { get; init; } =
         static (stream, _, _) => Task.FromResult(stream);
 

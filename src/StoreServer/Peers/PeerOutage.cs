@@ -67,7 +67,7 @@ internal sealed class PeerOutage(MemberId member, IPeerEvents events, PeerContex
     /// <summary>The member reports that this one was removed from the cluster.</summary>
     public void ReportRemoved() => events.RemovedBy(member);
 
-    /// <summary>The member knows this one with another directory.</summary>
+    /// <summary>The other member knows this member with another directory.</summary>
     public void ReportForgetful() => events.DistrustedBy(member);
 
     private void Report() => events.Unreachable(member);

@@ -3,19 +3,19 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>Why a connection of another member is refused; the values are on the wire.</summary>
 internal enum PeerRefusal
 {
-    /// <summary>It is accepted.</summary>
+    /// <summary>The connection is accepted.</summary>
     None = 0,
 
     /// <summary>The protocol versions differ.</summary>
     Version = 1,
 
-    /// <summary>It belongs to another cluster.</summary>
+    /// <summary>The sender belongs to another cluster.</summary>
     Cluster = 2,
 
     /// <summary>The message was meant for another member: the URL is wrong or now belongs to another member.</summary>
     Receiver = 3,
 
-    /// <summary>It has this member's own id, or none.</summary>
+    /// <summary>The sender has this member's own id, or none.</summary>
     Sender = 4,
 
     /// <summary>There is no such lane.</summary>

@@ -34,7 +34,7 @@ internal sealed class PeerSendQueue(int messagesMax, long bytesMax)
         }
     }
 
-    /// <summary>False when it is full.</summary>
+    /// <summary>False when the queue is full.</summary>
     public bool TryAdd(PeerMessage message)
     {
         lock (_lock)

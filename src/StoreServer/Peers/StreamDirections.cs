@@ -16,7 +16,7 @@ internal static class StreamDirections
         Task first = await Task.WhenAny(reading, writing);
         await ending.CancelAsync();
         await stream.DisposeAsync();
-        // The other one ends because of that, with an exception that says nothing new.
+        // The other direction ends because of that, with an exception that says nothing new.
         await Task.WhenAll(reading, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await first;
     }

@@ -6,7 +6,9 @@ namespace Keelson.StoreServer.Proxies;
 /// <summary>The settings of a gRPC proxy. The defaults are etcd's.</summary>
 public sealed record GrpcProxyOptions
 {
-    /// <summary>Its one client URL, its metrics URLs, TLS, keep-alives and limits, as a store has them.</summary>
+    /// <summary>
+    /// The proxy's one client URL, its metrics URLs, TLS, keep-alives and limits, as a store has them.
+    /// </summary>
     public required StoreServerOptions Serving { get; init; }
 
     /// <summary>The members.</summary>

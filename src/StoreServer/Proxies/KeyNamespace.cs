@@ -12,7 +12,7 @@ internal sealed class KeyNamespace(byte[] prefix)
     private const string Lock = "/v3lockpb.Lock/";
     private const string Election = "/v3electionpb.Election/";
 
-    /// <exception cref="InvalidProtocolBufferException">It is not the call's message.</exception>
+    /// <exception cref="InvalidProtocolBufferException">The request is not the call's message.</exception>
     public byte[] Enter(string path, byte[] request) => prefix.Length == 0 ? request : path switch
     {
         KeyValues + "Range" or KeyValues + "RangeStream" => Change(RangeRequest.Parser, request, Enter),

@@ -22,7 +22,7 @@ public sealed record ProxyDiscovery(string Domain, string Name)
     /// <summary>Whether a member is accepted without a certificate for the domain.</summary>
     public bool IsInsecure { get; init; }
 
-    /// <summary>The CAs for those certificates; null for the system's.</summary>
+    /// <summary>The CAs for the members' certificates; null for the system's.</summary>
     public string? AuthorityFile { get; init; }
 
     /// <inheritdoc cref="StoreServerOptions.DiscoveryNameServer"/>

@@ -29,7 +29,9 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
     /// <summary>Completes when the member has answered the watch's creation, or cannot any more.</summary>
     public Task Created => _created.Task;
 
-    /// <summary>Its revision is the last one whose changes were passed on; null before the first response.</summary>
+    /// <summary>
+    /// The header's revision is the last one whose changes were passed on; null before the first response.
+    /// </summary>
     public ResponseHeader? Header { get; private set; }
 
     public void Add(WatchClient client, long id)

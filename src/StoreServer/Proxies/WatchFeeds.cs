@@ -8,8 +8,8 @@ using Keelson.Rpc.Server;
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>
-/// Serves watches. Those with the same keys, options and user that start at the current revision share one watch at a
-/// member, so that many clients cost it as much as one.
+/// Serves watches. Watches with the same keys, options and user that start at the current revision share one watch at a
+/// member, so that many clients cost the member as much as one.
 /// </summary>
 internal sealed class WatchFeeds : IStreamHandler
 {
@@ -62,7 +62,7 @@ internal sealed class WatchFeeds : IStreamHandler
         return feed;
     }
 
-    /// <summary>Under <see cref="Gate"/>.</summary>
+    /// <summary>The caller holds <see cref="Gate"/>.</summary>
     public void Forget(string name) => _shared.Remove(name);
 
     private long CountCoalesced()

@@ -118,7 +118,7 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
             SecureIncoming = tls.AcceptAsync,
         };
         using var meter = new Meter("Keelson.Replacement");
-        // The others keep calling the old member, which is not worth a warning.
+        // The other members keep calling the old member, which is not worth a warning.
         await using var listener = PeerListener.Start(
             options.ListenPeerUrls, successor, new WaitingPeer(), new PeerMetrics(meter, successor.Self),
             NullLogger.Instance);

@@ -13,7 +13,7 @@ namespace Keelson.StoreServer.Replication;
 /// </summary>
 /// <param name="own">The batches proposed here.</param>
 /// <param name="batches">Supplies batches for all other entries.</param>
-/// <param name="term">Of the last entry that was applied.</param>
+/// <param name="term">The term of the last entry that was applied.</param>
 internal sealed class CommittedEntries(LocalBatches own, BatchPool batches, Term term)
 {
     private readonly Queue<Entry> _entries = new();

@@ -20,7 +20,7 @@ internal readonly record struct ConfigurationSetting(LogIndex Since, Configurati
 
     private static ReadOnlySpan<byte> Name => "raft/configuration"u8;
 
-    /// <summary>Reads it from a store's state; <paramref name="bootstrap"/> if the state has none.</summary>
+    /// <summary>Reads the setting from a store's state; <paramref name="bootstrap"/> if the state has none.</summary>
     public static ConfigurationSetting Read(StoreParts parts, Configuration bootstrap)
     {
         using EpochPin pin = parts.Epochs.Enter();
@@ -44,7 +44,7 @@ internal readonly record struct ConfigurationSetting(LogIndex Since, Configurati
         return null;
     }
 
-    /// <summary>Adds it to a Settings request.</summary>
+    /// <summary>Adds the setting to a Settings request.</summary>
     public void WriteTo(ProtoBuffer request)
     {
         byte[] configuration = ConfigurationCodec.Encode(Configuration, []);

@@ -11,8 +11,8 @@ namespace Keelson.StoreServer.Replication;
 /// corrupt, even if it is the leader. Owned by the commit loop.
 /// </summary>
 /// <remarks>
-/// etcd compares hashes of the whole history (3.5, etcdserver/corrupt.go). That needs a full scan, so it does so only
-/// at the start, when compacting or on request. This check costs two small messages per member and second.
+/// etcd compares hashes of the whole revision history (3.5, etcdserver/corrupt.go). That needs a full scan, so it does
+/// so only at the start, when compacting or on request. This check costs two small messages per member and second.
 /// </remarks>
 internal sealed class CorruptionCheck(MemberId self, AppliedHashes applied, Action<Message> send)
 {

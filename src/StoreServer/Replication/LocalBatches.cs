@@ -30,7 +30,7 @@ internal sealed class LocalBatches(ulong incarnation)
     /// <summary>How many were sent to a leader and are not committed yet.</summary>
     public int Sent => _sent.Count;
 
-    /// <summary>The one that has waited longest.</summary>
+    /// <summary>The batch that has waited longest.</summary>
     public Batch First => _waiting.First().Value;
 
     /// <summary>The id that the next batch gets when it is sent to a leader.</summary>

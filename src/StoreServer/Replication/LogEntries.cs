@@ -10,8 +10,8 @@ internal static class LogEntries
 {
     /// <summary>The entries from <paramref name="first"/> on that are at these locations.</summary>
     /// <param name="disk">Where the log is.</param>
-    /// <param name="first">The first one's index.</param>
-    /// <param name="locations">One for each entry.</param>
+    /// <param name="first">The first entry's index.</param>
+    /// <param name="locations">One location for each entry.</param>
     /// <param name="bytesMax">Limits the total size; the first entry is always read.</param>
     /// <exception cref="DiskException">The log no longer contains what was written.</exception>
     public static List<Entry> Read(IDisk disk, LogIndex first, IEnumerable<EntryLocation> locations, int bytesMax)

@@ -84,7 +84,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _corruptionCheck = new CorruptionCheck(options.Self, Replica.Hashes, options.Send);
     }
 
-    /// <summary>The same member for all other threads.</summary>
+    /// <summary>The view of this member that all other threads use.</summary>
     public Replica Replica { get; }
 
     public long BatchBytesMin => _dispatch.IsBlocked || Replica.IsOutvoted ? long.MaxValue

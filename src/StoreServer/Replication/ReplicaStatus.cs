@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Replication;
 /// <param name="Leader">The leader; 0 while it is unknown.</param>
 internal sealed record ReplicaStatus(RaftRole Role, Term Term, MemberId Leader, Configuration Configuration)
 {
-    /// <summary>Whether it leads a cluster without any other member, learners included.</summary>
+    /// <summary>Whether this member leads a cluster without any other member, learners included.</summary>
     public required bool IsAlone { get; init; }
 
     /// <summary>The index of the entry that set the configuration, which applies to all later entries.</summary>

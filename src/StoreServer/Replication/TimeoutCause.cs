@@ -9,7 +9,7 @@ internal enum TimeoutCause
     /// <summary>There was no leader during the whole request.</summary>
     NoLeader,
 
-    /// <summary>A new leader was elected shortly after it began.</summary>
+    /// <summary>A new leader was elected shortly after the request began.</summary>
     LeaderFailure,
 
     /// <summary>The leader was disconnected from its quorum for some of the time.</summary>

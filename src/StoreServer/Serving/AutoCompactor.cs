@@ -12,8 +12,8 @@ namespace Keelson.StoreServer.Serving;
 /// what was written within the window, and compacts once per window and at least once an hour (etcd 3.5, v3compactor).
 /// </summary>
 /// <remarks>
-/// The age of a revision is read from the history. etcd tracks it in memory, and so never compacts if it restarts more
-/// often than once per window.
+/// The age of a revision is read from the revision history. etcd tracks it in memory, and so never compacts if it
+/// restarts more often than once per window.
 /// </remarks>
 internal sealed class AutoCompactor
 {
@@ -87,7 +87,7 @@ internal sealed class AutoCompactor
         }
         catch (Exception exception) when (exception is StoreException or StoreDamageException or DiskException)
         {
-            // The store is stopping or being replaced. Damaged history is reported by reads.
+            // The store is stopping or being replaced. Damaged revision history is reported by reads.
             return 0;
         }
     }

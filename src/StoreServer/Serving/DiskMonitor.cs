@@ -99,7 +99,7 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
         }
         catch (Exception exception) when (exception is StoreException || store.Engine.Damage.Report(exception))
         {
-            // The engine is being replaced, and the next check tries again.
+            // The engine is being replaced, or the filter has reported damage. The next check tries again.
         }
     }
 

@@ -12,15 +12,17 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Compares the members' histories when the options say so: before serving, regularly, and after compactions (etcd 3.6,
-/// etcdserver/corrupt.go and server.go: monitorKVHash, monitorCompactHash).
+/// Compares the members' revision histories when the options say so: before serving, regularly, and after compactions
+/// (etcd 3.6, etcdserver/corrupt.go and server.go: monitorKVHash, monitorCompactHash).
 /// </summary>
 internal sealed class HistoryChecks(ServedStore store, TimeProvider time, ILogger logger)
 {
     private Revision _compared;
 
     /// <summary>--initial-corrupt-check.</summary>
-    /// <exception cref="IOException">Another member has a different history. The message is etcd's.</exception>
+    /// <exception cref="IOException">
+    /// Another member has a different revision history. The message is etcd's.
+    /// </exception>
     public async Task CheckStartAsync(CancellationToken stopping)
     {
         if (!store.Options.ChecksHistoryAtStart)

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Keeps an unattended store within its space by compacting history. Whether the store is full is computed and never
-/// stored, so unlike etcd's NOSPACE alarm it ends with its cause.
+/// Keeps an unattended store within its space by compacting its revision history. Whether the store is full is computed
+/// and never stored, so unlike etcd's NOSPACE alarm it ends with its cause.
 /// </summary>
 internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger logger) : IStoreSpace
 {
@@ -66,7 +66,7 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
         return store.Usage.Level;
     }
 
-    /// <summary>Compacts the history that there is no room for.</summary>
+    /// <summary>Compacts the revision history that there is no room for.</summary>
     public async Task StepAsync()
     {
         SpaceUsage usage = store.Usage;

@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Serving;
 
 /// <summary>
 /// Rejects writes that exceed the quota or the free disk space, and raises the NOSPACE alarm once. The quota applies to
-/// live data and history. etcd applies it to the file size, so there freed space does not help before a
+/// live data and revision history. etcd applies it to the file size, so there freed space does not help before a
 /// defragmentation.
 /// </summary>
 internal sealed class QuotaGuard
@@ -56,7 +56,7 @@ internal sealed class QuotaGuard
         return fitsQuota && engine.HasDiskSpace(kind, request);
     }
 
-    /// <summary>The same for a number of bytes that are stored outside the key space.</summary>
+    /// <summary>Whether quota and disk have room for a number of bytes that are stored outside the key space.</summary>
     public bool Admits(StoreEngine engine, long bytes)
     {
         long quota = Bytes;

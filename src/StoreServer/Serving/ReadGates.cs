@@ -5,8 +5,8 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Admission control for responses that need much memory and for full scans of the history: a hundred clients that list
-/// everything at once, and perhaps never read it, must not take the server down (etcd issues 12342, 18175).
+/// Admission control for responses that need much memory and for full scans of the revision history: a hundred clients
+/// that list everything at once, and perhaps never read it, must not take the server down (etcd issues 12342, 18175).
 /// </summary>
 internal sealed class ReadGates(AdmissionGate responses)
 {
@@ -28,7 +28,7 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// <summary>The maximum number of waiting requests. Further ones are refused with "too many requests".</summary>
     private const int WaitingMax = 1000;
 
-    /// <summary>Backups and hashes each read the whole history.</summary>
+    /// <summary>Backups and hashes each read the whole revision history.</summary>
     private const int WholeReadsMax = 4;
 
     private readonly AdmissionGate _whole = new(WholeReadsMax, WaitingMax);
@@ -46,7 +46,7 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// <summary>Waiting requests with large responses.</summary>
     public int WideWaiting => responses.Waiting;
 
-    /// <summary>Waiting full scans of the history (backups and hashes).</summary>
+    /// <summary>Waiting full scans of the revision history (backups and hashes).</summary>
     public int WholeWaiting => _whole.Waiting;
 
     /// <summary>
@@ -57,10 +57,10 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// <summary>Whether a read of so many keys is measured and admitted before it begins.</summary>
     public bool IsWide(long keys) => keys > NarrowKeysMax || (keys > 0 && IsFull);
 
-    /// <summary>The same for a write, which cannot be aborted halfway.</summary>
+    /// <summary>Like <see cref="IsWide"/>, for a write, which cannot be aborted halfway.</summary>
     public bool IsWideWrite(long keys) => keys > 1 || (keys > 0 && IsFull);
 
-    /// <summary>Registers its metrics.</summary>
+    /// <summary>Registers the gates' metrics.</summary>
     public void AddTo(Meter meter) => meter.CreateObservableGauge(
         "keelson_unsent_answer_bytes", () => responses.Capacity - responses.Free, null,
         "Memory of responses that are being written or that clients have not read yet.");
@@ -83,7 +83,7 @@ internal sealed class ReadGates(AdmissionGate responses)
     public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>
         keys > NarrowKeysMax ? _long.EnterAsync(client, cancellation) : new ValueTask<IDisposable?>(NoTurn.Instance);
 
-    /// <summary>A slot for a full scan of the history; null when too many wait already.</summary>
+    /// <summary>A slot for a full scan of the revision history; null when too many wait already.</summary>
     public ValueTask<IDisposable?> EnterWholeAsync(CancellationToken cancellation) =>
         _whole.EnterAsync(1, cancellation);
 

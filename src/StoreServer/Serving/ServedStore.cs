@@ -119,7 +119,7 @@ internal sealed class ServedStore
     /// <summary>True when the published root already holds everything that was acknowledged.</summary>
     public bool IsCurrent => Replica.IsCurrent;
 
-    /// <summary>The same, or this call has waited for it already.</summary>
+    /// <summary>True when the published root is current, or this call has waited for it already.</summary>
     public bool IsCurrentFor(RpcCall call) => IsCurrent || call is IPermittedCall { IsCurrent: true };
 
     /// <summary>What the call may read: see <see cref="AccessPermit"/>.</summary>
@@ -191,7 +191,7 @@ internal sealed class ServedStore
             : ProposeSmallAsync(call, kind, request, response);
 
     /// <summary>
-    /// The same without the size check, for a request that was checked before the server added to it.
+    /// Proposes without the size check, for a request that was checked before the server added to it.
     /// </summary>
     public ValueTask<RpcStatus> ProposeSmallAsync(
         RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
@@ -199,7 +199,7 @@ internal sealed class ServedStore
             ? _proposed.Rent().Begin(call, kind, request, response)
             : RefuseAsync(call);
 
-    /// <summary>The same for callers that process the response themselves.</summary>
+    /// <summary>Proposes a request for callers that process the response themselves.</summary>
     /// <param name="body">Receives the response's body; null to discard it.</param>
     /// <param name="call">The call that is answered; without one, the request is refused while there are users.</param>
     /// <param name="gone">Cancelled when the caller stops waiting.</param>
@@ -233,7 +233,9 @@ internal sealed class ServedStore
         (await ProposeAsync(kind, request.WrittenMemory, body: null, LocalCall.OfServer, Stopping)).Error
             == StoreError.None;
 
-    /// <summary>Compacts the history up to a revision; false if it already is, or the request failed.</summary>
+    /// <summary>
+    /// Compacts the revision history up to a revision; false if it already is, or the request failed.
+    /// </summary>
     public async Task<bool> TryCompactAsync(long revision)
     {
         if (revision <= Math.Max(Engine.State.CompactRevision, 0))

@@ -4,7 +4,7 @@ using Keelson.Etcd;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>A member's use of its quota and disk, and what follows from it.</summary>
-/// <param name="UsedBytes">Live data and history.</param>
+/// <param name="UsedBytes">Live data and revision history.</param>
 /// <param name="QuotaBytes">Zero for none.</param>
 /// <param name="DiskAvailableBytes">Beyond this member's reserve; negative when that is in use.</param>
 /// <param name="HasMajorityRoom">Whether a majority of the members has disk space beyond its reserve.</param>
@@ -30,7 +30,7 @@ internal readonly record struct SpaceUsage(
         : Fraction >= 1 || !HasMajorityRoom ? SpaceLevel.Full
         : SpaceLevel.Available;
 
-    /// <summary>The most history to keep, which shrinks as the store fills; null for no limit.</summary>
+    /// <summary>The most revision history to keep, which shrinks as the store fills; null for no limit.</summary>
     public TimeSpan? Retention =>
         Level != SpaceLevel.Available ? RetentionWhenFull
         : Fraction < NearFraction ? null

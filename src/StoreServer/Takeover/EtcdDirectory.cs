@@ -20,7 +20,7 @@ public sealed class EtcdDirectory : IDisposable
     private readonly string? _v2Snapshot;
     private EtcdLog? _log;
 
-    /// <exception cref="IOException">It is no such directory, or etcd still runs.</exception>
+    /// <exception cref="IOException">The directory is not etcd's, or etcd still runs.</exception>
     /// <exception cref="StoreDamageException">Its database is damaged.</exception>
     public EtcdDirectory(string directory)
     {
@@ -43,7 +43,7 @@ public sealed class EtcdDirectory : IDisposable
         }
     }
 
-    /// <summary>Its database, which has the form of a backup without checksum.</summary>
+    /// <summary>etcd's database, which has the form of a backup without checksum.</summary>
     public string DatabasePath { get; }
 
     internal SnapshotReader Database { get; }

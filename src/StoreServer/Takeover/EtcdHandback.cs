@@ -113,7 +113,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         return head.AsSpan(0, length).IndexOf(Metadata(identity)) >= 0;
     }
 
-    /// <summary>A power failure may have cut it short.</summary>
+    /// <summary>A power failure may have cut the placeholder short.</summary>
     private bool IsPlaceholder() => File.Exists(Folder) && new FileInfo(Folder).Length <= Placeholder.Length
         && Placeholder.StartsWith(File.ReadAllText(Folder), StringComparison.Ordinal);
 
@@ -124,7 +124,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         string aside = Folder + suffix;
         foreach (string path in ((string[])[Folder, Partial]).Where(Path.Exists))
         {
-            // This moves files too.
+            // Directory.Move moves files too.
             Directory.Move(path, path + suffix);
         }
 

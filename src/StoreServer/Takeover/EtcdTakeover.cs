@@ -30,7 +30,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
     private bool HasStore => disk.List().Any(IsOfStore);
 
     /// <summary>Does nothing in a directory without etcd's files. Safe to interrupt and repeat.</summary>
-    /// <exception cref="IOException">They cannot be taken over, and the message says what to do.</exception>
+    /// <exception cref="IOException">The files cannot be taken over, and the message says what to do.</exception>
     public async Task RunAsync(PeerTls tls, CancellationToken stopping)
     {
         TakeoverMark? mark = TakeoverMark.Read(directory);

@@ -114,15 +114,15 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             catch (Exception exception) when (exception
                 is PeerUnreachableException or IOException or OperationCanceledException)
             {
-                // Nothing runs there yet, or etcd still does.
+                // Nothing runs at this URL yet, or etcd still does.
             }
         }
 
         return null;
     }
 
-    /// <param name="End">Where its log ends, if it waits too.</param>
-    /// <param name="Cluster">Its members, if it has begun.</param>
+    /// <param name="End">Where the member's log ends, if it waits too.</param>
+    /// <param name="Cluster">The cluster's members, if the member has begun.</param>
     private sealed record MemberReport(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
     {
         public bool IsMissing => End is null && !Member.IsLearner;

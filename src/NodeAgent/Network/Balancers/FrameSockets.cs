@@ -10,11 +10,11 @@ namespace Keelson.NodeAgent.Network.Balancers;
 /// <summary>Opens sockets for whole Ethernet frames (packet(7)).</summary>
 internal static class FrameSockets
 {
-    /// <summary>It receives the link's ARP, or its neighbour discovery, and nothing else.</summary>
+    /// <summary>Opens a socket that receives the link's ARP, or its neighbour discovery, and nothing else.</summary>
     /// <exception cref="SocketException">The kernel refused.</exception>
     public static Socket Open(int link, IPFamily family)
     {
-        // Without a protocol it receives nothing before it is bound.
+        // Without a protocol the socket receives nothing before it is bound.
         var socket = new Socket(AddressFamily.Packet, SocketType.Raw, ProtocolType.Unspecified);
         try
         {

@@ -53,7 +53,7 @@ internal sealed class LinkResponder : IAsyncDisposable
     /// <summary>After its link was down, for example.</summary>
     public bool HasFailed => _answering.IsCompleted;
 
-    /// <summary>Called when it takes or releases an address.</summary>
+    /// <summary>Called when the responder takes or releases an address.</summary>
     public Action? Changed { get; init; }
 
     public bool Holds(IPAddress address)
@@ -65,7 +65,9 @@ internal sealed class LinkResponder : IAsyncDisposable
     }
 
     /// <param name="wanted">The addresses that the node may hold.</param>
-    /// <param name="ownMacs">Of all links: two in one network must not take an address from each other.</param>
+    /// <param name="ownMacs">
+    /// The hardware addresses of all links: two links in one network must not take an address from each other.
+    /// </param>
     /// <exception cref="SocketException">The kernel refused a group.</exception>
     public void Set(Dictionary<IPAddress, Candidacy> wanted, HashSet<string> ownMacs)
     {
@@ -88,7 +90,7 @@ internal sealed class LinkResponder : IAsyncDisposable
         SetGroups(_member is null ? [] : [.. wanted.Keys.Select(NeighbourFrames.GroupOf)]);
     }
 
-    /// <summary>Releases its addresses, so that other nodes take them at once.</summary>
+    /// <summary>Releases the node's addresses, so that other nodes take them at once.</summary>
     public async ValueTask DisposeAsync()
     {
         _groups.Clear();
@@ -185,7 +187,7 @@ internal sealed class LinkResponder : IAsyncDisposable
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // It was closed, or its link has gone; see HasFailed.
+            // The socket was closed, or its link has gone; see HasFailed.
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class AddressLeases : IDisposable
     private readonly string _path;
     private readonly Dictionary<string, IPAddress[]> _lines = [];
 
-    /// <summary>Waits until no other call has them.</summary>
+    /// <summary>Waits until no other call has locked the leases.</summary>
     public AddressLeases(string folder)
     {
         Directory.CreateDirectory(folder);

@@ -22,7 +22,7 @@ internal sealed record CniFile(string Path, CniFileKind Kind)
         }
         catch (Exception exception) when (exception is JsonException or FileNotFoundException)
         {
-            // It may be half written, or a link to nothing.
+            // The file may be half written, or a link to nothing.
             return new CniFile(path, CniFileKind.Unrelated);
         }
     }

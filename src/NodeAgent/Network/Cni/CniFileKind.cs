@@ -6,7 +6,9 @@ internal enum CniFileKind
     /// <summary>Another plugin is to connect the pods.</summary>
     PodNetwork,
 
-    /// <summary>It calls our plugin, as Multus's does, or a copy with a longer chain.</summary>
+    /// <summary>
+    /// The file calls our plugin: Multus's file does, and so does a copy of ours with a longer chain.
+    /// </summary>
     Delegating,
 
     /// <summary>A network of nerdctl or Podman, or none at all. The runtime still takes it if it is first.</summary>

@@ -8,7 +8,7 @@ internal sealed class CniFolderWatch(string folder, Action changed) : IDisposabl
 {
     private FileSystemWatcher? _watcher;
 
-    /// <summary>Does nothing if it has started, or cannot yet.</summary>
+    /// <summary>Does nothing if the watch has started, or cannot start yet.</summary>
     public void TryStart()
     {
         if (_watcher is not null || !Directory.Exists(folder))

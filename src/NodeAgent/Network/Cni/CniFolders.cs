@@ -1,7 +1,7 @@
 namespace Keelson.NodeAgent.Network.Cni;
 
 /// <summary>Where a container runtime looks for network plugins.</summary>
-/// <param name="Configuration">Of the files in it, the runtime uses the first by name.</param>
+/// <param name="Configuration">The folder of configuration files, of which the runtime uses the first by name.</param>
 /// <param name="Programs">The plugins that those files name.</param>
 public sealed record CniFolders(string Configuration, string Programs)
 {

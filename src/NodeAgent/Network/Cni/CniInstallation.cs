@@ -10,7 +10,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 /// <param name="dataDirectory">The plugin's own; it also tells this node's configuration from another's.</param>
 internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 {
-    /// <summary>It sorts last, so that the runtime prefers the file of any other plugin.</summary>
+    /// <summary>This name sorts last, so that the runtime prefers the file of any other plugin.</summary>
     public const string FileName = "zz-keelson.conflist";
 
     /// <summary>Puts our file before those of nerdctl and Podman, and still after those of the usual plugins.</summary>
@@ -71,7 +71,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         JsonArray found = ReadPlugins(File.Exists(Configuration) ? Configuration : SetAside);
         if (found.Count == 0 && File.Exists(Configuration))
         {
-            // It may be somebody's edit with a mistake. Runtimes ignore this ending.
+            // The file may be somebody's edit with a mistake. Runtimes ignore this ending.
             File.Copy(Configuration, $"{Configuration}.damaged", overwrite: true);
         }
 

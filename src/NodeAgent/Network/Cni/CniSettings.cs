@@ -6,7 +6,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 
 /// <summary>The plugin's part of a network configuration.</summary>
 /// <param name="Ranges">A pod gets an address from each.</param>
-/// <param name="Mtu">Of the pods' interfaces.</param>
+/// <param name="Mtu">The MTU of the pods' interfaces.</param>
 /// <param name="DataDirectory">Where the plugin notes which addresses are taken.</param>
 internal sealed record CniSettings(IReadOnlyList<IPNetwork> Ranges, int Mtu, string DataDirectory)
 {

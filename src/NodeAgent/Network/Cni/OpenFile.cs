@@ -13,7 +13,7 @@ internal sealed class OpenFile : IDisposable
 
     private readonly string _path;
 
-    /// <exception cref="IOException">It cannot be opened.</exception>
+    /// <exception cref="IOException">The path cannot be opened.</exception>
     public OpenFile(string path)
     {
         const int readCloseOnExecNoWait = 0x80800;

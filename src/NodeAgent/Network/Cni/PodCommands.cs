@@ -81,7 +81,7 @@ internal sealed class PodCommands(CniCall call, KernelNetwork node)
         return result.Json;
     }
 
-    /// <summary>It needs neither the pod's namespace nor valid ranges: a pod can always be removed.</summary>
+    /// <summary>A deletion needs neither the pod's namespace nor valid ranges: a pod can always be removed.</summary>
     private void Delete()
     {
         // This takes the kernel a while, in which others need not wait for the lock.

@@ -6,7 +6,7 @@ internal sealed record DnsLimits
     /// <summary>Distinct upstream queries in flight; each has a socket.</summary>
     public int ForwardsMax { get; init; } = 256;
 
-    /// <summary>Queries that wait for those.</summary>
+    /// <summary>Queries that wait for the upstream queries in flight.</summary>
     public int WaitingMax { get; init; } = 2048;
 
     public int ConnectionsMax { get; init; } = 256;

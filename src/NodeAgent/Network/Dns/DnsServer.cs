@@ -25,7 +25,7 @@ internal sealed class DnsServer : IAsyncDisposable
                 sockets => new DatagramListener(sockets.Udp, responder, Counters).RunAsync(_stop.Token))];
     }
 
-    /// <summary>Where it listens, with the ports that it got.</summary>
+    /// <summary>Where the server listens, with the ports that it got.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; }
 
     public DnsCounters Counters { get; }

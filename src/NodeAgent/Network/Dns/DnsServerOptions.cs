@@ -16,10 +16,10 @@ internal sealed record DnsServerOptions
     /// <summary>Names the resolvers that get all questions about names outside the cluster.</summary>
     public string ResolverFile { get; init; } = "/etc/resolv.conf";
 
-    /// <summary>Of all namespaces. The caller starts it, before the server or after.</summary>
+    /// <summary>The Services of all namespaces. The caller starts the informer, before the server or after.</summary>
     public required SharedInformer<Service> Services { get; init; }
 
-    /// <summary>Of all namespaces, those of headless services included.</summary>
+    /// <summary>The EndpointSlices of all namespaces, those of headless services included.</summary>
     public required SharedInformer<EndpointSlice> Slices { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

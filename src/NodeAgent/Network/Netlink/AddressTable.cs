@@ -17,7 +17,7 @@ internal sealed class AddressTable(NetlinkSocket socket)
     public List<LinkAddress> List() =>
         socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list addresses", Parse);
 
-    /// <summary>Without those that look as <see cref="AddPassive"/> makes them.</summary>
+    /// <summary>Lists the addresses, except those that look like the result of <see cref="AddPassive"/>.</summary>
     public List<LinkAddress> ListActive() => socket.List(
         new NetlinkRequest(Get, 0, new byte[HeaderBytes]),
         "list addresses",
@@ -30,8 +30,8 @@ internal sealed class AddressTable(NetlinkSocket socket)
         socket.Request(Addition(address, scope: 0), $"add address {address.Address}");
 
     /// <summary>
-    /// The same for an address that the kernel does not choose as a source: in IPv4 it has the scope of the host, in
-    /// IPv6 it is deprecated.
+    /// Adds an address that the kernel does not choose as a source: in IPv4 it has the scope of the host, in IPv6 it is
+    /// deprecated.
     /// </summary>
     /// <param name="seconds">The kernel removes it after this time; by default never.</param>
     public void AddPassive(LinkAddress address, uint seconds = uint.MaxValue)
@@ -46,7 +46,7 @@ internal sealed class AddressTable(NetlinkSocket socket)
         socket.Request(request, $"add address {address.Address}");
     }
 
-    /// <summary>It may be gone already.</summary>
+    /// <summary>The address may be gone already.</summary>
     public void Remove(LinkAddress address) =>
         _ = socket.TryRequest(Request(Delete, 0, address, scope: 0), $"remove address {address.Address}");
 

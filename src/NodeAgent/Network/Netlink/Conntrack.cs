@@ -38,7 +38,7 @@ internal static class Conntrack
         EndOf(entry.Inside(Original), isSource: false) is { } destination
         && EndOf(entry.Inside(Reply), isSource: true) is { } replier ? new UdpFlow(destination, replier) : null;
 
-    /// <summary>Null unless it is UDP.</summary>
+    /// <summary>Null unless the flow is UDP.</summary>
     private static IPEndPoint? EndOf(NetlinkAttributes tuple, bool isSource)
     {
         const byte udp = 17;

@@ -45,7 +45,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
         socket.Request(request, $"add link {name}");
     }
 
-    /// <summary>It is down, and learns no peers from packets.</summary>
+    /// <summary>The new link is down, and learns no peers from packets.</summary>
     public void AddVxlan(string name, string mac, int mtu, VxlanSettings settings)
     {
         bool isIPv4 = NetlinkRequest.FamilyOf(settings.Local) == NetlinkRequest.IPv4;
@@ -60,7 +60,7 @@ internal sealed class LinkTable(NetlinkSocket socket)
     public void SetUp(string name) => socket.Request(
         new NetlinkRequest(New, 0, Header(flags: Up, change: Up)).Add(Name, name), $"set link {name} up");
 
-    /// <summary>Its addresses, routes and peer go with it. It may be gone already.</summary>
+    /// <summary>Removes a link with its addresses, routes and peer. The link may be gone already.</summary>
     public void Remove(string name) =>
         _ = socket.TryRequest(new NetlinkRequest(Delete, 0, Header()).Add(Name, name), $"remove link {name}");
 

@@ -9,7 +9,7 @@ internal static class LocalAddresses
     /// <summary>The index of <c>lo</c> in every network namespace.</summary>
     public const int Loopback = 1;
 
-    /// <summary>It may be there already.</summary>
+    /// <summary>The address may be there already.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Add(IPAddress address)
     {
@@ -18,8 +18,8 @@ internal static class LocalAddresses
     }
 
     /// <summary>
-    /// The same, with an empty file in a node's directory, without which the address is never removed. One that is
-    /// there and is not passive is another program's, and is used as it is.
+    /// Adds the address and records it as an empty file in a node's directory, without which the address is never
+    /// removed. An address that is there already and is not passive is another program's, and is used as it is.
     /// </summary>
     public static void Add(IPAddress address, string directory)
     {
@@ -36,7 +36,7 @@ internal static class LocalAddresses
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // With a full disk the address is needed all the same.
+            // The node needs the address even if a full disk leaves no room for its record.
         }
     }
 
@@ -75,7 +75,7 @@ internal static class LocalAddresses
         }
     }
 
-    /// <summary>It may be gone already.</summary>
+    /// <summary>The address may be gone already.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Remove(IPAddress address)
     {

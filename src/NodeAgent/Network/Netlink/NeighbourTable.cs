@@ -19,7 +19,7 @@ internal sealed class NeighbourTable(NetlinkSocket socket)
     public void Add(Neighbour neighbour) => socket.Request(
         Request(New, NetlinkRequest.CreateOrReplace, neighbour), $"add neighbour {neighbour.Address}");
 
-    /// <summary>It may be gone already.</summary>
+    /// <summary>The neighbour may be gone already.</summary>
     public void Remove(Neighbour neighbour) =>
         _ = socket.TryRequest(Request(Delete, 0, neighbour), $"remove neighbour {neighbour.Address}");
 

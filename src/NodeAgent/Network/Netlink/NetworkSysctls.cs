@@ -10,7 +10,7 @@ internal static class NetworkSysctls
     /// <summary>Null if the kernel has no such setting, as without IPv6.</summary>
     public static string? Read(string name) => File.Exists(Root + name) ? File.ReadAllText(Root + name).Trim() : null;
 
-    /// <summary>Writes nothing if it has the value, or if there is no such setting.</summary>
+    /// <summary>Writes nothing if the setting has the value already, or if there is no such setting.</summary>
     public static void Set(string name, string value)
     {
         if (Read(name) is { } now && now != value)

@@ -13,6 +13,6 @@ internal sealed record Route(IPNetwork Destination, int Link, IPAddress? Gateway
 
     public int Metric { get; init; }
 
-    /// <summary>Who made it; "static" unless said otherwise.</summary>
+    /// <summary>Who made the route; "static" unless said otherwise.</summary>
     public byte Protocol { get; init; } = 4;
 }

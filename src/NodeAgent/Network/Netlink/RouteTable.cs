@@ -22,7 +22,7 @@ internal sealed class RouteTable(NetlinkSocket socket)
 
     public List<Route> List() => socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list routes", Parse);
 
-    /// <summary>Fails if there is one with the same destination and metric.</summary>
+    /// <summary>Fails if there is a route with the same destination and metric.</summary>
     public void Add(Route route)
     {
         const byte universe = 0, link = 253;
@@ -31,7 +31,7 @@ internal sealed class RouteTable(NetlinkSocket socket)
         socket.Request(request, $"add a route to {route.Destination}");
     }
 
-    /// <summary>It may be gone already.</summary>
+    /// <summary>The route may be gone already.</summary>
     public void Remove(Route route)
     {
         const byte anyScope = 255;

@@ -29,7 +29,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
     /// <summary>Forgets all rules, for a node that has changed; the kernel keeps them until the next write.</summary>
     public void Reset(ProxyNode changed) => (Rules, _writtenAt) = (new FamilyRules(changed), null);
 
-    /// <exception cref="IOException">The kernel has what it had before.</exception>
+    /// <exception cref="IOException">The write failed, and the kernel's table is unchanged.</exception>
     public async Task WriteAsync(CancellationToken cancellation)
     {
         long? writtenAt = _writtenAt;
@@ -52,7 +52,7 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
     /// <summary>
     /// After a write, checks the kernel's table: repairs changes by others, and removes what is unused.
     /// </summary>
-    /// <exception cref="IOException">It cannot be read or written.</exception>
+    /// <exception cref="IOException">The table cannot be read or written.</exception>
     public async Task CheckAsync(CancellationToken cancellation)
     {
         var listing = new TableListing(

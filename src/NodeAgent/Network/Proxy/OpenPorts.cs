@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Network.Proxy;
 internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, ILogger logger) : IAsyncDisposable
     where TKey : notnull
 {
-    /// <summary>Null for one that could not be opened.</summary>
+    /// <summary>Null for a port that could not be opened.</summary>
     private readonly Dictionary<TKey, IAsyncDisposable?> _listeners = [];
 
     public async Task SetAsync(IReadOnlySet<TKey> wanted)

@@ -41,7 +41,7 @@ internal sealed class PendingTriggers(DateTimeOffset began) : IObjectHandler<End
         }
     }
 
-    /// <summary>Those of the changes that the next plan covers.</summary>
+    /// <summary>Takes the times of the changes that the next plan covers.</summary>
     public IEnumerable<DateTimeOffset> Take()
     {
         lock (_lock)

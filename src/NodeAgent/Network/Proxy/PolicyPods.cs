@@ -24,7 +24,7 @@ internal sealed class PolicyPods : IObjectHandler<Pod>
     private readonly Action _changed;
     private volatile Interest _interest = new([], [], []);
 
-    /// <param name="pods">Of all nodes. The caller adds this as a handler.</param>
+    /// <param name="pods">The pods of all nodes. The caller adds this object as a handler.</param>
     /// <param name="changed">Called when <see cref="Read"/> may have another result.</param>
     public PolicyPods(string node, SharedInformer<Pod> pods, Action changed)
     {

@@ -28,7 +28,7 @@ internal sealed class ProxyHealth(TimeProvider time)
 
     public void BeginWriting() => _state = _state with { LagsSince = _state.LagsSince ?? time.GetTimestamp() };
 
-    /// <param name="checks">Of all families: a pod has an address in each, and counts once.</param>
+    /// <param name="checks">The checks of all families: a pod has an address in each, and counts once.</param>
     public void EndWriting(IEnumerable<HealthCheckPort> checks) => _state = new State(
         time.GetUtcNow(),
         null,

@@ -61,7 +61,7 @@ internal sealed class ProxyInputs
 
     public PendingTriggers Triggers { get; }
 
-    /// <summary>Null if the API server does not have it.</summary>
+    /// <summary>Null if the API server does not have the node.</summary>
     public Node? OwnNode => _nodes.Lister.Find("", _options.NodeName);
 
     /// <summary>

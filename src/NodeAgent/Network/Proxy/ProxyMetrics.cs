@@ -43,7 +43,7 @@ internal sealed class ProxyMetrics : IDisposable
 
     public Meter Meter => _meter;
 
-    /// <param name="triggers">Of the changes that were written.</param>
+    /// <param name="triggers">The times of the changes that were written.</param>
     public void CountSync(TimeSpan took, DateTimeOffset now, IEnumerable<DateTimeOffset> triggers)
     {
         foreach (DateTimeOffset trigger in triggers)

@@ -33,7 +33,9 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
         }
     }
 
-    /// <summary>The pods with these addresses in their status, for the rules that are written next.</summary>
+    /// <summary>
+    /// The pods with their sandboxes' addresses in their status, for the rules that are written next.
+    /// </summary>
     public List<Pod> TakeForPlan()
     {
         lock (_lock)

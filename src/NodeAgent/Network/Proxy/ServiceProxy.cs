@@ -95,8 +95,8 @@ internal sealed class ServiceProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>For after it has run: takes its tables and addresses off the machine.</summary>
-    /// <exception cref="IOException">They stay.</exception>
+    /// <summary>Takes the proxy's tables and addresses off the machine, after the proxy has run.</summary>
+    /// <exception cref="IOException">A table or an address could not be removed.</exception>
     public async Task RemoveAsync()
     {
         foreach (KernelTable table in _tables.Where(static table => table.IsWritten))

@@ -12,8 +12,8 @@ internal sealed class TableLock : IDisposable
 
     public bool IsHeld => _socket is not null;
 
-    /// <summary>Does nothing if it is held.</summary>
-    /// <exception cref="IOException">Another process has it.</exception>
+    /// <summary>Does nothing if the lock is held already.</summary>
+    /// <exception cref="IOException">Another process has the lock.</exception>
     public void Take()
     {
         if (IsHeld)

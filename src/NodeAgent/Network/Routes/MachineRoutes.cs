@@ -6,13 +6,16 @@ namespace Keelson.NodeAgent.Network.Routes;
 /// <summary>Routes of this machine to pods on others, for a machine that is no node or is their router.</summary>
 public static class MachineRoutes
 {
-    /// <summary>Marks them, and tells them from those of a node's own network.</summary>
+    /// <summary>Marks these routes, and so tells them from the routes of a node's own network.</summary>
     private const byte Protocol = 108;
 
     /// <summary>Where this machine is a node too, that node's routes win.</summary>
     private const int Metric = 4096;
 
-    /// <summary>Makes these the marked routes. One through this machine itself is not needed, and left out.</summary>
+    /// <summary>
+    /// Replaces the marked routes with the given routes. A route through this machine itself is not needed, and left
+    /// out.
+    /// </summary>
     /// <returns>By destination, why a route could not be made.</returns>
     /// <exception cref="IOException">The tables cannot be read, or the right to change them is missing.</exception>
     public static Dictionary<IPNetwork, string> Set(IEnumerable<(IPNetwork Destination, IPAddress Gateway)> routes)

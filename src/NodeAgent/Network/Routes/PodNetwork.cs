@@ -191,7 +191,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // The full sync reports it.
+                // The full sync reports the error.
                 return false;
             }
         }

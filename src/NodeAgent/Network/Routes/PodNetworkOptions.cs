@@ -13,7 +13,7 @@ internal sealed record PodNetworkOptions
 
     public PodNetworkMode Mode { get; init; }
 
-    /// <summary>All nodes. The caller starts it.</summary>
+    /// <summary>All nodes. The caller starts the informer.</summary>
     public required SharedInformer<Node> Nodes { get; init; }
 
     public CniFolders CniFolders { get; init; } = CniFolders.Default;

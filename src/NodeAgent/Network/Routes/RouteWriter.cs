@@ -16,7 +16,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
     /// <summary>Above the defaults of both families: a route that somebody has made by hand wins, and stays.</summary>
     private const int Metric = 2048;
 
-    /// <summary>All but those of the pod network itself, and those that lead nowhere.</summary>
+    /// <summary>The machine's addresses, except those of the pod network itself, and those that lead nowhere.</summary>
     public List<MachineAddress> ReadMachine()
     {
         Dictionary<int, Link> links = kernel.Links.List()
@@ -68,7 +68,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
         link.Mac == tunnel.Mac && link.Mtu == tunnel.Mtu
         && link.Vxlan == (vxlan.Local.Equals(IPAddress.IPv6Any) ? vxlan with { Local = IPAddress.Any } : vxlan);
 
-    /// <summary>Without those whose link is missing.</summary>
+    /// <summary>Leaves out the routes whose link is missing.</summary>
     private IEnumerable<Route> RoutesOf(IEnumerable<PlannedRoute> routes) =>
         from planned in routes
         group planned by planned.Link into ofLink

@@ -2,7 +2,7 @@ using Keelson.Client;
 
 namespace Keelson.NodeAgent.Volumes.Drivers;
 
-/// <summary>For objects that others write too.</summary>
+/// <summary>Repeats a read and write after a conflict, for objects that other components write too.</summary>
 internal static class Conflicts
 {
     private const int TriesMax = 10;
@@ -19,7 +19,7 @@ internal static class Conflicts
             }
             catch (ApiException exception) when (exception.IsConflict && tries < TriesMax)
             {
-                // The next round reads what the other has written.
+                // The next round reads what the other writer has written.
             }
         }
     }

@@ -12,7 +12,7 @@ internal sealed class CsiSecrets(AgentContext agent)
 {
     private readonly AccountTokens _tokens = new(agent);
 
-    /// <param name="field">Of the volume, for errors.</param>
+    /// <param name="field">The volume's field that names the secret, for error messages.</param>
     /// <param name="reference">Null for none.</param>
     public async Task<Dictionary<string, string>> ReadAsync(
         string field, SecretReference? reference, CancellationToken cancellation)

@@ -21,8 +21,8 @@ internal sealed class NodeAttachments(AgentContext agent)
     private static readonly ExponentialBackoff Backoff = new(RetryDelays.UntilReady, RetryDelays.AfterFailure);
 
     /// <returns>What the driver said when it attached the volume.</returns>
-    /// <exception cref="VolumeException">It is not attached in time.</exception>
-    /// <exception cref="AttachmentLimitException">That is because the node has no room for it.</exception>
+    /// <exception cref="VolumeException">The volume is not attached in time.</exception>
+    /// <exception cref="AttachmentLimitException">The node has no room for the volume.</exception>
     public async Task<Dictionary<string, string>> WaitAsync(CsiRecord record, CancellationToken cancellation)
     {
         DateTimeOffset end = agent.Clock.Now + agent.Settings.DriverTimeout;

@@ -35,10 +35,10 @@ internal sealed class PluginWatcher(AgentContext agent)
     private readonly KubeletPaths _paths = new(agent.Settings.DataDirectory);
     private readonly CsiNodeInfo _info = new(agent);
 
-    /// <summary>One for each socket, so that a plugin that hangs holds up no other.</summary>
+    /// <summary>One loop for each socket, so that a plugin that hangs holds up no other.</summary>
     private readonly NamedLoops _loops = new();
 
-    /// <summary>One for each driver that has ever registered.</summary>
+    /// <summary>One loop for each driver that has ever registered.</summary>
     private readonly NamedLoops _limits = new();
 
     /// <summary>The drivers that the API server may still list for this node although their sockets are gone.</summary>

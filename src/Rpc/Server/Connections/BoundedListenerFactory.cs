@@ -59,7 +59,7 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            // Kestrel turns it into an IOException with the address.
+            // Kestrel turns this exception into an IOException with the address.
             throw new AddressInUseException(exception.Message, exception);
         }
         catch (SocketException exception)

@@ -12,7 +12,7 @@ internal sealed class ReadAhead : IAsyncDisposable
     private readonly CancellationTokenSource _disconnected = new();
     private readonly Task _reading;
 
-    /// <param name="first">What was read of it already.</param>
+    /// <param name="first">What was read of the stream already.</param>
     public ReadAhead(Stream stream, ReadOnlyMemory<byte> first = default)
     {
         _reading = ReadAsync(stream, first);

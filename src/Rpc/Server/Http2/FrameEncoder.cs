@@ -6,7 +6,7 @@ using Keelson.Rpc.Server.Headers;
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>Writes the frames of a connection. One thread at a time.</summary>
-/// <param name="encoding">Of the response headers.</param>
+/// <param name="encoding">The encoding of the response headers.</param>
 internal sealed class FrameEncoder(Encoding encoding)
 {
     private readonly PooledBuffer _block = new();

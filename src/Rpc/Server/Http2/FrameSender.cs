@@ -9,7 +9,7 @@ namespace Keelson.Rpc.Server.Http2;
 /// Sends the frames of a connection, and tracks its open streams and their windows. Small responses that are written at
 /// the same time are sent together. Any thread.
 /// </summary>
-/// <param name="encoding">Of the response headers.</param>
+/// <param name="encoding">The encoding of the response headers.</param>
 internal sealed class FrameSender(Stream transport, Encoding encoding) : IThreadPoolWorkItem
 {
     /// <summary>The window before any WINDOW_UPDATE (RFC 9113, section 6.9.2).</summary>

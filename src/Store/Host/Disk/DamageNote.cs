@@ -9,7 +9,7 @@ internal static class DamageNote
 
     public static StoreDamageException? Read(IDisk disk) => Parse(NoteFile.Read(disk, FileName));
 
-    /// <summary>The same without a lock on the directory.</summary>
+    /// <summary>Reads the note without a lock on the directory.</summary>
     public static StoreDamageException? Read(string directory) => Parse(NoteFile.Read(directory, FileName));
 
     public static void Write(IDisk disk, StoreDamageException damage) =>

@@ -20,7 +20,7 @@ internal static class DamagedFiles
     /// <summary>The name that a file had before it was set aside; null for all other files.</summary>
     public static string? FindOriginal(string name) => FindRepair(name) > 0 ? name.Split('-', 3)[2] : null;
 
-    /// <summary>Renames those of the files that exist, and deletes those of old repairs.</summary>
+    /// <summary>Renames the named files that exist, and deletes the files that old repairs set aside.</summary>
     public static void SetAside(IDisk disk, params IReadOnlyList<string> names)
     {
         IReadOnlyList<string> all = disk.List();

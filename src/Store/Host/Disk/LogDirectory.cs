@@ -59,7 +59,7 @@ internal static class LogDirectory
     }
 
     /// <summary>Puts the log at the requested location. Safe to interrupt and repeat; no store may be open.</summary>
-    /// <returns>Whether it was somewhere else.</returns>
+    /// <returns>Whether the log was somewhere else.</returns>
     /// <exception cref="IOException">The log cannot be there.</exception>
     public static bool Move(string directory, string wanted)
     {

@@ -6,7 +6,9 @@ namespace Keelson.Store.Host.Disk;
 /// The link between a data directory and its log directory, kept in both (docs/formats/log.md). A wrong or empty
 /// directory must never be taken for the log: acknowledged writes would be lost.
 /// </summary>
-/// <param name="Id">The same in both, and new with each move; empty while the log is in the data directory.</param>
+/// <param name="Id">
+/// The same in both directories, and new with each move; empty while the log is in the data directory.
+/// </param>
 /// <param name="Other">The path of the other directory.</param>
 /// <param name="NextId">In the data directory: the id of a move that has begun.</param>
 internal sealed record LogLink(string Id, string Other, string NextId)

@@ -80,7 +80,7 @@ internal sealed class MemoryFile : IDiskFile
         }
     }
 
-    /// <summary>Others may have the file open: its memory goes with the last reference.</summary>
+    /// <summary>Other readers or writers may have the file open: its memory goes with the last reference.</summary>
     public void Dispose()
     {
     }

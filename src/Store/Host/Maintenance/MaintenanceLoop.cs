@@ -224,7 +224,7 @@ internal sealed class MaintenanceLoop
         }
         catch (DiskException exception) when (exception.Error == DiskError.Full)
         {
-            // The log has everything.
+            // The next start recovers from the log, and does not need this work.
         }
     }
 

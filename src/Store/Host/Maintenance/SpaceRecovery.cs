@@ -28,8 +28,8 @@ internal sealed class SpaceRecovery(DiskReserve reserve, SegmentMaintenance segm
     /// <param name="passes">Reclaim passes completed.</param>
     public bool WantsRoot(int passes)
     {
-        // Once started, it continues until nothing more can be freed. Stopping at the threshold would fill the store
-        // again with the next writes.
+        // Once started, recovery continues until nothing more can be freed. Stopping at the threshold would fill the
+        // store again with the next writes.
         bool isLow = reserve.IsLow;
         Revision revision = isLow ? apply.State.Revision : _seen.Revision;
         (Revision Revision, long TrimmedTo, int Passes) now = (revision, apply.Trimming.TrimmedTo, passes);

@@ -22,6 +22,8 @@ internal sealed record OrderContext(
     /// <summary>Wakes the commit loop. Any thread.</summary>
     public required Action Wake { get; init; }
 
-    /// <summary>The same, but a thread that reads a socket may run the step itself. Any thread.</summary>
+    /// <summary>
+    /// Like <see cref="Wake"/>, but a thread that reads a socket may run the step itself. Any thread.
+    /// </summary>
     public required Action StepSoon { get; init; }
 }

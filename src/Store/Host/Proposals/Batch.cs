@@ -56,7 +56,7 @@ internal sealed class Batch(IStoreObserver? observer, int bytesMax = BatchLayout
         _entry = payload;
     }
 
-    /// <summary>Its first request is about to be applied.</summary>
+    /// <summary>The batch's first request is about to be applied.</summary>
     public void BeginApply() => _decidedAt = observer is null ? 0 : Stopwatch.GetTimestamp();
 
     public ProtoBuffer? ResponseOf(int index) => index < Proposals.Count ? Proposals[index].Response : null;

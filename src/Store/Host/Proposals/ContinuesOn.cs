@@ -3,7 +3,7 @@ namespace Keelson.Store.Host.Proposals;
 /// <summary>The thread on which the caller of a proposal continues.</summary>
 internal enum ContinuesOn
 {
-    /// <summary>On a thread of its own: it may block.</summary>
+    /// <summary>On a thread of its own: the caller may block.</summary>
     OwnThread = 0,
 
     /// <summary>On one thread with the other callers of its batch: it must not block.</summary>

@@ -42,7 +42,7 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
     /// <summary>Set when the request is applied, reported when its batch is published.</summary>
     public RequestOutcome Outcome { get; set; }
 
-    /// <summary>Its index in the pool's list of all proposals.</summary>
+    /// <summary>The proposal's index in the pool's list of all proposals.</summary>
     public int Slot { get; set; }
 
     /// <summary>The caller timed out or was cancelled, so the request's memory must not be read any more.</summary>

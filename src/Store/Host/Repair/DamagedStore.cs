@@ -44,7 +44,7 @@ internal sealed class DamagedStore : IStateTarget, IDisposable
     /// </summary>
     public Func<bool> IsDispensable { get; init; } = static () => false;
 
-    /// <summary>None if the disk cannot read one of them.</summary>
+    /// <summary>The roots; empty if the disk cannot read one of them.</summary>
     public static IReadOnlyList<RootRecord> ReadRoots(IDisk disk)
     {
         try

@@ -68,7 +68,7 @@ internal sealed class SurvivingLog(IDisk disk, LogOutline outline)
             return LogFit.Gap;
         }
 
-        // The entries after one that differs from a committed one can never be committed.
+        // Once an entry differs from the committed entry at its index, no entry after it can be committed.
         return FindTerm(scan, index) == term ? LogFit.Continues : LogFit.Superseded;
     }
 

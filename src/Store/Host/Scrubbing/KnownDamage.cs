@@ -69,7 +69,7 @@ internal sealed class KnownDamage(IDisk disk, Action<StoreDamageException> found
         }
         catch (DiskException)
         {
-            // The caller must learn of the damage, and not of this. A disk that cannot write stops the store anyway.
+            // This error must not hide the damage from the caller. A disk that cannot write stops the store anyway.
         }
     }
 }

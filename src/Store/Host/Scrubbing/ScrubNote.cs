@@ -10,7 +10,7 @@ internal static class ScrubNote
 
     public static DateTimeOffset? Read(IDisk disk) => Parse(NoteFile.Read(disk, FileName));
 
-    /// <summary>The same without a lock on the directory.</summary>
+    /// <summary>Reads the note without a lock on the directory.</summary>
     public static DateTimeOffset? Read(string directory) => Parse(NoteFile.Read(directory, FileName));
 
     public static void Write(IDisk disk, DateTimeOffset time) => NoteFile.WriteIfRoom(disk, FileName, $"{time:O}");

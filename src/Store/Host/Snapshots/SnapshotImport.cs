@@ -14,10 +14,10 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
 {
     private readonly LeaseTable _leases = new(state);
 
-    /// <summary>Restored so far.</summary>
+    /// <summary>The versions restored so far.</summary>
     public long Versions { get; private set; }
 
-    /// <summary>One version; later than all before it.</summary>
+    /// <summary>Restores one version, which must be later than all versions before it.</summary>
     public void Restore(SnapshotVersions version)
     {
         ChangeRevision change = version.Revision;

@@ -18,7 +18,7 @@ internal static class SnapshotRestore
     // Newer formats are unknown; etcd does not start on a newer version either.
     private static readonly Version NewestStorageVersion = new(3, 7);
 
-    /// <summary>The same on another thread: the disk is read and written synchronously.</summary>
+    /// <summary>Restores on another thread: the disk is read and written synchronously.</summary>
     public static async ValueTask<RestoreResult> RunAsync(
         string snapshotFile, string directory, RestoreOptions options, CancellationToken cancellationToken) =>
         await LoopWorkers.RunAsync(() => Run(snapshotFile, directory, options, cancellationToken));
@@ -85,7 +85,7 @@ internal static class SnapshotRestore
         : Path.TrimEndingDirectorySeparator(directory) + PartialSuffix;
 
     /// <summary>A backup, for reading.</summary>
-    /// <exception cref="DiskException">It cannot be opened.</exception>
+    /// <exception cref="DiskException">The file cannot be opened.</exception>
     public static IDiskFile OpenSnapshot(string path) => new RealDiskFile(
         Path.GetFullPath(path), LinuxCalls.ReadOnly, path, RealDisk.SectorBytesMax, LinuxFileCalls.Instance);
 

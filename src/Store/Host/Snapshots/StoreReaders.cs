@@ -82,7 +82,7 @@ internal sealed class StoreReaders(
             : TreeCounter.CountEntries(pages, published().Keys, interval.Start, interval.End, interval.ToEnd);
     }
 
-    /// <summary>The same for the program that owns the store: see <see cref="RangeReader.Collect"/>.</summary>
+    /// <summary>Reads a range for the program that owns the store: see <see cref="RangeReader.Collect"/>.</summary>
     public StoreError Range(
         scoped in RangeRequest request, List<KeyValue> results, ProtoBuffer response, out Revision current)
     {
@@ -105,7 +105,7 @@ internal sealed class StoreReaders(
         return error;
     }
 
-    /// <summary>The same for a deletion that returns the deleted keys.</summary>
+    /// <summary>An upper bound for the size of the response to a deletion that returns the deleted keys.</summary>
     public ResponseSize Measure(scoped in DeleteRangeRequest request)
     {
         using EpochPin pin = Enter();
@@ -115,7 +115,9 @@ internal sealed class StoreReaders(
         return size;
     }
 
-    /// <summary>The same for a validated transaction, whether or not it writes.</summary>
+    /// <summary>
+    /// An upper bound for the size of the response to a validated transaction, whether or not it writes.
+    /// </summary>
     public ResponseSize Measure(TxnRequest request)
     {
         using EpochPin pin = Enter();

@@ -79,7 +79,7 @@ internal sealed class StoreSnapshots(
             return (error, hash);
         });
 
-    /// <summary>The same for embedders.</summary>
+    /// <summary>Like <c>HashAsync</c>, but throws the error, for programs that embed the store.</summary>
     /// <exception cref="StoreException">Compacted, FutureRevision, Stopped.</exception>
     public async ValueTask<HistoryHash> HashOrRefuseAsync(long revision)
     {

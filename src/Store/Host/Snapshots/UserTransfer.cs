@@ -14,7 +14,7 @@ internal static class UserTransfer
 {
     private static readonly byte[] Enabled = [1];
 
-    /// <summary>Reads them from a snapshot.</summary>
+    /// <summary>Reads the users and roles from a snapshot.</summary>
     public static BackupUsers Read(Snapshot snapshot)
     {
         using EpochPin pin = snapshot.Enter();
@@ -32,8 +32,8 @@ internal static class UserTransfer
             Select(records, AuthSettings.Roles));
     }
 
-    /// <summary>Adds them to a Settings request.</summary>
-    /// <exception cref="IOException">One of them has a name that is larger than a setting may be.</exception>
+    /// <summary>Adds the users and roles to a Settings request.</summary>
+    /// <exception cref="IOException">A user or role has a name that is larger than a setting may be.</exception>
     public static void Write(ProtoBuffer settings, BackupUsers users)
     {
         Write(settings, AuthSettings.Users, users.Users);

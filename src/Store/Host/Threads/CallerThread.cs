@@ -22,7 +22,7 @@ internal static class CallerThread
     /// <summary>For a caller that cannot await; what it waits for must not need its thread.</summary>
     public static void Wait(ValueTask task) => task.AsTask().GetAwaiter().GetResult();
 
-    /// <summary>The same with a result.</summary>
+    /// <summary>Blocks until the task has completed, and returns its result.</summary>
     public static T Wait<T>(ValueTask<T> task) =>
         task.IsCompleted ? task.Result : task.AsTask().GetAwaiter().GetResult();
 

@@ -17,7 +17,7 @@ internal interface IEngineThreads
     /// <param name="failed">Called from the loop with what a step threw; the loop has ended then.</param>
     ILoop CreateLoop(string name, Func<TimeSpan> step, Action<Exception> failed);
 
-    /// <summary>The same for a loop whose steps may take seconds.</summary>
+    /// <summary>Like <see cref="CreateLoop"/>, for a loop whose steps may take seconds.</summary>
     ILoop CreateLongLoop(string name, Func<TimeSpan> step, Action<Exception> failed) =>
         CreateLoop(name, step, failed);
 
@@ -35,7 +35,9 @@ internal interface IEngineThreads
     /// <summary>Like <see cref="Gather"/>, but on another thread. Used to complete callers.</summary>
     void Queue(IThreadPoolWorkItem work);
 
-    /// <summary>The same, but a socket thread may run the work itself once it has handled its read.</summary>
+    /// <summary>
+    /// Like <see cref="Queue"/>, but a socket thread may run the work itself once it has handled its read.
+    /// </summary>
     void QueueSoon(IThreadPoolWorkItem work) => Queue(work);
 
     /// <summary>Runs a short work item on this thread. The responses that it writes are sent together.</summary>

@@ -9,7 +9,7 @@ internal interface ILoop : IDisposable
     /// <summary>Starts a loop that has nothing to do before it is woken.</summary>
     void StartAsleep() => Start();
 
-    /// <summary>The same for one that also has work once this time has passed.</summary>
+    /// <summary>Starts a loop that has nothing to do before it is woken or this time has passed.</summary>
     void StartAsleep(TimeSpan sleep) => Start();
 
     /// <summary>Signals that there may be work. Any thread.</summary>

@@ -1,7 +1,7 @@
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>Why a request failed, as clients of the v2 API read it (etcd 3.5, v2error/error.go).</summary>
-/// <param name="Cause">What it is about, often a path; may be empty.</param>
+/// <param name="Cause">What the error is about, often a path; may be empty.</param>
 /// <param name="Index">The index of the tree; 0 when the tree was not looked at.</param>
 internal sealed record KeysError(KeysErrorCode Code, string Cause, long Index = 0)
 {

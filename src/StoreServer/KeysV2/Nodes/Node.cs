@@ -13,10 +13,10 @@ internal sealed record Node
     private const int DeadlineField = 6;
     private const int ExpirationField = 7;
 
-    /// <summary>The index of the write that made it.</summary>
+    /// <summary>The index of the write that made the node.</summary>
     public long Created { get; init; }
 
-    /// <summary>The index of the last write that changed it.</summary>
+    /// <summary>The index of the last write that changed the node.</summary>
     public long Modified { get; init; }
 
     /// <summary>The number under which a directory's children are stored; 0 for a file.</summary>

@@ -33,7 +33,7 @@ internal static class NodeExpiry
             }
             else
             {
-                // Its directory was deleted, and perhaps made again.
+                // The node's directory was deleted, and perhaps made again.
                 settings.Set(due.Key, null);
             }
         }

@@ -9,7 +9,7 @@ internal sealed record NodeView(string Path)
 
     public bool IsDirectory { get; init; }
 
-    /// <summary>In nanoseconds since 1970; 0 when it never expires.</summary>
+    /// <summary>In nanoseconds since 1970; 0 when the node never expires.</summary>
     public long Expiration { get; init; }
 
     /// <summary>The seconds that were left.</summary>

@@ -13,7 +13,7 @@ internal sealed class PendingSettings(ISettings settings) : ISettings
 
     public bool IsEmpty => _changes.Count == 0;
 
-    /// <param name="value">Null to remove it.</param>
+    /// <param name="value">Null to remove the setting.</param>
     public void Set(byte[] name, byte[]? value)
     {
         Bytes += name.Length + (value?.Length ?? 0) + (2 * ProtoSize.VarintBytesMax);

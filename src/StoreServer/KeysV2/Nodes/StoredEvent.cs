@@ -4,8 +4,8 @@ using Keelson.Base.Codec;
 namespace Keelson.StoreServer.KeysV2.Nodes;
 
 /// <summary>A change as it is kept. Values are not repeated: they stay until their last event is gone.</summary>
-/// <param name="Node">What it is afterwards; of a removed one only the indexes and whether it was a directory.</param>
-/// <param name="Previous">What it was before.</param>
+/// <param name="Node">The node afterwards; of a removed node only the indexes and whether it was a directory.</param>
+/// <param name="Previous">The node before the change.</param>
 internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, Node? Previous)
 {
     private const int ActionField = 1;
