@@ -47,7 +47,7 @@ public sealed partial class StoreNode : IAsyncDisposable
     private DiskHealth _disk;
     private ReadErrors? _errors;
     private Exception? _failure;
-    private KeysService? _keys;
+    private V2Service? _keys;
     private NodeServers? _servers;
     private NodeTls? _tls;
     private CallTracer? _tracer;
@@ -202,10 +202,10 @@ public sealed partial class StoreNode : IAsyncDisposable
         NodeGauges.AddTo(_meter, store, metrics);
         Gates.AddTo(_meter);
         _disk.AddTo(_meter, _member!);
-        Services.AddTo(router, store, metrics, Gates);
+        ServiceRoutes.AddTo(router, store, metrics, Gates);
         var local = new LocalKeyValueStore(router, store);
         KeyValues = local;
-        Services.AddDerivedTo(router, store, local);
+        ServiceRoutes.AddDerivedTo(router, store, local);
         _health.AddTo(router);
         var observer = new CallObserver(_meter, router, _options, _logger)
         {
@@ -213,12 +213,12 @@ public sealed partial class StoreNode : IAsyncDisposable
             Explanation = store.Errors.Explain,
         };
         var gate = new ClientGate(
-            store, new ClientRequests(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
+            store, new ClientVersionMetrics(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
             TimeProvider.System);
         JsonGateway? gateway = _options.HasJsonGateway
             ? new JsonGateway(router, gate, observer, NodeServers.MessageBytesMax(_options))
             : null;
-        _keys = _options.HasKeysV2 ? new KeysService(store, Gates, TimeProvider.System, _logger) : null;
+        _keys = _options.HasKeysV2 ? new V2Service(store, Gates, TimeProvider.System, _logger) : null;
         var http = new HttpSurface(_exporter, new HealthChecks(store, _meter, _logger), store, gateway, _logger)
         {
             Keys = _keys,
@@ -239,7 +239,7 @@ public sealed partial class StoreNode : IAsyncDisposable
     /// <summary>The first step is awaited, so that no caller meets an alarm or an address from the last run.</summary>
     private async Task AttendAsync(ServedStore store, ServerLoops loops)
     {
-        var member = new UnattendedMember(store, TimeProvider.System, _logger);
+        var member = new MemberAutoMaintenance(store, TimeProvider.System, _logger);
         Space = member.Space;
         await member.StepAsync();
         _background = Task.WhenAll(_background, loops.RunAsync(member.RunAsync));

@@ -29,7 +29,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
     public async Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation)
     {
         using HttpRequestMessage message = Create(
-            MethodOf(request.Verb), RequestUri.Of(request), AcceptedForm.Of(request.Answer ?? request.Kind));
+            MethodOf(request.Verb), RequestUri.Of(request), AcceptHeader.Of(request.Answer ?? request.Kind));
         message.Content = BodyOf(request);
         if (request.Term is { } term)
         {
@@ -52,7 +52,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
     public async Task<ObjectList<KubernetesObject>> ListAsync(ListRequest request, CancellationToken cancellation)
     {
         using HttpRequestMessage message = Create(
-            HttpMethod.Get, RequestUri.Of(request, isWatch: false), AcceptedForm.OfList(request.Kind));
+            HttpMethod.Get, RequestUri.Of(request, isWatch: false), AcceptHeader.OfList(request.Kind));
         using HttpResponseMessage response = await http.SendAsync(message, cancellation);
         var body = new PooledBuffer();
         try
@@ -70,7 +70,7 @@ public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string 
         ListRequest request, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using HttpRequestMessage message = Create(
-            HttpMethod.Get, RequestUri.Of(request, isWatch: true), AcceptedForm.Of(request.Kind));
+            HttpMethod.Get, RequestUri.Of(request, isWatch: true), AcceptHeader.Of(request.Kind));
         using HttpResponseMessage response = await http.SendAsync(message, cancellation);
         if (!response.IsSuccessStatusCode)
         {

@@ -16,9 +16,9 @@ internal sealed class EventCorrelator(TimeProvider time)
 
     private static readonly TimeSpan SimilarWindow = TimeSpan.FromMinutes(10);
 
-    private readonly RecentMap<Similarity, SimilarEvents> _similar = new(RememberedMax);
-    private readonly RecentMap<(Similarity Of, string Message), Event> _written = new(RememberedMax);
-    private readonly RecentMap<EventSubject, TokenBucket> _limiters = new(RememberedMax);
+    private readonly LruCache<Similarity, SimilarEvents> _similar = new(RememberedMax);
+    private readonly LruCache<(Similarity Of, string Message), Event> _written = new(RememberedMax);
+    private readonly LruCache<EventSubject, TokenBucket> _limiters = new(RememberedMax);
 
     /// <returns>What to write: an event whose count is above 1 is there already. Null for nothing.</returns>
     public Event? Correlate(Event next)

@@ -23,7 +23,7 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
         .. EvictionThreshold.ParseSoft(agent.Settings.EvictionSoft, agent.Settings.EvictionSoftGrace),
     ];
 
-    private readonly ThresholdHistory _history = new();
+    private readonly ThresholdTracker _history = new();
     private PodWorker? _evicting;
     private DateTimeOffset _reclaimDeadline;
 

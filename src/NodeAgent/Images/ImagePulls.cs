@@ -74,7 +74,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
         agent.Events.Normal(pod, container.Name, "Pulling", $"Pulling image \"{name}\"");
         long start = agent.Time.GetTimestamp();
         await PullAsync(name, logins, cancellation);
-        string time = PullTime.Of(agent.Time.GetElapsedTime(start));
+        string time = PullDurationText.Of(agent.Time.GetElapsedTime(start));
         RuntimeImage image = await agent.Runtime.ImageStatusAsync(name, cancellation)
             ?? throw new RuntimeException("the image is not there after it was pulled");
         string size = image.Size.ToString(CultureInfo.InvariantCulture);

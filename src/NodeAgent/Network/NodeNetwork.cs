@@ -172,7 +172,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         }
     }
 
-    private Task<IAsyncDisposable> OpenPagesAsync(IPEndPoint address) => PageServer.StartAsync(
+    private Task<IAsyncDisposable> OpenPagesAsync(IPEndPoint address) => PlainHttpServer.StartAsync(
         address, address.Equals(_options.HealthAddress) ? _proxy.Health.RespondAsync : _metrics.RespondAsync);
 
     private async Task StopAsync()

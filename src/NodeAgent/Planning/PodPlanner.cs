@@ -30,7 +30,7 @@ internal static class PodPlanner
         {
             SandboxPlan.Add(draft);
         }
-        else if (InitPlan.HasFailed(situation) || MainPlan.IsOver(situation, sandbox))
+        else if (InitPlan.HasFailed(situation) || MainContainerPlan.IsOver(situation, sandbox))
         {
             // Checked first, because sidecars that have ended would be started again.
             TerminationPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
@@ -133,7 +133,7 @@ internal static class PodPlanner
 
         if (isInitialized)
         {
-            MainPlan.Add(draft, sandbox);
+            MainContainerPlan.Add(draft, sandbox);
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
         }
         else if (session.Order.Replica.IsOutvoted)
         {
-            _options.Send(SoundMembers.Refuse(message));
+            _options.Send(StateSourceProbes.Refuse(message));
         }
         else
         {

@@ -30,7 +30,7 @@ internal sealed class MemberRepair(MemberEngineOptions options, IClock clock, St
     /// <summary>Heartbeats for which a stopped member listens for the leader before it asks anybody.</summary>
     private const int ListeningHeartbeats = 2;
 
-    private readonly SoundMembers _members =
+    private readonly StateSourceProbes _members =
         new(options.Replica.Self, clock, FreshTimeouts * options.Replica.ElectionMilliseconds, options.Send);
 
     private volatile RepairFetch? _fetch;
@@ -61,11 +61,11 @@ internal sealed class MemberRepair(MemberEngineOptions options, IClock clock, St
     public bool TryTake(StateMessage message)
     {
         bool isRequest = message.Kind == StateMessageKind.Request;
-        if (SoundMembers.IsProbe(message) && isRequest)
+        if (StateSourceProbes.IsProbe(message) && isRequest)
         {
-            options.Send(SoundMembers.Refuse(message));
+            options.Send(StateSourceProbes.Refuse(message));
         }
-        else if (SoundMembers.IsProbe(message))
+        else if (StateSourceProbes.IsProbe(message))
         {
             _members.Take(message);
         }

@@ -18,7 +18,7 @@ internal sealed class HttpSurface : IHttpFallback
 {
     private readonly PrometheusExporter _metrics;
     private readonly HealthChecks _health;
-    private readonly BrowserRules _browsers;
+    private readonly CorsPolicy _browsers;
     private readonly JsonGateway? _gateway;
     private readonly LocalSettings _settings;
     private readonly DebugPages _debug;
@@ -38,11 +38,11 @@ internal sealed class HttpSurface : IHttpFallback
         _gateway = gateway;
         _metrics = metrics;
         _health = health;
-        _browsers = new BrowserRules(store.Options);
+        _browsers = new CorsPolicy(store.Options);
     }
 
     /// <summary>etcd's v2 API; null if it is switched off.</summary>
-    public KeysService? Keys { get; init; }
+    public V2Service? Keys { get; init; }
 
     public Task HandleAsync(HttpContext context) =>
         Refuse(context) ?? RespondToBrowser(context) ?? _gateway?.TryHandle(context) ?? Keys?.TryHandle(context)

@@ -48,13 +48,13 @@ internal static class MemberJson
     private static void WriteMember(IBufferWriter<byte> output, Member member)
     {
         output.Write("{\"id\":"u8);
-        KeysJson.WriteText(output, new MemberId(member.ID).ToString());
+        V2Json.WriteText(output, new MemberId(member.ID).ToString());
         output.Write(",\"name\":"u8);
-        KeysJson.WriteText(output, member.Name);
+        V2Json.WriteText(output, member.Name);
         output.Write(",\"peerURLs\":"u8);
-        WriteList(output, member.PeerURLs, KeysJson.WriteText);
+        WriteList(output, member.PeerURLs, V2Json.WriteText);
         output.Write(",\"clientURLs\":"u8);
-        WriteList(output, member.ClientURLs, KeysJson.WriteText);
+        WriteList(output, member.ClientURLs, V2Json.WriteText);
         output.Write("}"u8);
     }
 

@@ -30,8 +30,8 @@ internal readonly record struct RequestTarget(string Path, byte[] Query)
     {
         get
         {
-            string clean = NodePath.Clean(Path);
-            return clean != NodePath.Root && Path.EndsWith('/') ? clean + "/" : clean;
+            string clean = V2NodePath.Clean(Path);
+            return clean != V2NodePath.Root && Path.EndsWith('/') ? clean + "/" : clean;
         }
     }
 }

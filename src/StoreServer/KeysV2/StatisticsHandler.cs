@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>/v2/stats/store, self and leader (etcd 3.5, v2store/stats.go and v2stats).</summary>
-internal sealed class StatisticsHandler(ServedStore store, KeysCounts counts, WaitHub waits, TimeProvider time)
+internal sealed class StatisticsHandler(ServedStore store, V2Counts counts, WaitHub waits, TimeProvider time)
 {
     private readonly DateTimeOffset _started = time.GetUtcNow();
 
@@ -44,18 +44,18 @@ internal sealed class StatisticsHandler(ServedStore store, KeysCounts counts, Wa
 
     private void WriteStore(Utf8JsonWriter json)
     {
-        Write(json, "gets", KeysAction.Get);
-        Write(json, "sets", KeysAction.Set);
-        Write(json, "delete", KeysAction.Delete);
-        Write(json, "update", KeysAction.Update);
-        Write(json, "create", KeysAction.Create);
-        Write(json, "compareAndSwap", KeysAction.CompareAndSwap);
-        Write(json, "compareAndDelete", KeysAction.CompareAndDelete);
-        json.WriteNumber("expireCount", counts.Succeeded(KeysAction.Expire));
+        Write(json, "gets", V2Action.Get);
+        Write(json, "sets", V2Action.Set);
+        Write(json, "delete", V2Action.Delete);
+        Write(json, "update", V2Action.Update);
+        Write(json, "create", V2Action.Create);
+        Write(json, "compareAndSwap", V2Action.CompareAndSwap);
+        Write(json, "compareAndDelete", V2Action.CompareAndDelete);
+        json.WriteNumber("expireCount", counts.Succeeded(V2Action.Expire));
         json.WriteNumber("watchers", waits.Count);
     }
 
-    private void Write(Utf8JsonWriter json, string name, KeysAction action)
+    private void Write(Utf8JsonWriter json, string name, V2Action action)
     {
         json.WriteNumber(name + "Success", counts.Succeeded(action));
         json.WriteNumber(name + "Fail", counts.Failed(action));

@@ -15,10 +15,10 @@ internal static class V2Response
     public static void AddIndex(HttpContext context, long index) =>
         context.Response.Headers["X-Etcd-Index"] = index.ToString(CultureInfo.InvariantCulture);
 
-    public static Task WriteAsync(HttpContext context, KeysError error)
+    public static Task WriteAsync(HttpContext context, V2Error error)
     {
         AddIndex(context, error.Index);
-        return WriteJsonAsync(context, error.HttpStatus, output => KeysJson.Write(output, error));
+        return WriteJsonAsync(context, error.HttpStatus, output => V2Json.Write(output, error));
     }
 
     /// <summary>An error of the endpoints other than /v2/keys (etcd 3.5, httptypes/errors.go).</summary>
@@ -26,7 +26,7 @@ internal static class V2Response
         WriteJsonAsync(context, status, output =>
         {
             output.Write("{\"message\":"u8);
-            KeysJson.WriteText(output, message);
+            V2Json.WriteText(output, message);
             output.Write("}"u8);
         });
 

@@ -7,13 +7,13 @@ using Keelson.StoreServer.KeysV2.Nodes;
 namespace Keelson.StoreServer.KeysV2;
 
 /// <summary>Notifies waiting clients of changes. It reads nothing while there are none.</summary>
-internal sealed class WaitHub(KeysStore keys) : IDisposable
+internal sealed class WaitHub(V2Store keys) : IDisposable
 {
     /// <summary>A safety limit: each waiter needs a connection or a stream, whose limits are lower.</summary>
     private const int WaitersMax = 100_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, HashSet<KeysWaiter>> _waiters = [];
+    private readonly Dictionary<string, HashSet<V2Waiter>> _waiters = [];
     private readonly SemaphoreSlim _signal = new(0);
     private TreeRoot _settings;
     private LogIndex _usersChanged;
@@ -51,7 +51,7 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
     /// <param name="first">The index of the first change; 0 for the next one.</param>
     /// <param name="index">The tree's index now.</param>
     /// <exception cref="StoreException">Stopped.</exception>
-    public KeysWaiter? Open(WaitRange range, long first, out long index)
+    public V2Waiter? Open(WaitRange range, long first, out long index)
     {
         lock (_lock)
         {
@@ -62,8 +62,8 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
             }
 
             _seen = Count++ == 0 ? index : _seen;
-            var waiter = new KeysWaiter(range, first == 0 ? index + 1 : first, _seen);
-            if (!_waiters.TryGetValue(range.Path, out HashSet<KeysWaiter>? samePath))
+            var waiter = new V2Waiter(range, first == 0 ? index + 1 : first, _seen);
+            if (!_waiters.TryGetValue(range.Path, out HashSet<V2Waiter>? samePath))
             {
                 _waiters.Add(range.Path, samePath = new(ReferenceEqualityComparer.Instance));
             }
@@ -73,11 +73,11 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    public void Close(KeysWaiter waiter)
+    public void Close(V2Waiter waiter)
     {
         lock (_lock)
         {
-            HashSet<KeysWaiter> samePath = _waiters[waiter.Range.Path];
+            HashSet<V2Waiter> samePath = _waiters[waiter.Range.Path];
             samePath.Remove(waiter);
             Count--;
             if (samePath.Count == 0)
@@ -133,11 +133,11 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    private static KeysEvent? ReadNext(ISettings settings, NodeTree tree, long seen) => seen < tree.Head.Index
-        ? KeysHistory.Read(settings, tree, Math.Max(seen + 1, KeysHistory.FirstOf(tree.Head)))
+    private static V2Event? ReadNext(ISettings settings, V2Tree tree, long seen) => seen < tree.Head.Index
+        ? V2EventLog.Read(settings, tree, Math.Max(seen + 1, V2EventLog.FirstOf(tree.Head)))
         : null;
 
-    private void Notify(KeysEvent change)
+    private void Notify(V2Event change)
     {
         lock (_lock)
         {
@@ -152,34 +152,34 @@ internal sealed class WaitHub(KeysStore keys) : IDisposable
         }
     }
 
-    private static void Each(IEnumerable<HashSet<KeysWaiter>> groups, Action<KeysWaiter> act)
+    private static void Each(IEnumerable<HashSet<V2Waiter>> groups, Action<V2Waiter> act)
     {
-        foreach (KeysWaiter waiter in groups.SelectMany(static waiters => waiters))
+        foreach (V2Waiter waiter in groups.SelectMany(static waiters => waiters))
         {
             act(waiter);
         }
     }
 
     /// <summary>The waiters at the changed node or above it; for a removed directory also those below it.</summary>
-    private IEnumerable<HashSet<KeysWaiter>> WaitersOf(KeysEvent change)
+    private IEnumerable<HashSet<V2Waiter>> WaitersOf(V2Event change)
     {
         string path = change.Node.Path;
         if (change.HasRemoved && change.Node.IsDirectory)
         {
-            foreach ((string waitedPath, HashSet<KeysWaiter> waiters) in _waiters)
+            foreach ((string waitedPath, HashSet<V2Waiter> waiters) in _waiters)
             {
-                if (NodePath.IsBelow(waitedPath, path))
+                if (V2NodePath.IsBelow(waitedPath, path))
                 {
                     yield return waiters;
                 }
             }
         }
 
-        string above = NodePath.Root;
-        foreach (string name in NodePath.NamesOf(path).Prepend(""))
+        string above = V2NodePath.Root;
+        foreach (string name in V2NodePath.NamesOf(path).Prepend(""))
         {
-            above = name.Length == 0 ? above : NodePath.Join(above, name);
-            if (_waiters.TryGetValue(above, out HashSet<KeysWaiter>? waiters))
+            above = name.Length == 0 ? above : V2NodePath.Join(above, name);
+            if (_waiters.TryGetValue(above, out HashSet<V2Waiter>? waiters))
             {
                 yield return waiters;
             }

@@ -10,16 +10,16 @@ namespace Keelson.StoreServer.KeysV2;
 /// Responds to <c>wait=true</c>: first from the changes that are kept, then as they come. It ends after one of them, or
 /// with the client or the server (etcd 3.5, v2http/client.go: handleKeyWatch).
 /// </summary>
-internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub hub)
+internal sealed class WaitResponder(ServedStore store, V2Store keys, WaitHub hub)
 {
     /// <exception cref="StoreException">Stopped.</exception>
-    public async Task WriteAsync(HttpContext context, KeysRequest request, KeysPermission permission)
+    public async Task WriteAsync(HttpContext context, V2Request request, V2Permission permission)
     {
         var range = new WaitRange(request.Path, request.IsRecursive);
         long first = (long)Math.Min(request.WaitIndex, long.MaxValue);
         if (hub.Open(range, first, out long index) is not { } waiter)
         {
-            await V2Response.WriteAsync(context, KeysWriter.Refuse(StoreError.TooManyRequests));
+            await V2Response.WriteAsync(context, V2Writer.Refuse(StoreError.TooManyRequests));
             return;
         }
 
@@ -28,15 +28,15 @@ internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub h
             if (!permission.IsValid(store))
             {
                 // The users changed before this client was registered, so the hub did not end its wait.
-                await V2Response.WriteAsync(context, KeysWriter.Refuse(StoreError.ConditionFailed));
+                await V2Response.WriteAsync(context, V2Writer.Refuse(StoreError.ConditionFailed));
                 return;
             }
 
-            long oldest = KeysHistory.FirstOf(new TreeHead(index, 0));
+            long oldest = V2EventLog.FirstOf(new TreeHead(index, 0));
             if (waiter.First < oldest)
             {
                 string cause = $"the requested history has been cleared [{oldest}/{waiter.First}]";
-                await V2Response.WriteAsync(context, new KeysError(KeysErrorCode.EventIndexCleared, cause, index));
+                await V2Response.WriteAsync(context, new V2Error(V2ErrorCode.EventIndexCleared, cause, index));
                 return;
             }
 
@@ -51,16 +51,16 @@ internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub h
     }
 
     private async Task WriteAsync(
-        HttpContext context, KeysWaiter waiter, bool isStream, CancellationToken cancellation)
+        HttpContext context, V2Waiter waiter, bool isStream, CancellationToken cancellation)
     {
         context.Response.ContentType = V2Response.Json;
         try
         {
             // Flush the headers at once, so that the client knows from which point it is waiting.
             await context.Response.BodyWriter.FlushAsync(cancellation);
-            await foreach (KeysEvent change in ReadAsync(waiter, cancellation))
+            await foreach (V2Event change in ReadAsync(waiter, cancellation))
             {
-                KeysJson.Write(context.Response.BodyWriter, change);
+                V2Json.Write(context.Response.BodyWriter, change);
                 await context.Response.BodyWriter.FlushAsync(cancellation);
                 if (!isStream)
                 {
@@ -74,13 +74,13 @@ internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub h
         }
     }
 
-    private async IAsyncEnumerable<KeysEvent> ReadAsync(
-        KeysWaiter waiter, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<V2Event> ReadAsync(
+        V2Waiter waiter, [EnumeratorCancellation] CancellationToken cancellation)
     {
         for (long next = waiter.First; next <= waiter.Seen; next++)
         {
-            KeysEvent? change = keys.Read((settings, tree) =>
-                next < KeysHistory.FirstOf(tree.Head) ? null : KeysHistory.Read(settings, tree, next));
+            V2Event? change = keys.Read((settings, tree) =>
+                next < V2EventLog.FirstOf(tree.Head) ? null : V2EventLog.Read(settings, tree, next));
             if (change is null)
             {
                 // A streaming client was too slow: its next change is no longer kept.
@@ -93,7 +93,7 @@ internal sealed class WaitResponder(ServedStore store, KeysStore keys, WaitHub h
             }
         }
 
-        await foreach (KeysEvent change in waiter.Changes.ReadAllAsync(cancellation))
+        await foreach (V2Event change in waiter.Changes.ReadAllAsync(cancellation))
         {
             yield return change;
         }

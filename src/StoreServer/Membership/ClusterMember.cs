@@ -29,7 +29,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     private readonly MemberStart _start;
     private readonly PeerNetwork _network;
     private readonly ILogger _logger;
-    private readonly UsersMark _users;
+    private readonly AuthEnabledMark _users;
     private Task _reconciling = Task.CompletedTask;
     private MemberEngine? _member;
     private MemberChanges? _changes;
@@ -41,7 +41,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         _options = options;
         _start = start;
         _logger = logger;
-        _users = new UsersMark(start.Origin);
+        _users = new AuthEnabledMark(start.Origin);
         _network = new PeerNetwork(options, start, tls, meter, logger)
         {
             Removed = () => _removed.TrySetResult(),
@@ -171,7 +171,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         RequireOwnDirectory(Roster);
     }
 
-    /// <inheritdoc cref="UsersMark.Mend"/>
+    /// <inheritdoc cref="AuthEnabledMark.Mend"/>
     public bool MendIdentity(Base.Seams.IDisk disk) => _users.Mend(disk);
 
     /// <inheritdoc cref="PeerNetwork.MendFiles"/>

@@ -151,7 +151,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Send(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
+        if (message.Kind != StateMessageKind.Request && !StateSourceProbes.IsProbe(message))
         {
             _metrics.Of(message.To).SentStates.Take(message);
         }
@@ -271,7 +271,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Received(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
+        if (message.Kind != StateMessageKind.Request && !StateSourceProbes.IsProbe(message))
         {
             _metrics.Of(message.From).ReceivedStates.Take(message);
         }

@@ -19,7 +19,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     /// <summary>Members count as healthy only after five seconds, and an election may happen meanwhile.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly OutsideCaller _cluster = new(options, tls);
+    private readonly NonMemberClient _cluster = new(options, tls);
     private readonly string[] _urls = [.. options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
 
     /// <summary>Returns the members, among them one for this member's URLs that has never run.</summary>

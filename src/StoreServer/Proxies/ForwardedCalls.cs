@@ -14,7 +14,7 @@ internal sealed class ForwardedCalls(
 {
     private const string RangePath = "/etcdserverpb.KV/Range";
 
-    private readonly ReadOrder? _order = options.OrdersReads ? new ReadOrder() : null;
+    private readonly MonotonicReads? _order = options.OrdersReads ? new MonotonicReads() : null;
 
     public async ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)

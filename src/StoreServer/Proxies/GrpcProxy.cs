@@ -48,7 +48,8 @@ public sealed class GrpcProxy : IAsyncDisposable
     /// </exception>
     public static async Task<GrpcProxy> StartAsync(GrpcProxyOptions options, ILogger logger)
     {
-        await OwnAddress.RefuseAsync(options.Serving.ListenClientUrls[0].ToIPEndPoint()!, options.Members.Endpoints);
+        await ProxyLoopGuard.RefuseAsync(
+            options.Serving.ListenClientUrls[0].ToIPEndPoint()!, options.Members.Endpoints);
         var proxy = new GrpcProxy(options, logger);
         try
         {

@@ -38,7 +38,7 @@ public sealed class TcpGateway : IAsyncDisposable
     public static async Task<TcpGateway> StartAsync(
         IPEndPoint listen, IReadOnlyList<ProxyTarget> targets, TimeSpan retryDelay, ILogger logger)
     {
-        await OwnAddress.RefuseAsync(listen, targets.Select(static target => target.Url));
+        await ProxyLoopGuard.RefuseAsync(listen, targets.Select(static target => target.Url));
         try
         {
             var gateway = new TcpGateway(listen, targets, retryDelay, logger);
@@ -56,7 +56,7 @@ public sealed class TcpGateway : IAsyncDisposable
     /// <exception cref="IOException">The gateway is among them.</exception>
     public async Task RetargetAsync(IReadOnlyList<ProxyTarget> targets)
     {
-        await OwnAddress.RefuseAsync(EndPoint, targets.Select(static target => target.Url));
+        await ProxyLoopGuard.RefuseAsync(EndPoint, targets.Select(static target => target.Url));
         _selector = new TargetSelector(targets, _retryDelay, TimeProvider.System);
     }
 

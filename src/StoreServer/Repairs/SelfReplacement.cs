@@ -23,7 +23,7 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
-    private readonly OutsideCaller _cluster = new(options, tls);
+    private readonly NonMemberClient _cluster = new(options, tls);
     private readonly LostLog _files = new(directory, options);
 
     /// <summary>Where the other members may be.</summary>

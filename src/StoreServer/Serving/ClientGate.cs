@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Serving;
 /// v3rpc/interceptor.go). While this member's state is corrupt or its disk stalls, data requests are rejected.
 /// </summary>
 internal sealed class ClientGate(
-    ServedStore store, ClientRequests requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
+    ServedStore store, ClientVersionMetrics requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
 {
     private const string LeaderKey = "hasleader";
     private const string WatchService = "etcdserverpb.Watch";

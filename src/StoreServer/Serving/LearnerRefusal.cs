@@ -16,7 +16,7 @@ internal static class LearnerRefusal
         EtcdErrors.NotSupportedForLearner with { Code = StatusCode.Unavailable };
 
     public static RpcStatus Of(RpcCall call) =>
-        Version.TryParse(call.GetMetadata(ClientRequests.VersionKey), out Version? client)
+        Version.TryParse(call.GetMetadata(ClientVersionMetrics.VersionKey), out Version? client)
             && client < FailedPreconditionSince
                 ? LegacyStatus
                 : EtcdErrors.NotSupportedForLearner;

@@ -29,9 +29,9 @@ internal sealed class KeysFormTarget : FuzzTarget
             return false;
         }
 
-        (KeysRequest? request, KeysError? error) = KeysRequestReader.Read(
-            KeysMethod.Get, Encoding.UTF8.GetString(path), form);
-        KeysRequest? write = KeysRequestReader.Read(KeysMethod.Put, Encoding.UTF8.GetString(path), form).Request;
+        (V2Request? request, V2Error? error) = V2RequestReader.Read(
+            V2Method.Get, Encoding.UTF8.GetString(path), form);
+        V2Request? write = V2RequestReader.Read(V2Method.Put, Encoding.UTF8.GetString(path), form).Request;
         FuzzViolationException.Require(request is null != error is null, "neither a request nor an error, or both");
         if (request is null)
         {
@@ -39,9 +39,9 @@ internal sealed class KeysFormTarget : FuzzTarget
         }
 
         string clean = request.Path;
-        FuzzViolationException.Require(NodePath.Clean(clean) == clean, "a path that is not clean");
+        FuzzViolationException.Require(V2NodePath.Clean(clean) == clean, "a path that is not clean");
         FuzzViolationException.Require(
-            NodePath.NamesOf(clean).All(static name => name.Length > 0 && name is not ("." or "..")), "a bad name");
+            V2NodePath.NamesOf(clean).All(static name => name.Length > 0 && name is not ("." or "..")), "a bad name");
         FuzzViolationException.Require(write is null == request.IsWait, "a write that waits, or is refused for it");
         return true;
     };

@@ -6,11 +6,11 @@ namespace Keelson.Fuzz.Targets;
 /// <summary>Nodes and events of the v2 tree as they are stored: what is read is written the same.</summary>
 internal sealed class KeysRecordTarget : FuzzTarget
 {
-    private static readonly Node File = new()
+    private static readonly V2StoredNode File = new()
     {
         Created = 3,
         Modified = 70_000,
-        Value = new NodeValue(9, 5),
+        Value = new V2Value(9, 5),
         Lifetime = new Lifetime(1_700_000_000_000, 1_700_000_000),
     };
 
@@ -29,8 +29,8 @@ internal sealed class KeysRecordTarget : FuzzTarget
 
     protected override IReadOnlyList<FuzzInput> CreateCorpus() =>
     [
-        new FuzzInput(new StoredEvent(KeysAction.Set, "/a/b", File, null) { Ttl = 5 }.ToBytes()),
-        new FuzzInput(new StoredEvent(KeysAction.Expire, "/a", new Node { Modified = 8, Directory = 4 }, File)
+        new FuzzInput(new StoredEvent(V2Action.Set, "/a/b", File, null) { Ttl = 5 }.ToBytes()),
+        new FuzzInput(new StoredEvent(V2Action.Expire, "/a", new V2StoredNode { Modified = 8, Directory = 4 }, File)
         {
             PreviousTtl = 60,
             IsRefresh = true,

@@ -51,7 +51,7 @@ public sealed class EvictionThresholdTests
     public void SoftThreshold_IsDue_AfterItsPeriodWithoutABreak(string checks, string expected)
     {
         EvictionThreshold[] soft = EvictionThreshold.ParseSoft("pid.available<10%", "pid.available=1m30s");
-        var history = new ThresholdHistory();
+        var history = new ThresholdTracker();
         char Check(char sign, int minute)
         {
             DateTimeOffset now = TestPods.Start.AddMinutes(minute);

@@ -58,7 +58,7 @@ public sealed class RegistryLoginsTests
     [TestCase(1200, "1.2s")]
     [TestCase(65250, "1m5.25s")]
     public void PullTime_IsWrittenAsGoDoes(double milliseconds, string expected) =>
-        Assert.That(PullTime.Of(TimeSpan.FromMilliseconds(milliseconds)), Is.EqualTo(expected));
+        Assert.That(PullDurationText.Of(TimeSpan.FromMilliseconds(milliseconds)), Is.EqualTo(expected));
 
     private static Secret MakeSecret(string type, string key, string content) =>
         new() { Type = type, Data = new Dictionary<string, byte[]> { [key] = Encoding.UTF8.GetBytes(content) } };

@@ -381,7 +381,7 @@ public sealed class DriverTests
         VolumeAttachment attachment = await CreateAttachmentAsync();
         attachment.Status = new() { Attached = true, AttachmentMetadata = new() { ["slot"] = "3" } };
         await Cluster.Client.UpdateStatusAsync(attachment);
-        await Conflicts.RepeatAsync(async () =>
+        await ConflictRetry.RepeatAsync(async () =>
         {
             Node node = await NodeAsync();
             node.Status.VolumesAttached = [new AttachedVolume { Name = CsiNames.OfVolume(Driver, "7") }];

@@ -76,7 +76,7 @@ internal sealed class SimulatedProcess : IApiConnection
         var lines = new WatchLines();
         Task watching = lines.EndAfterAsync(
             _handler.WatchAsync(
-                RequestUri.Of(request, isWatch: true), AcceptedForm.Of(request.Kind), lines, ending.Token));
+                RequestUri.Of(request, isWatch: true), AcceptHeader.Of(request.Kind), lines, ending.Token));
         try
         {
             while (await lines.ReadAsync(ending.Token) is { } line)

@@ -11,7 +11,7 @@ internal sealed class MemoryTree : ISettings
 {
     private readonly SortedDictionary<string, byte[]> _settings = new(StringComparer.Ordinal);
 
-    public KeysTime Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
+    public V2Time Now { get; set; } = new(1_000_000, 1_800_000_000_000_000_000);
 
     /// <summary>How many settings there are.</summary>
     public int Count => _settings.Count;
@@ -39,7 +39,7 @@ internal sealed class MemoryTree : ISettings
     public void Advance(TimeSpan time)
     {
         long milliseconds = (long)time.TotalMilliseconds;
-        Now = new KeysTime(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
+        Now = new V2Time(Now.ClusterMilliseconds + milliseconds, Now.Nanoseconds + (milliseconds * 1_000_000));
     }
 
     /// <summary>Makes a request, written as its method, path and parameters, and returns the response's text.</summary>
@@ -47,10 +47,10 @@ internal sealed class MemoryTree : ISettings
     {
         string[] parts = request.Split(' ', 3);
         var form = FormFields.Read(Encoding.UTF8.GetBytes(parts.ElementAtOrDefault(2) ?? ""), default);
-        var method = Enum.Parse<KeysMethod>(parts[0], ignoreCase: true);
-        (KeysRequest? read, KeysError? error) = KeysRequestReader.Read(method, parts[1], form);
-        KeysResult result = read is null ? error!
-            : method == KeysMethod.Get ? new NodeTree(this, Now).Get(read.Path, read.IsRecursive)
+        var method = Enum.Parse<V2Method>(parts[0], ignoreCase: true);
+        (V2Request? read, V2Error? error) = V2RequestReader.Read(method, parts[1], form);
+        V2Result result = read is null ? error!
+            : method == V2Method.Get ? new V2Tree(this, Now).Get(read.Path, read.IsRecursive)
             : Change(WritePlan.Make(this, [read], Now)).Results[0];
         return Text(result);
     }
@@ -63,18 +63,18 @@ internal sealed class MemoryTree : ISettings
         }
     }
 
-    public KeysEvent Event(long index) => KeysHistory.Read(this, new NodeTree(this, Now), index);
+    public V2Event Event(long index) => V2EventLog.Read(this, new V2Tree(this, Now), index);
 
-    public static string Text(KeysResult result)
+    public static string Text(V2Result result)
     {
         var output = new ProtoBuffer();
         if (result.IsOK)
         {
-            KeysJson.Write(output, result.Event);
+            V2Json.Write(output, result.Event);
         }
         else
         {
-            KeysJson.Write(output, result.Error);
+            V2Json.Write(output, result.Error);
         }
 
         return Encoding.UTF8.GetString(output.Written).TrimEnd();
@@ -83,7 +83,7 @@ internal sealed class MemoryTree : ISettings
     /// <summary>Applies the request of a plan as the state machine does.</summary>
     private WritePlan Change(WritePlan plan)
     {
-        byte[] message = plan.ToRequest(KeysPermission.Unrestricted.Conditions.Span);
+        byte[] message = plan.ToRequest(V2Permission.Unrestricted.Conditions.Span);
         Assert.That(ConditionalRequest.TryParse(message, out ConditionalRequest request), Is.True);
         var settings = new ProtoReader(request.Request);
         while (settings.Next())

@@ -16,7 +16,7 @@ internal sealed class WaitRangeTests
     [TestCase("/a/_b", false, "/a/_b", true)]
     public void Includes_AChangedFile(string path, bool isRecursive, string changed, bool expected)
     {
-        var change = new KeysEvent(KeysAction.Set, new NodeView(changed));
+        var change = new V2Event(V2Action.Set, new V2Node(changed));
         Assert.That(new WaitRange(path, isRecursive).Includes(change), Is.EqualTo(expected));
         Assert.That(new WaitRange(path, isRecursive).Includes(change with { IsRefresh = true }), Is.False);
     }
@@ -26,8 +26,8 @@ internal sealed class WaitRangeTests
     [TestCase("/", "/a", false)]
     public void Includes_ARemovedDirectoryAboveIt(string path, string removed, bool expected)
     {
-        var change = new KeysEvent(KeysAction.Delete, new NodeView(removed) { IsDirectory = true });
+        var change = new V2Event(V2Action.Delete, new V2Node(removed) { IsDirectory = true });
         Assert.That(new WaitRange(path, false).Includes(change), Is.EqualTo(expected));
-        Assert.That(new WaitRange(path, false).Includes(change with { Action = KeysAction.Update }), Is.False);
+        Assert.That(new WaitRange(path, false).Includes(change with { Action = V2Action.Update }), Is.False);
     }
 }

@@ -119,7 +119,7 @@ internal sealed class GrpcProxyTests
     [Test]
     public async Task Read_ThatWentBackInTime_IsMadeAgainAsALinearizableOne()
     {
-        var order = new ReadOrder();
+        var order = new MonotonicReads();
         byte[] request = new RangeRequest { Key = Text("a"), Serializable = true }.ToByteArray();
         await order.CallAsync("/etcdserverpb.KV/Put", [], static _ => RespondAt(9));
         RpcResult<byte[]> response = await order.CallAsync(

@@ -33,7 +33,7 @@ public static class CniPlugin
             version = Versions.Contains(call.Version) ? call.Version : version;
             CheckVersion(command, call.Version);
             bool isLoopback = $"{call.Configuration["type"]}" == LoopbackCommands.Type;
-            Write(output, isLoopback ? LoopbackCommands.Run(command, call) : PodCommands.Run(command, call));
+            Write(output, isLoopback ? LoopbackCommands.Run(command, call) : CniCommands.Run(command, call));
             return 0;
         }
         catch (Exception exception) when (exception is CniException or IOException or UnauthorizedAccessException)

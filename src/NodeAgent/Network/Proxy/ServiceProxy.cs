@@ -291,7 +291,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
         return Task.FromResult(TcpRelay.Start(relay, Time));
     }
 
-    private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PageServer.StartAsync(
+    private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PlainHttpServer.StartAsync(
         new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, healthCheckPort),
         context => Health.RespondToServiceAsync(context, healthCheckPort));
 }

@@ -79,7 +79,7 @@ internal sealed class CsiExpansion(AgentContext agent, PodVolume volume, CsiMoun
             volume.Pod.Metadata.Namespace, volume.Claim!.Metadata.Name, cancellation);
 
     private Task WriteAsync(Action<PersistentVolumeClaimStatus> change, CancellationToken cancellation) =>
-        Conflicts.RepeatAsync(async () =>
+        ConflictRetry.RepeatAsync(async () =>
         {
             PersistentVolumeClaim before = await ReadAsync(cancellation);
             PersistentVolumeClaim claim = before.Clone();

@@ -83,7 +83,7 @@ internal sealed class CsiNodeInfo(AgentContext agent)
     }
 
     private Task WriteAsync(Func<Task> write, CancellationToken cancellation) =>
-        agent.Drivers.Locks.RunAsync(Annotation, () => Conflicts.RepeatAsync(write), cancellation);
+        agent.Drivers.Locks.RunAsync(Annotation, () => ConflictRetry.RepeatAsync(write), cancellation);
 
     private async Task DescribeNodeAsync(
         string driver, string? id, Dictionary<string, string> labels, CancellationToken cancellation)

@@ -110,7 +110,7 @@ internal sealed class NodeAttachments(AgentContext agent)
             }
         }
 
-        await agent.Drivers.Locks.RunAsync(Step, () => Conflicts.RepeatAsync(WriteAsync), cancellation);
+        await agent.Drivers.Locks.RunAsync(Step, () => ConflictRetry.RepeatAsync(WriteAsync), cancellation);
         return node.Status;
     }
 }

@@ -17,7 +17,7 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
     public bool IsPermanent => Expiration == 0;
 
     /// <summary>A TTL that is too long overflows as it does in etcd.</summary>
-    public static Lifetime Of(ulong? seconds, KeysTime now)
+    public static Lifetime Of(ulong? seconds, V2Time now)
     {
         if (seconds is null)
         {
@@ -31,9 +31,9 @@ internal readonly record struct Lifetime(long Deadline, long Expiration)
             : new Lifetime(now.ClusterMilliseconds + (length / NanosecondsPerMillisecond), expiration);
     }
 
-    public bool IsExpired(KeysTime now) => !IsPermanent && Deadline <= now.ClusterMilliseconds;
+    public bool IsExpired(V2Time now) => !IsPermanent && Deadline <= now.ClusterMilliseconds;
 
     /// <summary>The remaining seconds, rounded up.</summary>
-    public long SecondsLeft(KeysTime now) =>
+    public long SecondsLeft(V2Time now) =>
         IsPermanent ? 0 : (long)Math.Ceiling((Deadline - now.ClusterMilliseconds) / 1000.0);
 }

@@ -6,7 +6,7 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// <summary>A change as it is kept. Values are not repeated: they stay until their last event is gone.</summary>
 /// <param name="Node">The node afterwards; of a removed node only the indexes and whether it was a directory.</param>
 /// <param name="Previous">The node before the change.</param>
-internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, Node? Previous)
+internal sealed record StoredEvent(V2Action Action, string Path, V2StoredNode Node, V2StoredNode? Previous)
 {
     private const int ActionField = 1;
     private const int PathField = 2;
@@ -26,16 +26,16 @@ internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, No
 
     public static StoredEvent Read(ReadOnlySpan<byte> message)
     {
-        var read = new StoredEvent(default, "", new Node(), null);
+        var read = new StoredEvent(default, "", new V2StoredNode(), null);
         var reader = new ProtoReader(message);
         while (reader.Next())
         {
             read = reader.Field switch
             {
-                ActionField => read with { Action = (KeysAction)reader.ReadInt32() },
+                ActionField => read with { Action = (V2Action)reader.ReadInt32() },
                 PathField => read with { Path = Encoding.UTF8.GetString(reader.ReadBytes()) },
-                NodeField => read with { Node = Node.Read(reader.ReadBytes()) },
-                PreviousField => read with { Previous = Node.Read(reader.ReadBytes()) },
+                NodeField => read with { Node = V2StoredNode.Read(reader.ReadBytes()) },
+                PreviousField => read with { Previous = V2StoredNode.Read(reader.ReadBytes()) },
                 TtlField => read with { Ttl = reader.ReadInt64() },
                 PreviousTtlField => read with { PreviousTtl = reader.ReadInt64() },
                 RefreshField => read with { IsRefresh = reader.ReadBool() },
@@ -66,9 +66,9 @@ internal sealed record StoredEvent(KeysAction Action, string Path, Node Node, No
     }
 
     /// <summary>The event with its values.</summary>
-    public KeysEvent ToEvent(NodeTree tree)
+    public V2Event ToEvent(V2Tree tree)
     {
-        var change = new KeysEvent(Action, tree.ToView(Path, Node, Ttl))
+        var change = new V2Event(Action, tree.ToView(Path, Node, Ttl))
         {
             Previous = Previous is null ? null : tree.ToView(Path, Previous, PreviousTtl),
             IsRefresh = IsRefresh,

@@ -7,11 +7,11 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// Changes the tree in <see cref="PendingSettings"/>. Each change has an index and an event, and whatever it removes is
 /// freed later: values when no event needs them any more, the nodes of a directory in small steps.
 /// </summary>
-internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
+internal sealed class TreeEditor(PendingSettings settings, V2Time now)
 {
     private TreeHead _head = TreeHead.Read(settings);
 
-    public KeysTime Now => now;
+    public V2Time Now => now;
 
     /// <summary>The index of the last change.</summary>
     public long Index => _head.Index;
@@ -23,10 +23,10 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
     public int Expired { get; private set; }
 
     /// <summary>The tree with all changes so far.</summary>
-    public NodeTree Tree => new(settings, now);
+    public V2Tree Tree => new(settings, now);
 
     /// <summary>Stores a value under the next index.</summary>
-    public NodeValue AddValue(ReadOnlySpan<byte> value)
+    public V2Value AddValue(ReadOnlySpan<byte> value)
     {
         for (int start = 0, piece = 0; start < value.Length; start += TreeEntry.PayloadBytesMax, piece++)
         {
@@ -34,7 +34,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
             settings.Set(TreeSettings.Value(NextIndex, piece), value.Slice(start, length).ToArray());
         }
 
-        return value.IsEmpty ? default : new NodeValue(NextIndex, value.Length);
+        return value.IsEmpty ? default : new V2Value(NextIndex, value.Length);
     }
 
     /// <summary>A number for a new directory.</summary>
@@ -45,7 +45,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
     }
 
     /// <summary>Stores a node at its location, replacing the one that is there.</summary>
-    public void Put(LocatedNode located, Node? previous)
+    public void Put(V2LocatedNode located, V2StoredNode? previous)
     {
         Forget(located, previous);
         settings.Set(TreeSettings.Node(located.Parent, located.Name), located.Node.ToBytes());
@@ -63,21 +63,21 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
     }
 
     /// <summary>Removes a node and everything below it.</summary>
-    public void Remove(LocatedNode located)
+    public void Remove(V2LocatedNode located)
     {
         Unlink(located);
         Free(located.Node.Value);
     }
 
     /// <summary>Ends a change: its event gets the next index, and the oldest event is dropped.</summary>
-    public KeysEvent Record(StoredEvent change)
+    public V2Event Record(StoredEvent change)
     {
         _head = _head with { Index = NextIndex };
         Invariant.Require(change.Node.Modified == _head.Index);
-        Expired += change.Action == KeysAction.Expire ? 1 : 0;
+        Expired += change.Action == V2Action.Expire ? 1 : 0;
         settings.Set([.. TreeSettings.Head], _head.ToBytes());
         settings.Set(TreeSettings.Of(TreeSettings.Events, _head.Index), change.ToBytes());
-        DropEvent(_head.Index - KeysHistory.EventsMax);
+        DropEvent(_head.Index - V2EventLog.EventsMax);
         return change.ToEvent(Tree) with { TreeIndex = _head.Index };
     }
 
@@ -94,9 +94,9 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
             }
 
             long directory = TreeSettings.NumberIn(next.Key, TreeSettings.Deleted.Length);
-            var deleted = new LocatedNode("", 0, "", new Node { Directory = directory });
+            var deleted = new V2LocatedNode("", 0, "", new V2StoredNode { Directory = directory });
             // Read at time zero, so that expired nodes are listed too: nothing else removes them.
-            if (new NodeTree(settings, default).List(deleted).FirstOrDefault() is { } node)
+            if (new V2Tree(settings, default).List(deleted).FirstOrDefault() is { } node)
             {
                 FreeDeleted(node);
             }
@@ -107,10 +107,10 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
         }
     }
 
-    private void FreeDeleted(LocatedNode located)
+    private void FreeDeleted(V2LocatedNode located)
     {
         Unlink(located);
-        if (located.Node.Modified < KeysHistory.FirstOf(_head))
+        if (located.Node.Modified < V2EventLog.FirstOf(_head))
         {
             DropValue(located.Node.Value.Id);
         }
@@ -120,7 +120,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
         }
     }
 
-    private void Unlink(LocatedNode located)
+    private void Unlink(V2LocatedNode located)
     {
         Forget(located, located.Node);
         settings.Set(TreeSettings.Node(located.Parent, located.Name), null);
@@ -130,7 +130,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
         }
     }
 
-    private void Forget(LocatedNode located, Node? previous)
+    private void Forget(V2LocatedNode located, V2StoredNode? previous)
     {
         if (previous is { Lifetime.IsPermanent: false })
         {
@@ -141,7 +141,7 @@ internal sealed class TreeEditor(PendingSettings settings, KeysTime now)
     /// <summary>
     /// A removed value is freed together with the last event that can show it, which is the next one.
     /// </summary>
-    private void Free(NodeValue value)
+    private void Free(V2Value value)
     {
         if (value.Id != 0)
         {

@@ -6,13 +6,13 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 internal static class TreeWrites
 {
     /// <summary>Makes the change that a request asks for; an error leaves the tree as it was.</summary>
-    public static KeysResult Apply(TreeEditor editor, KeysRequest request) => request.Method switch
+    public static V2Result Apply(TreeEditor editor, V2Request request) => request.Method switch
     {
-        KeysMethod.Delete when request.IsCompared => CompareAndDelete(editor, request),
-        KeysMethod.Delete => Delete(editor, request),
-        KeysMethod.Post => Create(editor, request with
+        V2Method.Delete when request.IsCompared => CompareAndDelete(editor, request),
+        V2Method.Delete => Delete(editor, request),
+        V2Method.Post => Create(editor, request with
         {
-            Path = NodePath.Join(request.Path, editor.NextIndex.ToString("D20", CultureInfo.InvariantCulture)),
+            Path = V2NodePath.Join(request.Path, editor.NextIndex.ToString("D20", CultureInfo.InvariantCulture)),
         }),
         _ when request.PreviousExists == false => Create(editor, request),
         _ when request.IsCompared => CompareAndSwap(editor, request),
@@ -20,10 +20,10 @@ internal static class TreeWrites
         _ => Set(editor, request),
     };
 
-    private static KeysResult Set(TreeEditor editor, KeysRequest request)
+    private static V2Result Set(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
-        if (located is null && (error!.Code != KeysErrorCode.KeyNotFound || request.IsRefresh))
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
+        if (located is null && (error!.Code != V2ErrorCode.KeyNotFound || request.IsRefresh))
         {
             return error!;
         }
@@ -34,27 +34,28 @@ internal static class TreeWrites
         }
 
         return located is { Node.IsDirectory: true }
-            ? new KeysError(KeysErrorCode.NotFile, request.Path, editor.Index)
-            : Put(editor, request, KeysAction.Set, located);
+            ? new V2Error(V2ErrorCode.NotFile, request.Path, editor.Index)
+            : Put(editor, request, V2Action.Set, located);
     }
 
-    private static KeysResult Create(TreeEditor editor, KeysRequest request)
+    private static V2Result Create(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
         return located is { IsRoot: true } ? RootIsReadOnly(editor)
-            : located is not null ? new KeysError(KeysErrorCode.KeyExists, request.Path, editor.Index)
-            : error!.Code != KeysErrorCode.KeyNotFound ? error
-            : Put(editor, request, KeysAction.Create, null);
+            : located is not null ? new V2Error(V2ErrorCode.KeyExists, request.Path, editor.Index)
+            : error!.Code != V2ErrorCode.KeyNotFound ? error
+            : Put(editor, request, V2Action.Create, null);
     }
 
     /// <summary>Puts a new node, also where a file was.</summary>
-    private static KeysResult Put(TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode? replaced)
+    private static V2Result Put(TreeEditor editor, V2Request request, V2Action action, V2LocatedNode? replaced)
     {
-        string[] names = NodePath.NamesOf(request.Path);
-        LocatedNode directory = names.SkipLast(1).Aggregate(
-            LocatedNode.Root, (parent, name) => editor.Tree.FindIn(parent, name) ?? AddDirectory(editor, parent, name));
-        NodeValue kept = request.IsRefresh && replaced is not null ? replaced.Node.Value : default;
-        var node = new Node
+        string[] names = V2NodePath.NamesOf(request.Path);
+        V2LocatedNode directory = names.SkipLast(1).Aggregate(
+            V2LocatedNode.Root,
+            (parent, name) => editor.Tree.FindIn(parent, name) ?? AddDirectory(editor, parent, name));
+        V2Value kept = request.IsRefresh && replaced is not null ? replaced.Node.Value : default;
+        var node = new V2StoredNode
         {
             Created = editor.NextIndex,
             Modified = editor.NextIndex,
@@ -63,46 +64,46 @@ internal static class TreeWrites
                 : request.IsRefresh ? kept : editor.AddValue(request.Value.Span),
             Lifetime = Lifetime.Of(request.TtlSeconds, editor.Now),
         };
-        var located = new LocatedNode(request.Path, directory.Node.Directory, names[^1], node);
+        var located = new V2LocatedNode(request.Path, directory.Node.Directory, names[^1], node);
         return Record(editor, request, action, located, replaced?.Node);
     }
 
-    private static LocatedNode AddDirectory(TreeEditor editor, LocatedNode parent, string name)
+    private static V2LocatedNode AddDirectory(TreeEditor editor, V2LocatedNode parent, string name)
     {
-        var node = new Node
+        var node = new V2StoredNode
         {
             Created = editor.NextIndex,
             Modified = editor.NextIndex,
             Directory = editor.AddDirectory(),
         };
-        var located = new LocatedNode(NodePath.Join(parent.Path, name), parent.Node.Directory, name, node);
+        var located = new V2LocatedNode(V2NodePath.Join(parent.Path, name), parent.Node.Directory, name, node);
         editor.Put(located, null);
         return located;
     }
 
-    private static KeysResult Update(TreeEditor editor, KeysRequest request)
+    private static V2Result Update(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
         return located is { IsRoot: true } ? RootIsReadOnly(editor)
             : located is null ? error!
             : located.Node.IsDirectory && !request.Value.IsEmpty
-                ? new KeysError(KeysErrorCode.NotFile, request.Path, editor.Index)
-                : Change(editor, request, KeysAction.Update, located);
+                ? new V2Error(V2ErrorCode.NotFile, request.Path, editor.Index)
+                : Change(editor, request, V2Action.Update, located);
     }
 
-    private static KeysResult CompareAndSwap(TreeEditor editor, KeysRequest request)
+    private static V2Result CompareAndSwap(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
         return located is { IsRoot: true } ? RootIsReadOnly(editor)
             : located is null ? error!
-            : Compare(editor, request, located) ?? Change(editor, request, KeysAction.CompareAndSwap, located);
+            : Compare(editor, request, located) ?? Change(editor, request, V2Action.CompareAndSwap, located);
     }
 
     /// <summary>Updates a node in place, so it keeps its creation index.</summary>
-    private static KeysResult Change(TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode located)
+    private static V2Result Change(TreeEditor editor, V2Request request, V2Action action, V2LocatedNode located)
     {
         bool keepsValue = request.IsRefresh || located.Node.IsDirectory;
-        Node node = located.Node with
+        V2StoredNode node = located.Node with
         {
             Modified = editor.NextIndex,
             Value = keepsValue ? located.Node.Value : editor.AddValue(request.Value.Span),
@@ -111,8 +112,8 @@ internal static class TreeWrites
         return Record(editor, request, action, located with { Node = node }, located.Node);
     }
 
-    private static KeysEvent Record(
-        TreeEditor editor, KeysRequest request, KeysAction action, LocatedNode located, Node? previous)
+    private static V2Event Record(
+        TreeEditor editor, V2Request request, V2Action action, V2LocatedNode located, V2StoredNode? previous)
     {
         editor.Put(located, previous);
         return editor.Record(new StoredEvent(action, located.Path, located.Node, previous)
@@ -123,9 +124,9 @@ internal static class TreeWrites
         });
     }
 
-    private static KeysResult Delete(TreeEditor editor, KeysRequest request)
+    private static V2Result Delete(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
         if (located is null or { IsRoot: true })
         {
             return error ?? RootIsReadOnly(editor);
@@ -133,26 +134,26 @@ internal static class TreeWrites
 
         if (located.Node.IsDirectory && !request.IsDirectory && !request.IsRecursive)
         {
-            return new KeysError(KeysErrorCode.NotFile, located.Path, editor.Index);
+            return new V2Error(V2ErrorCode.NotFile, located.Path, editor.Index);
         }
 
         return located.Node.IsDirectory && !request.IsRecursive && editor.Tree.List(located).Any()
-            ? new KeysError(KeysErrorCode.DirectoryNotEmpty, located.Path, editor.Index)
-            : Remove(editor, KeysAction.Delete, located);
+            ? new V2Error(V2ErrorCode.DirectoryNotEmpty, located.Path, editor.Index)
+            : Remove(editor, V2Action.Delete, located);
     }
 
-    private static KeysResult CompareAndDelete(TreeEditor editor, KeysRequest request)
+    private static V2Result CompareAndDelete(TreeEditor editor, V2Request request)
     {
-        (LocatedNode? located, KeysError? error) = editor.Tree.Find(request.Path);
+        (V2LocatedNode? located, V2Error? error) = editor.Tree.Find(request.Path);
         return located is null
             ? error!
-            : Compare(editor, request, located) ?? Remove(editor, KeysAction.CompareAndDelete, located);
+            : Compare(editor, request, located) ?? Remove(editor, V2Action.CompareAndDelete, located);
     }
 
-    private static KeysResult Remove(TreeEditor editor, KeysAction action, LocatedNode located)
+    private static V2Result Remove(TreeEditor editor, V2Action action, V2LocatedNode located)
     {
         editor.Remove(located);
-        var gone = new Node
+        var gone = new V2StoredNode
         {
             Created = located.Node.Created,
             Modified = editor.NextIndex,
@@ -165,11 +166,11 @@ internal static class TreeWrites
     }
 
     /// <summary>Null when the node is the one that the request expects.</summary>
-    private static KeysResult? Compare(TreeEditor editor, KeysRequest request, LocatedNode located)
+    private static V2Result? Compare(TreeEditor editor, V2Request request, V2LocatedNode located)
     {
         if (located.Node.IsDirectory)
         {
-            return new KeysError(KeysErrorCode.NotFile, located.IsRoot ? "" : located.Path, editor.Index);
+            return new V2Error(V2ErrorCode.NotFile, located.IsRoot ? "" : located.Path, editor.Index);
         }
 
         ReadOnlyMemory<byte> value = editor.Tree.ToView(located.Path, located.Node, 0).Value!.Value;
@@ -183,11 +184,11 @@ internal static class TreeWrites
         string values = $"[{Text(request.PreviousValue)} != {Text(value)}]";
         string indexes = $"[{request.PreviousIndex} != {located.Node.Modified}]";
         string cause = hasValue ? indexes : hasIndex ? values : $"{values} {indexes}";
-        return new KeysError(KeysErrorCode.CompareFailed, cause, editor.Index);
+        return new V2Error(V2ErrorCode.CompareFailed, cause, editor.Index);
     }
 
     private static string Text(ReadOnlyMemory<byte> value) => Encoding.UTF8.GetString(value.Span);
 
-    private static KeysError RootIsReadOnly(TreeEditor editor) =>
-        new(KeysErrorCode.RootIsReadOnly, NodePath.Root, editor.Index);
+    private static V2Error RootIsReadOnly(TreeEditor editor) =>
+        new(V2ErrorCode.RootIsReadOnly, V2NodePath.Root, editor.Index);
 }

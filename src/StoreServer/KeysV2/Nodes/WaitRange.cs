@@ -9,12 +9,12 @@ internal readonly record struct WaitRange(string Path, bool IsRecursive)
     /// True also for the removal of a directory above the node, which takes the node away, and never for hidden nodes
     /// unless they are asked for by name.
     /// </summary>
-    public bool Includes(KeysEvent change)
+    public bool Includes(V2Event change)
     {
         string changed = change.Node.Path;
         return !change.IsRefresh && (changed == Path
-            || (IsRecursive && NodePath.IsBelow(changed, Path) && !IsHiddenFromAbove(changed))
-            || (change.HasRemoved && change.Node.IsDirectory && NodePath.IsBelow(Path, changed)));
+            || (IsRecursive && V2NodePath.IsBelow(changed, Path) && !IsHiddenFromAbove(changed))
+            || (change.HasRemoved && change.Node.IsDirectory && V2NodePath.IsBelow(Path, changed)));
     }
 
     private bool IsHiddenFromAbove(string changed) =>

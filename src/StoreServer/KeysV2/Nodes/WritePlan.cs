@@ -7,7 +7,7 @@ namespace Keelson.StoreServer.KeysV2.Nodes;
 /// <param name="Expected">The setting <see cref="TreeSettings.Head"/> at that time; null when there was none.</param>
 /// <param name="Changes">All that changes.</param>
 /// <param name="Results">One for each request, in their order.</param>
-internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IReadOnlyList<KeysResult> Results)
+internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IReadOnlyList<V2Result> Results)
 {
     /// <summary>How many nodes expire at once, and how many below deleted directories are freed.</summary>
     private const int SweptMax = 200;
@@ -16,14 +16,14 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
     public int Expired { get; init; }
 
     /// <summary>Computes the changes and results of the requests, applied in order.</summary>
-    public static WritePlan Make(ISettings settings, IEnumerable<KeysRequest> requests, KeysTime now)
+    public static WritePlan Make(ISettings settings, IEnumerable<V2Request> requests, V2Time now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
-        var results = new List<KeysResult>();
-        foreach (KeysRequest request in requests)
+        var results = new List<V2Result>();
+        foreach (V2Request request in requests)
         {
-            NodeExpiry.RemoveOn(request.Path, changes, editor);
+            V2Expiry.RemoveOn(request.Path, changes, editor);
             results.Add(TreeWrites.Apply(editor, request));
         }
 
@@ -31,11 +31,11 @@ internal sealed record WritePlan(byte[]? Expected, PendingSettings Changes, IRea
     }
 
     /// <summary>Computes what is due without requests: removes nodes past their TTL and frees deleted ones.</summary>
-    public static WritePlan Sweep(ISettings settings, KeysTime now)
+    public static WritePlan Sweep(ISettings settings, V2Time now)
     {
         var changes = new PendingSettings(settings);
         var editor = new TreeEditor(changes, now);
-        NodeExpiry.RemoveDue(changes, editor, SweptMax);
+        V2Expiry.RemoveDue(changes, editor, SweptMax);
         editor.FreeDeleted(SweptMax);
         return new WritePlan(settings.Find(TreeSettings.Head), changes, []) { Expired = editor.Expired };
     }

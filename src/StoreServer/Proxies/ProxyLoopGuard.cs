@@ -1,0 +1,45 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Base.Codec;
+
+namespace Keelson.StoreServer.Proxies;
+
+/// <summary>
+/// Detects a proxy that forwards to itself, which would use up all connections with its first client.
+/// </summary>
+internal static class ProxyLoopGuard
+{
+    /// <exception cref="IOException">One of the targets is the proxy.</exception>
+    public static async Task RefuseAsync(IPEndPoint listen, IEnumerable<Uri> targets)
+    {
+        bool isAny = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any);
+        foreach (Uri target in targets.Where(target => target.Port == listen.Port))
+        {
+            if ((await ResolveAsync(target)).Any(each => each.Equals(listen.Address) || (isAny && IsLocal(each))))
+            {
+                throw new IOException(
+                    $"the endpoint {target.Authority} is the address on which this proxy listens ({listen}): name the "
+                    + "members in --endpoints, or choose another --listen-addr");
+            }
+        }
+    }
+
+    private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
+        || System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
+            .Any(own => own.Address.Equals(address));
+
+    private static async Task<IPAddress[]> ResolveAsync(Uri target)
+    {
+        try
+        {
+            return IPText.TryParse(target.IdnHost, out IPAddress? address)
+                ? [address]
+                : await Dns.GetHostAddressesAsync(target.IdnHost);
+        }
+        catch (SocketException)
+        {
+            // The name may resolve later.
+            return [];
+        }
+    }
+}
