@@ -30,7 +30,7 @@ internal static class PodPlanner
         {
             SandboxPlan.Add(draft);
         }
-        else if (InitPlan.HasFailed(situation) || MainPlan.IsOver(situation, sandbox))
+        else if (InitPlan.HasFailed(situation) || MainContainerPlan.IsOver(situation, sandbox))
         {
             // Checked first, because sidecars that have ended would be started again.
             TerminationPlan.Add(draft, ContainerRules.GraceOf(situation.Pod));
@@ -133,11 +133,11 @@ internal static class PodPlanner
 
         if (isInitialized)
         {
-            MainPlan.Add(draft, sandbox);
+            MainContainerPlan.Add(draft, sandbox);
         }
     }
 
-    /// <summary>Comes last, so that no start waits for it.</summary>
+    /// <summary>The refresh comes last, so that no start waits for it.</summary>
     private static void AddRefresh(PlanDraft draft)
     {
         PodSituation now = draft.Situation;

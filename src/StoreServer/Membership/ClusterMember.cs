@@ -29,7 +29,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     private readonly MemberStart _start;
     private readonly PeerNetwork _network;
     private readonly ILogger _logger;
-    private readonly UsersMark _users;
+    private readonly AuthEnabledMark _users;
     private Task _reconciling = Task.CompletedTask;
     private MemberEngine? _member;
     private MemberChanges? _changes;
@@ -41,7 +41,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         _options = options;
         _start = start;
         _logger = logger;
-        _users = new UsersMark(start.Origin);
+        _users = new AuthEnabledMark(start.Origin);
         _network = new PeerNetwork(options, start, tls, meter, logger)
         {
             Removed = () => _removed.TrySetResult(),
@@ -82,7 +82,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Handles clients' membership changes.</summary>
     public MemberService Service { get; private set; } = null!;
 
-    /// <summary>Compares the members' histories.</summary>
+    /// <summary>Compares the members' revision histories.</summary>
     public HistoryComparison History { get; private set; } = null!;
 
     /// <summary>How this member takes part in consensus.</summary>
@@ -103,7 +103,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>See <see cref="MemberEngineOptions.Send"/>.</summary>
     public void Send(StateMessage message) => _network.Send(message);
 
-    /// <summary>Connects with the others, and serves them.</summary>
+    /// <summary>Connects with the other members, and serves them.</summary>
     /// <param name="member">The store that was opened with <see cref="Replication"/>.</param>
     /// <exception cref="IOException">
     /// The peer port cannot be listened on, or the directory is another member's.
@@ -171,7 +171,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         RequireOwnDirectory(Roster);
     }
 
-    /// <inheritdoc cref="UsersMark.Mend"/>
+    /// <inheritdoc cref="AuthEnabledMark.Mend"/>
     public bool MendIdentity(Base.Seams.IDisk disk) => _users.Mend(disk);
 
     /// <inheritdoc cref="PeerNetwork.MendFiles"/>

@@ -74,7 +74,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Called with a peer that knows this member with another directory.</summary>
     public required Action<MemberId> Distrusted { get; init; }
 
-    /// <summary>Null unless the v2 API is served, which reports them.</summary>
+    /// <summary>Null unless the v2 API is served, which reports these statistics.</summary>
     public AppendStatistics? Appends { get; init; }
 
     /// <summary>Whether this member runs, and has never had an entry.</summary>
@@ -151,7 +151,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Send(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
+        if (message.Kind != StateMessageKind.Request && !StateSourceProbes.IsProbe(message))
         {
             _metrics.Of(message.To).SentStates.Take(message);
         }
@@ -271,7 +271,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Received(StateMessage message)
     {
-        if (message.Kind != StateMessageKind.Request && !SoundMembers.IsProbe(message))
+        if (message.Kind != StateMessageKind.Request && !StateSourceProbes.IsProbe(message))
         {
             _metrics.Of(message.From).ReceivedStates.Take(message);
         }
